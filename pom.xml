@@ -17,7 +17,7 @@
   <name>Baton</name>
   <description>A coordination SDK and reference server that speak the ZooKeeper protocol</description>
 
-  <!-- What the longest tests wait for comes first; four modules are built at a time. -->
+  <!-- Modules build in parallel, so those that the longest tests depend on come first. The extended profile adds more. -->
   <modules>
     <module>tools/release</module>
     <module>bom</module>
@@ -25,56 +25,55 @@
     <module>client-core</module>
     <module>server-core</module>
     <module>reference-server</module>
-    <module>recipes</module>
     <module>testing</module>
+    <module>recipes</module>
     <module>tools/cli</module>
-    <module>verification/conformance</module>
-    <module>testing/containers</module>
+    <module>verification/integration-tests</module>
     <module>verification/benchmarks</module>
     <module>verification/simulation</module>
-    <module>verification/workflows</module>
     <module>spring-starter/boot</module>
     <module>spring-starter/starter</module>
     <module>spring-starter/starter-boot3</module>
     <module>samples/quickstart</module>
-    <module>verification/release</module>
-    <module>spring-starter/versions</module>
-    <module>spring-starter/versions/server</module>
-    <module>spring-starter/versions/boot-3.5</module>
-    <module>spring-starter/versions/boot-4.0</module>
-    <module>spring-starter/versions/boot-4.1</module>
-    <module>spring-starter/versions/boot-4.2</module>
-    <module>spring-starter/interop</module>
-    <module>samples/shop-test</module>
     <module>client-bindings</module>
     <module>samples/stale-pong</module>
     <module>samples/recipes</module>
     <module>samples/testing</module>
     <module>samples/kotlin</module>
+    <module>testing/shaded</module>
     <module>tools/distribution</module>
   </modules>
 
   <properties>
     <!-- A release sets this to its commit. -->
     <baton.commit>unknown</baton.commit>
-    <!-- A module with public packages sets this to verify. Then japicmp compares it with the last release. -->
+    <!-- Modules with public packages set this to verify, which makes japicmp compare them with the last release. -->
     <baton.japicmp.phase>none</baton.japicmp.phase>
-    <!-- A published module that bundles libraries in a runnable jar sets this to false. Then its release has an SBOM. -->
+    <!-- Published modules that bundle libraries in a runnable jar set this to false, to get an SBOM. -->
     <cyclonedx.skip>true</cyclonedx.skip>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- -DskipTests skips suites of processes, too, which Failsafe no longer does by itself; -DskipITs skips only them. -->
+    <!-- Makes -DskipTests skip the integration tests too, which Failsafe no longer does by itself. -DskipITs skips
+         only those. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
+
+    <!-- The extended profile changes both: it runs the tests with @Tag("extended") and adds Apache's servers to the others. -->
+    <baton.extended>false</baton.extended>
+    <baton.test.excludedTags>extended</baton.test.excludedTags>
+
+    <!-- Lets -Dtest and -Dit.test be combined with -am, whose other modules do not have the test. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
 
     <!-- Run the tests on another JDK: -Dbaton.test.jvm=/path/to/java. Empty means the JDK that runs Maven. -->
     <baton.test.jvm/>
     <!-- Let Mockito attach its agent, and Netty load its natives, without a warning on newer JDKs. -->
     <baton.test.args>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</baton.test.args>
-    <!-- Tests are short or wait, so little compiling at run time costs the least. For long runs: -Dbaton.test.jit= -->
+    <!-- Tests are short or mostly idle, so minimal JIT compilation is cheapest. For long runs: -Dbaton.test.jit= -->
     <baton.test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</baton.test.jit>
 
     <netty.version>4.2.18.Final</netty.version>
@@ -84,20 +83,21 @@
     <picocli.version>4.7.7</picocli.version>
     <logback.version>1.5.38</logback.version>
 
-    <!-- Its BOM is imported by the modules of Spring only: nothing else here ever sees Spring. -->
+    <!-- Only the Spring modules import this BOM, so no other module ever sees Spring. -->
     <spring-boot.version>4.1.1</spring-boot.version>
-    <!-- For the starter of Spring Boot 3.5. -->
+    <!-- For the Spring Boot 3.5 starter. -->
     <spring-boot3.version>3.5.16</spring-boot3.version>
-    <!-- One fix release behind what that BOM names, which was not to be had from Central everywhere. -->
+    <!-- One patch release behind the version in that BOM, which was not available from Central everywhere. -->
     <spring-integration.version>7.1.0</spring-integration.version>
 
     <junit.version>6.0.3</junit.version>
     <mockito.version>5.23.0</mockito.version>
-    <!-- AssertJ and Mockito bring different ones, and the agent must match the library. -->
+    <!-- AssertJ and Mockito depend on different versions, and the agent must match the library. -->
     <byte-buddy.version>1.18.3</byte-buddy.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <jackson.version>2.22.4</jackson.version>
+    <jackson3.version>3.1.8</jackson3.version>
     <micrometer.version>1.17.1</micrometer.version>
     <selenium.version>4.53.0</selenium.version>
     <archunit.version>1.5.0</archunit.version>
@@ -105,7 +105,7 @@
     <testcontainers.version>2.0.5</testcontainers.version>
 
     <zookeeper.version>3.9.5</zookeeper.version>
-    <!-- The five below are what ZooKeeper's server and shell need and do not declare for their users. -->
+    <!-- ZooKeeper's server and shell need the five libraries below, but do not declare them as transitive dependencies. -->
     <zookeeper.metrics-core.version>4.1.12.1</zookeeper.metrics-core.version>
     <zookeeper.snappy.version>1.1.10.5</zookeeper.snappy.version>
     <zookeeper.commons-cli.version>1.5.0</zookeeper.commons-cli.version>
@@ -119,17 +119,16 @@
     <!-- The newest Error Prone that runs on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <!-- Checks that only warn take half of the compiler's time. An empty value shows their findings:
-         -Derrorprone.warnings= -->
+    <!-- Warning-level checks take half of the compile time. To see their findings, pass -Derrorprone.warnings= -->
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
-    <!-- For all code: no findings in generated sources, and checks with more noise than finds are off. -->
+    <!-- For all code: skip generated sources, and disable checks that are mostly noise. -->
     <errorprone.common>
       ${errorprone.warnings}
       -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:MissingSummary:OFF
       -Xep:InlineFormatString:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ArrayRecordComponent:OFF
       -Xep:OperatorPrecedence:OFF
     </errorprone.common>
-    <!-- For product code: warnings by default that are bugs, or soon will be, here. -->
+    <!-- For production code: promote to errors the warnings that point to actual or likely bugs here. -->
     <errorprone.strict>
       -Xep:BadComparable:ERROR -Xep:BigDecimalEquals:ERROR -Xep:CatchAndPrintStackTrace:ERROR
       -Xep:ClassCanBeStatic:ERROR -Xep:DefaultCharset:ERROR -Xep:DoubleCheckedLocking:ERROR
@@ -167,7 +166,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Its streaming core reads and writes JSON in recipes; tests read the golden vectors with it. -->
+      <!-- Recipes read and write JSON with its streaming API; tests use it to read the golden vectors. -->
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
@@ -274,7 +273,7 @@
         <artifactId>logback-classic</artifactId>
         <version>${logback.version}</version>
       </dependency>
-      <!-- Named too, since a logback-classic next to another logback-core fails at the first log line. -->
+      <!-- Pinned as well, since logback-classic with a mismatched logback-core fails on the first log line. -->
       <dependency>
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-core</artifactId>
@@ -372,7 +371,7 @@
         <artifactId>kerb-simplekdc</artifactId>
         <version>${kerby.version}</version>
         <exclusions>
-          <!-- Only the remote administration of Kerby needs it. -->
+          <!-- Only Kerby's remote administration needs it. -->
           <exclusion>
             <groupId>org.jboss.xnio</groupId>
             <artifactId>*</artifactId>
@@ -426,12 +425,12 @@
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Xlint:all,-options,-path,-processing,-serial,-classfile</arg>
-              <!-- plain string builders: linking each concatenation at its first use lengthens a start -->
+              <!-- Use plain StringBuilders: linking each concatenation on first use slows down startup. -->
               <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
           <executions>
-            <!-- Tests look behind a module's exports, so they are compiled and run on the class path. -->
+            <!-- Tests use packages that a module does not export, so they are compiled and run on the class path. -->
             <execution>
               <id>default-testCompile</id>
               <configuration>
@@ -447,14 +446,16 @@
           <configuration>
             <jvm>${baton.test.jvm}</jvm>
             <argLine>${baton.test.args} ${baton.test.jit}</argLine>
-            <!-- The first pattern is the default. The others are examples of the manual that need a Docker engine. -->
+            <!-- The first pattern is the default. The others match documentation examples that need Docker. -->
             <excludes>
               <exclude>**/*$*</exclude>
               <exclude>**/*InContainersTest.java</exclude>
             </excludes>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
+            <excludedGroups>${baton.test.excludedTags}</excludedGroups>
             <systemPropertyVariables>
+              <baton.extended>${baton.extended}</baton.extended>
               <logback.configurationFile>${maven.multiModuleProjectDirectory}/verification/config/logback-test.xml</logback.configurationFile>
               <baton.test.console>WARN</baton.test.console>
             </systemPropertyVariables>
@@ -469,11 +470,13 @@
             <argLine>${baton.test.args} ${baton.test.jit}</argLine>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
+            <excludedGroups>${baton.test.excludedTags}</excludedGroups>
             <systemPropertyVariables>
+              <baton.extended>${baton.extended}</baton.extended>
               <logback.configurationFile>${maven.multiModuleProjectDirectory}/verification/config/logback-test.xml</logback.configurationFile>
               <baton.test.console>WARN</baton.test.console>
             </systemPropertyVariables>
-            <!-- An engine without a registry cannot pull the images of Testcontainers, which would try for minutes. -->
+            <!-- Without registry access, Testcontainers would spend minutes trying to pull its helper images. -->
             <environmentVariables>
               <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
               <TESTCONTAINERS_PULL_TIMEOUT>20</TESTCONTAINERS_PULL_TIMEOUT>
@@ -534,7 +537,7 @@
             <java>
               <includes>
                 <include>src/*/java/**/*.java</include>
-                <!-- The root project formats the shop, whose build files have another parent. -->
+                <!-- The root project formats the shop sample, whose POMs have a different parent. -->
                 <include>samples/shop/*/src/*/java/**/*.java</include>
               </includes>
               <palantirJavaFormat>
@@ -556,8 +559,9 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.2</version>
-          <!-- What every runnable jar needs; a module adds its outputFile and main class. The library artifact of the
-               module stays as it is, because a shaded jar with its own outputFile is neither attached nor published. -->
+          <!-- Shared configuration for runnable jars; each module adds its outputFile and main class. The module's
+               library artifact is unaffected, because a shaded jar with its own outputFile is neither attached nor
+               published. -->
           <configuration>
             <createDependencyReducedPom>false</createDependencyReducedPom>
             <filters>
@@ -565,7 +569,7 @@
                 <artifact>*:*</artifact>
                 <excludes>
                   <exclude>META-INF/MANIFEST.MF</exclude>
-                  <!-- Of the libraries that call it so, each has the same text; the runnable jar takes it once, below. -->
+                  <!-- Every library with this file has the same text in it, which is added once below. -->
                   <exclude>META-INF/LICENSE</exclude>
                   <exclude>META-INF/INDEX.LIST</exclude>
                   <exclude>META-INF/maven/**</exclude>
@@ -588,7 +592,8 @@
                 <file>${maven.multiModuleProjectDirectory}/THIRD-PARTY</file>
               </transformer>
               <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                <!-- Logging of the runnable jars, by a class of the server; the library jars carry no configuration. -->
+                <!-- Configures logging in the runnable jars through a server class. The library jars carry no
+                     logging configuration. -->
                 <resource>META-INF/services/ch.qos.logback.classic.spi.Configurator</resource>
                 <file>${maven.multiModuleProjectDirectory}/verification/config/services/ch.qos.logback.classic.spi.Configurator</file>
               </transformer>
@@ -706,7 +711,8 @@
                 <postAnalysisScript>${maven.multiModuleProjectDirectory}/tools/release/breaks.groovy</postAnalysisScript>
                 <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
                 <onlyModified>true</onlyModified>
-                <!-- BatonClient inherits its blocking methods from hidden classes, and has synthetic ones for them. -->
+                <!-- BatonClient inherits its blocking methods from non-public classes, and exposes them through
+                     synthetic bridges. -->
                 <includeSynthetic>true</includeSynthetic>
                 <!-- The public packages, without their subpackages. docs/reference/versions.md has the same list. -->
                 <includeExclusively>true</includeExclusively>
@@ -729,6 +735,7 @@
                   <include>dev.baton.recipes.node</include>
                   <include>dev.baton.recipes.queue</include>
                   <include>dev.baton.recipes.scheduler</include>
+                  <include>dev.baton.bindings.jdbc</include>
                   <include>dev.baton.bindings.json</include>
                   <include>dev.baton.bindings.metrics</include>
                   <include>dev.baton.server</include>
@@ -742,9 +749,13 @@
                   <include>dev.baton.spring.discovery</include>
                   <include>dev.baton.spring.embedded</include>
                   <include>dev.baton.spring.lock</include>
+                  <include>dev.baton.spring.queue</include>
                   <include>dev.baton.spring.shedlock</include>
                   <include>dev.baton.spring.testcontainers</include>
                 </includes>
+                <excludes>
+                  <exclude>@dev.baton.client.Incubating</exclude>
+                </excludes>
               </parameter>
             </configuration>
           </execution>
@@ -754,6 +765,33 @@
   </build>
 
   <profiles>
+    <!-- -Pextended adds the tests that need more than a JDK or take long: Apache ZooKeeper processes, containers, a browser,
+         the release rehearsal, the site, other Spring Boot versions and interoperability. The long runs include it. -->
+    <profile>
+      <id>extended</id>
+      <activation>
+        <property>
+          <name>baton.full</name>
+        </property>
+      </activation>
+      <modules>
+        <module>testing/containers</module>
+        <module>verification/release</module>
+        <module>spring-starter/versions</module>
+        <module>spring-starter/versions/server</module>
+        <module>spring-starter/versions/boot-3.5</module>
+        <module>spring-starter/versions/boot-4.0</module>
+        <module>spring-starter/versions/boot-4.1</module>
+        <module>spring-starter/versions/boot-4.2</module>
+        <module>spring-starter/interop</module>
+        <module>samples/shop-test</module>
+      </modules>
+      <properties>
+        <baton.extended>true</baton.extended>
+        <baton.test.excludedTags/>
+      </properties>
+    </profile>
+
     <!-- -Dbaton.test.baseImage=IMAGE gives the tests with containers a local image instead of the public ones. -->
     <profile>
       <id>local-image</id>
@@ -780,9 +818,9 @@
       </build>
     </profile>
 
-    <!-- The static checks: -Dbaton.check turns on Error Prone, NullAway and the format check. Error Prone and NullAway run
-         inside javac, hence .mvn/jvm.config. The build has its own output, since Maven would take classes that javac has
-         compiled without these checks for up to date. -->
+    <!-- Static checks: -Dbaton.check enables Error Prone, NullAway and the format check. Error Prone and NullAway
+         run inside javac, hence .mvn/jvm.config. This profile has its own output directory, since Maven would
+         otherwise consider classes compiled without the checks up to date. -->
     <profile>
       <id>check</id>
       <activation>
@@ -849,7 +887,7 @@
     <profile>
       <id>release</id>
       <properties>
-        <!-- A release has no jars of tests. So the steps below, which would ask for these jars, have no phase. -->
+        <!-- A release has no test jars, so the executions below that would need them are not bound to any phase. -->
         <maven.test.skip>true</maven.test.skip>
       </properties>
       <build>
@@ -884,7 +922,7 @@
               </execution>
             </executions>
           </plugin>
-          <!-- The sources must exist before the phase verify, which signs them. -->
+          <!-- The sources jar must exist before the verify phase, which signs it. -->
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
@@ -963,7 +1001,7 @@
               </execution>
             </executions>
           </plugin>
-          <!-- No published POM needs this one. -->
+          <!-- Not deployed: no published POM refers to this one. -->
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-deploy-plugin</artifactId>

@@ -11,7 +11,7 @@ updates:
       - dependency-name: "dev.baton:*"
       # Newer versions of Error Prone do not run on JDK 17.
       - dependency-name: "com.google.errorprone:*"
-      # The build tests each supported line of these projects. A new line needs a decision.
+      # The build tests each supported release line of these projects. Adding a line is a manual decision.
       - dependency-name: "org.springframework*:*"
         update-types: ["version-update:semver-major", "version-update:semver-minor"]
       - dependency-name: "org.apache.zookeeper:*"

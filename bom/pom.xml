@@ -4,7 +4,8 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- The root project is not the parent, because an import must not set the versions of Netty, JUnit and other libraries. -->
+  <!-- The root project is not the parent, because importing this BOM must not set the versions of Netty, JUnit and
+       other libraries. -->
   <parent>
     <groupId>dev.baton</groupId>
     <artifactId>baton-release-parent</artifactId>
@@ -53,6 +54,11 @@
       <dependency>
         <groupId>dev.baton</groupId>
         <artifactId>baton-testing</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.baton</groupId>
+        <artifactId>baton-testing-shaded</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

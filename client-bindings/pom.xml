@@ -13,7 +13,7 @@
   <artifactId>baton-client-bindings</artifactId>
 
   <name>Baton Client Bindings</name>
-  <description>The client and the recipes with Micrometer and Jackson, for those who have them</description>
+  <description>Optional JDBC, Micrometer and Jackson integrations for the client and the recipes</description>
 
   <properties>
     <baton.module.name>dev.baton.bindings</baton.module.name>
@@ -29,7 +29,7 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- Each class needs one or two of these, and brings none of them. -->
+    <!-- All optional: each class needs only one or two of them, which the application provides. -->
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-recipes</artifactId>
@@ -43,6 +43,13 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <!-- The parent does not manage this version, so that the Spring modules use Spring Boot's. -->
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson3.version}</version>
       <optional>true</optional>
     </dependency>
 
@@ -64,6 +71,12 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <version>2.4.240</version>
       <scope>test</scope>
     </dependency>
     <dependency>

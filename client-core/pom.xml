@@ -62,7 +62,7 @@
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
-      <!-- Only annotations for a compiler that checks them. -->
+      <!-- Annotations for static analysis; not needed at run time. -->
       <exclusions>
         <exclusion>
           <groupId>com.google.errorprone</groupId>
@@ -110,7 +110,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The tests mostly wait, so several run at once. They share the loaded classes. -->
+          <!-- The tests mostly wait, so they run in parallel. They share the loaded classes. -->
           <properties>
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled = true

@@ -22,7 +22,7 @@ USER 0
 COPY --from=java /java /
 ENV PATH=${PATH}:/opt/java/bin:/apache-zookeeper-baton/bin
 COPY reference-server/image /apache-zookeeper-baton
-# The jar can name libraries beside it. Then they are in target/lib. Images for tests have no command line.
+# Libraries that the jar's manifest refers to are in target/lib. Images for tests have no command line.
 COPY reference-server/target/baton-server.jar reference-server/target/li[b] tools/cli/bi[n] tools/cli/target/baton.ja[r] /app/
 RUN sh /apache-zookeeper-baton/assemble.sh
 
@@ -30,12 +30,15 @@ FROM ${BASE}
 USER 0
 COPY --from=java /java /
 COPY --from=files /tree /
-ENV ZOO_CONF_DIR=/conf ZOO_DATA_DIR=/data ZOO_DATA_LOG_DIR=/datalog ZOO_LOG_DIR=/logs \
+ENV ZOOCFGDIR=/conf ZOO_CONF_DIR=/conf ZOO_DATA_DIR=/data ZOO_DATA_LOG_DIR=/datalog ZOO_LOG_DIR=/logs \
+    ZOO_TICK_TIME=2000 ZOO_INIT_LIMIT=5 ZOO_SYNC_LIMIT=2 ZOO_MAX_CLIENT_CNXNS=60 \
+    ZOO_AUTOPURGE_PURGEINTERVAL=0 ZOO_AUTOPURGE_SNAPRETAINCOUNT=3 \
+    ZOO_STANDALONE_ENABLED=true ZOO_ADMINSERVER_ENABLED=true \
     PATH=${PATH}:/opt/java/bin:/apache-zookeeper-baton/bin
 VOLUME ["/data", "/datalog", "/logs"]
-# Ports for clients, learners and elections. Health checks and metrics have port 7000 if ZOO_CFG_EXTRA contains
-# metricsProvider.className. The port for commands of operators, 8080, is open only within the container.
-EXPOSE 2181 2888 3888
+# Ports for clients, learners, elections and admin HTTP. From outside the container, the last one answers only probes by
+# default. Metrics have port 7000 if ZOO_CFG_EXTRA contains metricsProvider.className.
+EXPOSE 2181 2888 3888 8080
 WORKDIR /apache-zookeeper-baton
 STOPSIGNAL SIGTERM
 

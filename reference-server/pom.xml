@@ -67,22 +67,6 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-classes-io_uring</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-io_uring</artifactId>
-      <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-io_uring</artifactId>
-      <classifier>linux-aarch_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
@@ -132,6 +116,22 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The tests compare file formats and system properties with those of Apache ZooKeeper. -->
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.dropwizard.metrics</groupId>
+      <artifactId>metrics-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial.snappy</groupId>
+      <artifactId>snappy-java</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -143,7 +143,7 @@
           <exclude>**/console/**</exclude>
         </excludes>
       </resource>
-      <!-- Maven would replace the variables of JavaScript. -->
+      <!-- Not filtered, or Maven would substitute the variables in JavaScript template literals. -->
       <resource>
         <directory>src/main/resources</directory>
         <includes>
@@ -163,15 +163,15 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The tests mostly wait, so several run at once. They share the loaded classes. -->
+          <!-- The tests are mostly idle, so several run concurrently in one JVM, where they share loaded classes. -->
           <properties>
             <configurationParameters>
               junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
               junit.jupiter.execution.parallel.enabled = true
               junit.jupiter.execution.parallel.mode.classes.default = concurrent
               junit.jupiter.execution.parallel.config.strategy = fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism = 8
-              junit.jupiter.execution.parallel.config.fixed.max-pool-size = 8
+              junit.jupiter.execution.parallel.config.fixed.parallelism = 12
+              junit.jupiter.execution.parallel.config.fixed.max-pool-size = 12
             </configurationParameters>
           </properties>
         </configuration>
@@ -229,7 +229,7 @@
               </artifactSet>
               <filters combine.children="append">
                 <filter>
-                  <!-- The HTTP of operators needs only the codec itself. -->
+                  <!-- The admin HTTP server needs only the codec itself. -->
                   <artifact>io.netty:netty-codec-http</artifact>
                   <excludes>
                     <exclude>io/netty/handler/codec/http/cors/**</exclude>
@@ -241,7 +241,7 @@
                 </filter>
               </filters>
               <relocations>
-                <!-- Operators' scripts start the server by the name of ZooKeeper's main class. -->
+                <!-- Existing operator scripts start the server by ZooKeeper's main class name. -->
                 <relocation>
                   <pattern>dev.baton.server.main.QuorumPeerMain</pattern>
                   <shadedPattern>org.apache.zookeeper.server.quorum.QuorumPeerMain</shadedPattern>

@@ -29,11 +29,6 @@
       <groupId>dev.baton</groupId>
       <artifactId>baton-server</artifactId>
     </dependency>
-    <!-- This module does not use the recipes. With them, a project that tests locks needs only this dependency. -->
-    <dependency>
-      <groupId>dev.baton</groupId>
-      <artifactId>baton-recipes</artifactId>
-    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
@@ -46,7 +41,7 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- Users of the extension, of the containers or of Logback already have these libraries, in their own version. -->
+    <!-- Anyone who uses the JUnit extension, the containers or Logback already has their own version of these libraries. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
@@ -82,7 +77,7 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Apache ZooKeeper for the container tests, with libraries that it needs but does not declare. -->
+    <!-- Apache ZooKeeper for the harness and the container tests, with libraries that it needs but does not declare. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
@@ -123,7 +118,7 @@
       </resource>
     </resources>
     <plugins>
-      <!-- The tests with containers take minutes. The module testing/containers runs them, so that no other module waits for them. -->
+      <!-- The container tests take minutes, so they run in testing/containers, where no other module waits for them. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
@@ -131,13 +126,13 @@
           <skipITs>true</skipITs>
         </configuration>
       </plugin>
-      <!-- Tests of other modules need the same images. -->
+      <!-- Tests of other modules use the harness and the container images. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <id>container-tests</id>
+            <id>test-jar</id>
             <goals>
               <goal>test-jar</goal>
             </goals>
@@ -165,7 +160,6 @@
                     <include>*:*:*:*:test</include>
                     <include>dev.baton:baton-client</include>
                     <include>dev.baton:baton-server</include>
-                    <include>dev.baton:baton-recipes</include>
                     <include>org.slf4j:slf4j-api</include>
                     <include>org.jspecify:jspecify</include>
                     <include>com.google.errorprone:error_prone_annotations:*:*:provided</include>

@@ -13,7 +13,7 @@
   <artifactId>baton-wire</artifactId>
 
   <name>Baton Wire</name>
-  <description>Records, operation codes, paths and frames of the ZooKeeper protocol, on the JDK alone</description>
+  <description>Records, operation codes, paths and frames of the ZooKeeper protocol, with no dependencies</description>
 
   <properties>
     <baton.module.name>dev.baton.wire</baton.module.name>

@@ -18,14 +18,25 @@ jobs:
         with: { persist-credentials: false }
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 17, cache: maven }
-      - run: .ci/install-tools
+      - run: .ci/install-tools --full
       - run: .ci/test --require-containers -T1 --fail-at-end -Dbaton.full=true
       - if: failure()
         uses: actions/upload-artifact@v7
         with: { name: reports, path: "**/target/*-reports/" }
 
+  oldest-zookeeper:
+    name: Recipes on the oldest supported ZooKeeper
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v6
+        with: { persist-credentials: false }
+      - uses: actions/setup-java@v5
+        with: { distribution: temurin, java-version: 17, cache: maven }
+      - run: .ci/test-zookeeper
+
   simulate:
-    name: 10,000 new seeds
+    name: 10,000 new seeds in each mode
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     steps:
@@ -42,7 +53,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with: { persist-credentials: false }
-      # No cache: the script installs Baton into the local repository, where no other build may find it.
+      # No cache: the script installs Baton into the local repository, and no other build should pick that up.
       - uses: actions/setup-java@v5
         with: { distribution: graalvm, java-version: 25 }
       - run: .ci/native

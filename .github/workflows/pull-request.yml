@@ -33,7 +33,7 @@ jobs:
         with: { name: "reports-jdk-${{ matrix.jdk }}", path: "**/target/*-reports/" }
 
   check:
-    name: Error Prone, NullAway and format
+    name: Static checks
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
@@ -42,3 +42,6 @@ jobs:
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 17, cache: maven }
       - run: .ci/check
+      - run: .ci/install-tools
+      - run: ~/.cache/baton-tools/bin/actionlint
+      - run: shellcheck -x --severity=warning .ci/* reference-server/image/*.sh reference-server/image/bin/* tools/cli/bin/*

@@ -9,7 +9,7 @@ permissions:
 
 concurrency: release
 
-# No job uses a cache, because other builds could have changed its content.
+# No job uses a cache, because other builds could have tampered with it.
 jobs:
   test:
     name: Tests
@@ -51,14 +51,14 @@ jobs:
             target/release/notes.md
           if-no-files-found: error
           overwrite: true
-      # Maven Central never takes a version back. So this step is the last, and you can repeat the later jobs without it.
+      # Publishing to Maven Central is irreversible, so this step comes last, and the later jobs can be rerun without it.
       - run: .ci/release publish "$GITHUB_REF_NAME"
         env:
           CENTRAL_USERNAME: ${{ secrets.CENTRAL_USERNAME }}
           CENTRAL_PASSWORD: ${{ secrets.CENTRAL_PASSWORD }}
 
   github:
-    name: Publish the image and the release on GitHub
+    name: Publish the image, the chart and the release on GitHub
     needs: central
     runs-on: ubuntu-24.04
     timeout-minutes: 30

@@ -1,14 +1,14 @@
 #!/bin/sh
 # Collects under /tree the files that the image adds to its base. Only the Dockerfile runs this script.
 #
-# All files get the same time, so that two builds differ only in the archive of classes. Which classes the server loads
+# All files get the same time, so that two builds differ only in the CDS archive. Which classes the server loads
 # depends on the timing of its threads.
 set -e
 home=/apache-zookeeper-baton
 
 # Small base images have a busybox, but no links for all of its commands.
 if [ -x /bin/busybox ]; then
-    for tool in awk chmod chown cut expr hostname readlink sed seq sort tee touch whoami; do
+    for tool in awk chmod chown cut dirname expr hostname readlink sed seq sort tee touch whoami; do
         case "$(command -v $tool)" in /*) ;; *) /bin/busybox ln -sf /bin/busybox $home/bin/$tool ;; esac
     done
 fi
@@ -18,7 +18,7 @@ same_time() {
 }
 
 # Stores the classes that a program loads in an archive beside its jar. Java reads it faster than the jar, and ignores
-# it if the jar has another time.
+# it if the jar's timestamp has changed.
 archive_classes() {
     java -Xshare:off -XX:DumpLoadedClassList=/tmp/classes -jar "$1" --load-classes
     sort -u /tmp/classes >/tmp/sorted
@@ -48,6 +48,8 @@ if ! command -v bash; then
 fi
 cp /etc/passwd /tree/etc/passwd
 grep -q '^zookeeper:' /tree/etc/passwd || echo 'zookeeper:x:1000:1000::/data:/bin/sh' >>/tree/etc/passwd
+cp /etc/group /tree/etc/group
+grep -q '^zookeeper:' /tree/etc/group || echo 'zookeeper:x:1000:' >>/tree/etc/group
 rm $home/assemble.sh
 mv $home/docker-entrypoint.sh /tree/
 ln -s /app/baton-server.jar $home/zookeeper-baton.jar

@@ -8,66 +8,67 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: No server of {{ $labels.job }} answers. All members are down, or the standalone server is.
+          summary: All servers of {{ $labels.job }} are down or cannot be scraped.
       - alert: NoQuorum
         expr: max by (job) (baton_ready) == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: No member serves clients. The command members shows who is missing.
+          summary: No member is serving clients. The 'members' admin command shows which are missing.
       - alert: MemberNotReady
         expr: baton_ready == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A member does not serve clients. Its path /health/ready says why.
+          summary: A member is not serving clients. Its /health/ready endpoint gives the reason.
+      # A member without evidence about another one reports NaN, which max ignores.
       - alert: MemberUnreachable
         expr: max by (job, member) (baton_member_reachable) == 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: No other member reaches member {{ $labels.member }}.
+          summary: No other member can reach member {{ $labels.member }}.
       - alert: FollowerBehind
         expr: synced_followers < quorum_size - 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The leader does not serve all voters. If another member fails, the ensemble can lose its quorum.
+          summary: Not all voters are in sync with the leader. If another member fails, the ensemble can lose its quorum.
       - alert: FrequentElections
         expr: increase(looking_count[15m]) > 3
         labels: {severity: warning}
         annotations:
-          summary: Members lose their leader again and again. Look for slow disks, long pauses and network faults.
+          summary: Leader elections are happening repeatedly. Look for slow disks, long pauses and network faults.
       - alert: SlowDisk
-        expr: fsynctime{quantile="0.99"} > 200
+        expr: baton_condition{condition="disk-slow"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The disk needs {{ $value }} ms to sync the log, and each write waits for it.
+          summary: The disk is slow to sync the transaction log, and writes wait for it.
       - alert: DiskFull
-        expr: predict_linear(baton_disk_free_bytes[1h], 4 * 3600) < 0 or baton_disk_free_bytes < 1e9
+        expr: baton_condition{condition="disk-low"} == 1 or on (job, instance) predict_linear(baton_disk_free_bytes[1h], 4 * 3600) < 0
         for: 10m
         labels: {severity: critical}
         annotations:
-          summary: The disk of {{ $labels.dir }} is full soon. The server stops when it cannot write.
+          summary: A disk has less than 10 % left, or will be full within four hours. The server stops when it cannot write.
       - alert: RequestsWait
         expr: outstanding_requests > 500
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Many requests wait for an answer.
+          summary: Many requests are waiting for a response.
       - alert: SessionsExpire
         expr: rate(stale_sessions_expired[5m]) > 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Many clients lose their sessions. They have long pauses, or the network loses their messages.
+          summary: Many sessions are expiring. Look for long client pauses and packet loss.
       - alert: FileDescriptors
         expr: open_file_descriptor_count / max_file_descriptor_count > 0.85
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The file descriptors are nearly used up. The server then refuses clients.
+          summary: The server is running out of file descriptors, and will refuse new connections when it does.
       - alert: HeapFull
         expr: jvm_memory_bytes_used{area="heap"} / jvm_memory_bytes_max{area="heap"} > 0.9
         for: 15m
@@ -75,7 +76,7 @@ groups:
         annotations:
           summary: The heap is nearly full. Delete znodes or give the JVM more memory.
       - alert: DataDiffers
-        expr: increase(digest_mismatches_count[10m]) > 0
+        expr: baton_condition{condition="data-differs"} == 1 or on (job, instance) increase(digest_mismatches_count[10m]) > 0
         labels: {severity: critical}
         annotations:
-          summary: The data of this member differs from the leader's. Replace its data directory.
+          summary: The data of this member differs from that of others. Run baton status.

@@ -14,14 +14,16 @@
   <artifactId>baton-sample-kotlin</artifactId>
 
   <name>Baton Sample: Kotlin</name>
-  <description>The code of the page about Kotlin's coroutines, to be copied; not published</description>
+  <description>Examples for the Kotlin coroutines guide; not published</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <baton.module.name>dev.baton.samples.kotlin</baton.module.name>
     <kotlin.version>2.3.21</kotlin.version>
     <kotlin.compiler.jvmTarget>17</kotlin.compiler.jvmTarget>
-    <!-- A daemon would outlive the build. -->
+    <!-- A daemon would outlive the build. Inside Maven's JVM, the compiler sets idea.* system properties, but Surefire
+         restores the earlier properties whenever another module finishes its tests. The compiler then fails with "Could not
+         find installation home path", so .mvn/jvm.config defines those properties from the start. -->
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
   </properties>
 
@@ -31,6 +33,20 @@
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-stdlib</artifactId>
         <version>${kotlin.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jetbrains.kotlinx</groupId>
+        <artifactId>kotlinx-coroutines-bom</artifactId>
+        <version>1.11.0</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-dependencies</artifactId>
+        <version>${spring-boot.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <!-- Kotlin and its coroutines ask for different versions. -->
       <dependency>
@@ -49,7 +65,23 @@
     <dependency>
       <groupId>org.jetbrains.kotlinx</groupId>
       <artifactId>kotlinx-coroutines-core-jvm</artifactId>
-      <version>1.11.0</version>
+    </dependency>
+    <!-- For @ClusterLock on suspend functions. -->
+    <dependency>
+      <groupId>dev.baton</groupId>
+      <artifactId>baton-spring-boot</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jetbrains.kotlinx</groupId>
+      <artifactId>kotlinx-coroutines-reactor</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jetbrains.kotlin</groupId>
+      <artifactId>kotlin-reflect</artifactId>
+      <version>${kotlin.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.baton</groupId>
@@ -71,7 +103,7 @@
   <build>
     <testSourceDirectory>src/test/kotlin</testSourceDirectory>
     <plugins>
-      <!-- The examples lie beside their tests, so that the compiler runs once, and only if the tests run. -->
+      <!-- The examples are next to their tests, so that the compiler runs once, and only if the tests run. -->
       <plugin>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-maven-plugin</artifactId>

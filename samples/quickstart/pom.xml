@@ -14,7 +14,7 @@
   <artifactId>baton-quickstart</artifactId>
 
   <name>Baton Quickstart</name>
-  <description>The first five minutes as one runnable program</description>
+  <description>A runnable five-minute introduction to Baton</description>
 
   <properties>
     <baton.module.name>dev.baton.samples.quickstart</baton.module.name>
@@ -34,7 +34,7 @@
       <groupId>dev.baton</groupId>
       <artifactId>baton-server</artifactId>
     </dependency>
-    <!-- The ensemble in this process. -->
+    <!-- For the embedded ensemble. -->
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-testing</artifactId>

@@ -14,7 +14,7 @@
   <artifactId>baton-sample-recipes</artifactId>
 
   <name>Baton Sample: Recipes</name>
-  <description>The code of the pages about recipes, to be copied; not published</description>
+  <description>Examples for the recipe pages; not published</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -30,7 +30,7 @@
       <groupId>dev.baton</groupId>
       <artifactId>baton-client</artifactId>
     </dependency>
-    <!-- For the examples of the page about the migration from Curator. -->
+    <!-- For the examples in the Curator migration guide. -->
     <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-recipes</artifactId>

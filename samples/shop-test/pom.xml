@@ -14,7 +14,7 @@
   <artifactId>baton-sample-shop-test</artifactId>
 
   <name>Baton Sample: Test of the Shop</name>
-  <description>Builds a copy of the shop, and lets instances and servers fail; not published</description>
+  <description>Tests a copy of the shop sample while instances and servers fail; not published</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -34,7 +34,7 @@
   </dependencyManagement>
 
   <dependencies>
-    <!-- Only for the order of the build: the image of the tests contains the command line. -->
+    <!-- Only for the build order: the test image contains the command-line tool. -->
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-cli</artifactId>
@@ -96,7 +96,7 @@
       <artifactId>spring-boot-testcontainers</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For the image of Apache's server. -->
+    <!-- For the Apache ZooKeeper image. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>

@@ -4,7 +4,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- Builds both services with one command. Each of them also builds alone. -->
+  <!-- Builds both services with one command. Each can also be built on its own. -->
   <groupId>com.example</groupId>
   <artifactId>shop</artifactId>
   <version>1</version>

@@ -14,7 +14,7 @@
   <artifactId>baton-stale-pong</artifactId>
 
   <name>Baton Stale Pong</name>
-  <description>Why a holder must not believe a pong, as one runnable program; not published</description>
+  <description>A runnable demo of why a lock holder must not trust a ping reply; not published</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -34,7 +34,7 @@
       <groupId>dev.baton</groupId>
       <artifactId>baton-server</artifactId>
     </dependency>
-    <!-- The ensemble in this process. -->
+    <!-- For the embedded ensemble. -->
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-testing</artifactId>

@@ -14,7 +14,7 @@
   <artifactId>baton-sample-testing</artifactId>
 
   <name>Baton Sample: Testing</name>
-  <description>A service with a split-brain error, a test that finds it, and the corrected service; not published</description>
+  <description>A service with a split-brain bug, a test that finds it, and the corrected service; not published</description>
 
   <properties>
     <skipITs>true</skipITs>

@@ -24,7 +24,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- This import precedes those of the parent, so the tests use the versions of Spring Boot. -->
+      <!-- This import precedes those of the parent, so the tests use Spring Boot's dependency versions. -->
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
@@ -73,7 +73,7 @@
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
-      <!-- Only annotations for a compiler that checks them. -->
+      <!-- Annotations for static analysis; not needed at run time. -->
       <exclusions>
         <exclusion>
           <groupId>com.google.errorprone</groupId>
@@ -82,7 +82,7 @@
       </exclusions>
     </dependency>
 
-    <!-- The following libraries are optional: the configurations work with those that the application has. -->
+    <!-- The following libraries are optional: the auto-configurations use whichever are on the class path. -->
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-server</artifactId>
@@ -115,6 +115,11 @@
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
+      <artifactId>spring-jdbc</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
       <artifactId>spring-test</artifactId>
       <optional>true</optional>
     </dependency>
@@ -127,6 +132,18 @@
       <groupId>io.projectreactor</groupId>
       <artifactId>reactor-core</artifactId>
       <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.jetbrains.kotlinx</groupId>
+      <artifactId>kotlinx-coroutines-core-jvm</artifactId>
+      <optional>true</optional>
+      <!-- Compile-time annotations, whose versions conflict with those that Testcontainers needs. -->
+      <exclusions>
+        <exclusion>
+          <groupId>org.jetbrains</groupId>
+          <artifactId>annotations</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
@@ -172,7 +189,32 @@
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
-      <artifactId>spring-jdbc</artifactId>
+      <artifactId>spring-orm</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mariadb.jdbc</groupId>
+      <artifactId>mariadb-java-client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -254,10 +296,12 @@
                     <include>org.springframework.boot:*</include>
                     <include>org.springframework.cloud:*</include>
                     <include>io.projectreactor:reactor-core</include>
+                    <include>org.jetbrains.kotlinx:kotlinx-coroutines-core-jvm</include>
                     <include>com.fasterxml.jackson.core:jackson-core</include>
                     <include>io.micrometer:micrometer-core</include>
                     <include>org.springframework:spring-test</include>
                     <include>org.springframework:spring-tx</include>
+                    <include>org.springframework:spring-jdbc</include>
                     <include>net.javacrumbs.shedlock:shedlock-core</include>
                     <include>org.springframework.integration:spring-integration-core</include>
                     <include>com.github.ben-manes.caffeine:caffeine</include>
@@ -283,7 +327,7 @@
           </annotationProcessorPaths>
         </configuration>
         <executions>
-          <!-- The metadata of a test class would hide those of the module from MetadataTest. -->
+          <!-- Metadata generated for test classes would hide the module's own from MetadataTest. -->
           <execution>
             <id>default-testCompile</id>
             <configuration>

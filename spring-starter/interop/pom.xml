@@ -14,7 +14,7 @@
   <artifactId>baton-spring-interop</artifactId>
 
   <name>Baton Spring Interoperability</name>
-  <description>Tests with Spring Cloud Zookeeper and ShedLock, and the code of a page that compares libraries; not
+  <description>Tests with Spring Cloud Zookeeper and ShedLock, and the examples for the library comparison; not
     published</description>
 
   <properties>

@@ -14,7 +14,7 @@
   <artifactId>baton-spring-boot3-starter</artifactId>
 
   <name>Baton Spring Boot 3 Starter</name>
-  <description>The dependency for applications with Spring Boot 3.5</description>
+  <description>Baton starter for Spring Boot 3.5</description>
 
   <properties>
     <baton.module.name>dev.baton.spring.starter3</baton.module.name>
@@ -36,7 +36,7 @@
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-spring-boot</artifactId>
-      <!-- That module names Spring Boot 4, and Gradle would take the highest version. -->
+      <!-- That module depends on Spring Boot 4, and Gradle would pick the highest version. -->
       <exclusions>
         <exclusion>
           <groupId>org.springframework.boot</groupId>

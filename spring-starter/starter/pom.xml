@@ -14,7 +14,7 @@
   <artifactId>baton-spring-boot-starter</artifactId>
 
   <name>Baton Spring Boot Starter</name>
-  <description>The dependency for applications with Spring Boot 4</description>
+  <description>Baton starter for Spring Boot 4</description>
 
   <properties>
     <baton.module.name>dev.baton.spring.starter</baton.module.name>

@@ -110,7 +110,7 @@
       <version>7.10.1</version>
       <scope>test</scope>
     </dependency>
-    <!-- Only for the order of the modules: it writes the class path of the test server. -->
+    <!-- Only for the build order: that module writes the test server's class path. -->
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-spring-versions-server</artifactId>

@@ -12,29 +12,36 @@
   </parent>
 
   <artifactId>baton-container-tests</artifactId>
-  <packaging>pom</packaging>
 
   <name>Baton Container Tests</name>
   <description>Runs the integration tests of baton-testing, which need containers</description>
 
   <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <baton.module.name>dev.baton.testing.containers</baton.module.name>
     <baton.scenarios.skipped>true</baton.scenarios.skipped>
   </properties>
 
   <dependencies>
-    <!-- Only for the order of the build: the image of the tests contains the command line. -->
+    <!-- Only for the build order. The integration tests saturate a small machine, and a container that starts
+         beside them takes so long that sessions expire. They also need the command line, which goes into the image. -->
     <dependency>
       <groupId>dev.baton</groupId>
-      <artifactId>baton-cli</artifactId>
+      <artifactId>baton-integration-tests</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
-      <scope>provided</scope>
+      <scope>test</scope>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.baton</groupId>
+      <artifactId>baton-recipes</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.baton</groupId>
@@ -78,7 +85,7 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For the image of Apache's server. -->
+    <!-- For the Apache ZooKeeper image. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>

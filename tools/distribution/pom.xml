@@ -14,15 +14,16 @@
   <artifactId>baton-distribution</artifactId>
 
   <name>Baton Distribution</name>
-  <description>The archive for operators: server, command line, units, manifests and runbook</description>
+  <description>The archive for operators: server, command line, systemd unit, Helm chart and runbook</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <baton.module.name>dev.baton.distribution</baton.module.name>
+    <fabric8.version>7.3.1</fabric8.version>
   </properties>
 
   <dependencies>
-    <!-- Only for the order of the build: the archive takes the runnable jars of these modules. -->
+    <!-- Only for build ordering: the archive includes the runnable jars of these modules. -->
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-server</artifactId>
@@ -49,11 +50,48 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The schemas that ChartIT validates the rendered chart against. -->
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-model-apps</artifactId>
+      <version>${fabric8.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-model-batch</artifactId>
+      <version>${fabric8.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-model-networking</artifactId>
+      <version>${fabric8.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-model-policy</artifactId>
+      <version>${fabric8.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>openshift-model-monitoring</artifactId>
+      <version>${fabric8.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>certmanager-model</artifactId>
+      <version>${fabric8.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <!-- The module has only the archive and its test. -->
+      <!-- This module contains only the archive and its test. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -61,7 +99,8 @@
           <skipIfEmpty>true</skipIfEmpty>
         </configuration>
       </plugin>
-      <!-- The archive has the pages, but not the sources. So each link that leaves docs becomes a text with the path. -->
+      <!-- The archive contains the docs but not the sources, so links that point outside docs are replaced with
+           plain paths. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
@@ -116,4 +155,27 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>extended</id>
+      <dependencies>
+        <!-- Only for build ordering. The runbook is tested with the shipped timeouts, which are too short while the
+             integration tests saturate a small machine. -->
+        <dependency>
+          <groupId>dev.baton</groupId>
+          <artifactId>baton-integration-tests</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

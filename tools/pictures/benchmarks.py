@@ -1,4 +1,4 @@
-"""The charts from docs/evidence/benchmarks.json, and the places where pages repeat its figures."""
+"""Draws the charts for docs/evidence/benchmarks.json, and updates the pages that quote its numbers."""
 import json
 import re
 
@@ -31,7 +31,7 @@ def peer(row):
 
 
 def bars(y, name, detail, row):
-    """Draws the medians of Baton and its peer from zero, each with the range of its rounds."""
+    """Draws the medians of Baton and its peer on a zero-based axis, each with its range over the rounds."""
     scale = BAR_WIDTH_MAX / max(row["baton"]["max"], row[peer(row)]["max"])
     parts = [line(f"M20 {y}H840"), text(20, y + 23, name, font_weight=600), text(20, y + 42, detail, MUTED, font_size=12.5),
              text(840, y + 33, f"{row['ratio']:.2f}×", font_size=16, font_weight=600, text_anchor="end")]
@@ -61,7 +61,7 @@ def summary(results):
     rows = [("Reads", "1 KiB, 800 in flight, one server", results["getData-1k", "THROUGHPUT"]),
             ("Durable writes", "1 KiB, 800 in flight, one server", results["setData-1k", "THROUGHPUT"]),
             ("Locks", "32 threads, on Apache's server", results[LOCK, "THROUGHPUT"])]
-    title = " ".join(f"{name} a second: Baton {median(row, 'baton')}, {peer(row).capitalize()} {median(row, peer(row))}."
+    title = " ".join(f"{name} per second: Baton {median(row, 'baton')}, {peer(row).capitalize()} {median(row, peer(row))}."
                      for name, _, row in rows)
     return chart("Baton against Apache ZooKeeper and Curator. More is better.", rows, title)
 
@@ -89,15 +89,12 @@ def costs(results):
 
 
 def cells(row):
-    """Returns the cells that both tables of the page have: Baton, its peer, ratio, gate and verdict."""
+    """Returns the cells that both tables of the page have: Baton, its peer and their ratio."""
     def figure(side):
         each = row[side]
         return median(row, side) + (f" ({number(each['min'])}-{number(each['max'])})" if each["rounds"] > 1 else "")
 
-    gate = f"{'>=' if row['metric'] == 'THROUGHPUT' else '<='} {row['gate']:g}" if "gate" in row else ""
-    if row["workload"].startswith("leader-kill"):
-        gate += ", worst <= 500 ms"
-    return [figure("baton"), figure(peer(row)), f"{row['ratio']:.2f}", gate, row.get("verdict", "").lower()]
+    return [figure("baton"), figure(peer(row)), f"{row['ratio']:.2f}"]
 
 
 def table_row(*values):
@@ -115,10 +112,10 @@ def update_page(results, page):
     servers = "".join(
         table_row(row["workload"], METRICS[row["metric"]] + ("" if row["metric"] == "THREADS" else ", " + row["unit"]), *cells(row))
         for row in results.values() if "apache" in row)
-    head = "| workload | metric | Baton | Apache | ratio | gate | |\n|---|---|---:|---:|---:|---:|---|\n"
+    head = "| workload | metric | Baton | Apache | ratio |\n|---|---|---:|---:|---:|\n"
     page = replace_once(re.escape(head) + r"(?:\|.*\n)+", head + servers, page)
-    lock = table_row("Apache", LOCK + ", 1/s", *cells(results[LOCK, "THROUGHPUT"]), "")
-    return replace_once(rf"\| Apache \| {LOCK}.*\n", lock, page)
+    lock = table_row("Apache", LOCK + ", 1/s", *cells(results[LOCK, "THROUGHPUT"])).rstrip()
+    return replace_once(rf"\| Apache \| {LOCK}(?:[^|]*\|){{4}}", lock, page)
 
 
 def update_readme(results, page):

@@ -1,4 +1,4 @@
-"""The drawing of fencing, and those of recipes: znodes on the left, clients on the right."""
+"""The fencing diagram and the recipe diagrams, with znodes on the left and clients on the right."""
 from svg import ABSENT, BAD, BLUE, GOOD, GREEN, GREY, MONO, MUTED, PLAIN, RED, arrow, box, line, picture, text
 
 ZNODE_RIGHT, CLIENT_LEFT = 330, 510
@@ -6,27 +6,29 @@ ZNODE_RIGHT, CLIENT_LEFT = 330, 510
 
 def fencing():
     return picture(
-        "Service A pauses and loses its lock. Service B gets the lock with a larger token."
-        " The database rejects the late write of A.", 316, [
+        "Service A pauses and loses its lock. Service B gets the lock with a larger token, and stores it"
+        " before it reads. The database rejects the late write of A.", 316, [
             text(20, 49, "Service A", font_weight=600),
-            box(110, 26, 200, "holds the lock, token 33", GOOD),
-            box(310, 26, 320, "paused, for example by a full GC", ABSENT),
-            box(630, 26, 210, "continues with token 33", BAD),
+            box(110, 26, 170, "holds the lock, token 33", GOOD),
+            box(280, 26, 270, "paused, for example by a full GC", ABSENT),
+            box(550, 26, 290, "continues with token 33", BAD),
             text(20, 147, "Database", font_weight=600),
             line("M110 142H840"),
-            box(135, 124, 150, "accepts", GOOD),
-            box(445, 124, 150, "accepts", GOOD),
-            box(660, 124, 150, "rejects: 33 < 34", BAD),
+            box(135, 124, 120, "stores 33", GOOD),
+            box(375, 124, 120, "stores 34", GOOD),
+            box(560, 124, 140, "rejects: 33 < 34", BAD),
+            box(730, 124, 110, "accepts", GOOD),
             text(20, 245, "Service B", font_weight=600),
-            box(110, 222, 300, "waits for the lock", PLAIN),
-            box(410, 222, 430, "holds the lock, token 34", GOOD),
-            arrow("M210 62V122", GREEN), text(218, 98, "write, token 33", GREEN),
-            arrow("M520 222V162", GREEN), text(528, 197, "write, token 34", GREEN),
-            arrow("M735 62V122", RED), text(727, 98, "late write, token 33", RED, text_anchor="end"),
-            line("M410 186V221", MUTED, stroke_dasharray="3 3"),
-            text(402, 197, "the session of A expires", MUTED, text_anchor="end", font_size=12.5),
-            text(20, 295, "Each holder gets a larger fencing token."
-                          " The database stores the largest token and rejects smaller ones.", MUTED)])
+            box(110, 222, 240, "waits for the lock", PLAIN),
+            box(350, 222, 490, "holds the lock, token 34", GOOD),
+            arrow("M195 62V122", GREEN), text(203, 98, "token 33, then read", GREEN),
+            arrow("M435 222V162", GREEN), text(443, 197, "token 34, then read", GREEN),
+            arrow("M630 62V122", RED), text(638, 98, "late write, token 33", RED),
+            arrow("M785 222V162", GREEN), text(777, 197, "write, token 34", GREEN, text_anchor="end"),
+            line("M350 186V221", MUTED, stroke_dasharray="3 3"),
+            text(342, 197, "the session of A expires", MUTED, text_anchor="end", font_size=12.5),
+            text(20, 295, "Each holder stores its fencing token before it reads."
+                          " From then on, the database rejects smaller tokens.", MUTED)])
 
 
 def middle(row):
@@ -45,7 +47,7 @@ def tree(row, path, *children):
 
 
 def client(row, words, style, owns=(), waits_for=()):
-    """Draws a client. It owns the ephemeral znodes in some rows, and waits for a change of those in others."""
+    """Draws a client that owns the ephemeral znodes in some rows, and watches those in others."""
     return ([line(f"M{CLIENT_LEFT} {middle(row)}L{ZNODE_RIGHT} {middle(to)}", MUTED, stroke_dasharray="3 3") for to in owns]
             + [arrow(f"M{CLIENT_LEFT} {middle(row) + 8 * sign(to - row)}L{ZNODE_RIGHT + 2} {middle(to) - 8 * sign(to - row)}", BLUE)
                for to in waits_for]

@@ -1,4 +1,4 @@
-"""The colours and shapes that all pictures share. A picture has its own background, so it suits light and dark pages."""
+"""The colours and shapes that all images share. Each image has its own background, so it suits light and dark pages."""
 from html import escape
 
 WIDTH = 860
@@ -37,7 +37,7 @@ def arrow(path, colour):
 
 
 def picture(title, height, parts, background="#ffffff"):
-    """Returns the text of a file. The title describes the picture for readers who cannot see it."""
+    """Returns a complete SVG document. The title is the image's text alternative."""
     heads = [element("marker", element("path", d="M0 0L10 5L0 10z", fill=colour), id=f"head-{colour[1:]}",
                      viewBox="0 0 10 10", refX=9, refY=5, markerWidth=7, markerHeight=7, orient="auto")
              for colour in (GREEN, RED, BLUE) if any(f"#head-{colour[1:]}" in part for part in parts)]

@@ -9,7 +9,7 @@ SLOWDOWN = 4
 SECONDS_AT_THE_END = 15
 SECONDS_BEFORE_THE_REPLAY = 4
 
-# The program prints no colours. These help the reader to find the faults.
+# The program's output has no colours. These are added to make the faults stand out.
 COLOURS = {"$ ": "#79c0ff", "leader killed": "#e3b341", "cut off": "#e3b341", "still holds": "#56d364", "REFUSED": "#ff7b72"}
 
 
@@ -22,7 +22,7 @@ def replay(file):
         rows += [(shown, words) for words in textwrap.wrap(output, width) or [""]]
     duration = rows[-1][0] + SECONDS_AT_THE_END
 
-    # The picture begins with all rows, and a viewer without animations stays there.
+    # The first frame shows all rows, so that viewers that cannot animate show the full output.
     rules, parts = [], []
     for index, (seconds, words) in enumerate(rows):
         if words:

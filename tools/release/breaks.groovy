@@ -1,4 +1,4 @@
-// Fails the build if japicmp found a break that the first section of CHANGELOG.md does not name.
+// Fails the build if japicmp found a breaking change that the first section of CHANGELOG.md does not list.
 // japicmp runs this script for each module with public packages, and passes the compared classes as jApiClasses.
 import japicmp.model.JApiChangeStatus
 

@@ -38,7 +38,7 @@
   </scm>
 
   <properties>
-    <!-- The public address of this repository, as in https://example.org/owner/baton. A release needs it. -->
+    <!-- The public URL of this repository, such as https://example.org/owner/baton. Required for a release. -->
     <baton.repository.url></baton.repository.url>
     <!-- A module that is not published sets this to true. -->
     <maven.deploy.skip>false</maven.deploy.skip>
@@ -126,7 +126,7 @@
               </execution>
             </executions>
           </plugin>
-          <!-- A published POM is complete: it has no parent, no properties and no dependencies of tests. -->
+          <!-- Published POMs are self-contained: they have no parent, properties or test dependencies. -->
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>
@@ -145,7 +145,7 @@
               </execution>
             </executions>
           </plugin>
-          <!-- It takes the key from the variables MAVEN_GPG_KEY and MAVEN_GPG_PASSPHRASE. -->
+          <!-- Reads the key from the environment variables MAVEN_GPG_KEY and MAVEN_GPG_PASSPHRASE. -->
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-gpg-plugin</artifactId>
@@ -163,7 +163,7 @@
               </execution>
             </executions>
           </plugin>
-          <!-- No published POM needs this one. -->
+          <!-- Not deployed: no published POM refers to this one. -->
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-deploy-plugin</artifactId>

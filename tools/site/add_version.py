@@ -1,6 +1,6 @@
 """add_version.py SITE VERSION DIRECTORY: moves the site of one version into the directory with all versions.
 
-It lists the versions for the menu of each page, and lets the first page lead to the newest release.
+It also writes the list for the version selector, and redirects the site root to the latest release.
 """
 import json
 import re

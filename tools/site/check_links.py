@@ -1,6 +1,6 @@
-"""check_links.py SITE: fails if a link in the HTML files of a folder leads to no file in it, or to no anchor.
+"""check_links.py SITE: fails if a link in the folder's HTML files points to a missing file or anchor.
 
-It follows no link to another site.
+External links are not checked.
 """
 import os
 import sys

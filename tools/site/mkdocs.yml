@@ -29,7 +29,7 @@ theme:
     - search.highlight
 extra:
   version:
-    provider: mike # This names the format of versions.json, which add_version.py writes.
+    provider: mike # Selects the format of versions.json, which add_version.py writes.
 extra_css: [site.css]
 
 markdown_extensions:
@@ -37,7 +37,7 @@ markdown_extensions:
   - tables
   - toc:
       permalink: true
-      slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}} # the anchors of GitHub
+      slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}} # same anchors as GitHub
   - pymdownx.highlight
   - pymdownx.magiclink
   - pymdownx.superfences:

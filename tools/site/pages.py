@@ -1,8 +1,9 @@
 """Gives MkDocs the Markdown pages of the repository, which are written for GitHub.
 
 Each page keeps its path, so the links between pages work in both places. docs/README.md defines the navigation.
-A link to a source file leads to the repository. While the repository has no address, the site shows the file itself.
+Links to source files point to the repository or, as long as it has no public URL, to a page that shows the file.
 """
+import itertools
 import os
 import posixpath
 import re
@@ -20,19 +21,19 @@ REVISION = "HEAD" if VERSION.endswith("-SNAPSHOT") else "v" + VERSION
 CONTENTS = "docs/README.md"
 ICON = "reference-server/src/main/resources/dev/baton/server/console/icon.svg"
 
-# Matches code, too, so that no text in code counts as a link. Only a link has the group "target".
+# Also matches code, so that text inside code is not mistaken for a link. Only links set the group "target".
 CODE_OR_LINK = re.compile(r"(?ms)^ *```.*?^ *```|`[^`\n]*`|\]\((?![a-z]+:|#)(?P<target>[^)\s#]+)(?P<anchor>#[^)\s]*)?\)")
 LIST_ITEM = re.compile(r"([-*]|\d+\.) +")
 
 
 def read(path):
-    """Returns a page with the version of the site. Only the changelog speaks of the snapshot itself."""
+    """Substitutes the site's version into a page. Only the changelog keeps its references to the snapshot."""
     text = (ROOT / path).read_text(encoding="utf-8")
     return text if path == "CHANGELOG.md" else text.replace(SNAPSHOT, VERSION)
 
 
 def files_below(folder):
-    """Returns the paths of the files in a folder and below it, without those that builds create."""
+    """Returns the paths of all files under a folder, excluding build output."""
     found = []
     for parent, folders, names in os.walk(ROOT / folder):
         folders[:] = [name for name in folders if name != "target" and not name.startswith(".")]
@@ -41,7 +42,7 @@ def files_below(folder):
 
 
 def resolve(page, target):
-    """Returns the path in the repository that a link leads to. A folder with a README stands for that page."""
+    """Resolves a link to a path in the repository. A folder with a README resolves to that page."""
     path = posixpath.normpath(posixpath.join(posixpath.dirname(page), target))
     if path.startswith("..") or not (ROOT / path).exists():
         raise PluginError(f"dead link in {page}: {target}")
@@ -61,7 +62,7 @@ def is_picture(path):
 
 
 def find_files():
-    """Returns the pages in the root and in docs, and all that their links reach."""
+    """Returns the pages in the root and in docs, and everything reachable from them through links."""
     found = sorted(page.name for page in ROOT.glob("*.md")) + [path for path in files_below("docs") if is_page(path)]
     for path in found:
         if is_page(path):
@@ -70,7 +71,7 @@ def find_files():
 
 
 def navigation(pages):
-    """Makes a tab of each heading in docs/README.md, and a group of each line that ends with a colon."""
+    """Turns each heading in docs/README.md into a tab, and each line that ends with a colon into a group."""
     left = [page for page in pages if page not in ("README.md", CONTENTS)]
     listed = links(CONTENTS, read(CONTENTS))
 
@@ -148,7 +149,7 @@ def in_python_markdown(text):
         margins = [margin for margin in margins if margin <= indent]
         item = LIST_ITEM.match(content)
         if item and not was_in_list and item[1] not in ("-", "*", "1.") and lines and lines[-1]:
-            item = None  # A sentence continues with a number.
+            item = None  # Not a list item, just a continuation line that starts with a number.
         if is_fence or (item and (after_block or not was_in_list)):
             lines.append("")
         if content.startswith("|"):
@@ -183,8 +184,23 @@ def on_files(files, config):
     config.repo_name = "Source code"
 
 
+def readable_table(table):
+    """Keeps a table within the page.
+
+    Five columns with long names leave no room for a description, so site.css shows each row of such a table as a block.
+    In other tables, long names may wrap after a dot or a slash.
+    """
+    titles = re.findall(r"<th\b[^>]*>([^<]*)</th>", table)
+    if len(titles) < 5 or titles[-1] != "description":
+        return re.sub(r"(?<=<code>)[^<]{40,}", lambda code: re.sub(r"(?<=\w[./])(?=\w)", "<wbr>", code[0]), table)
+    labels = itertools.cycle(titles)
+    labeled = re.sub(r"<td\b", lambda cell: f'<td data-label="{next(labels)}"', table)
+    return labeled.replace("<table>", '<table class="records">')
+
+
 def on_page_content(html, page, **_):
-    """Loads Mermaid only on the pages that have a diagram."""
+    """Adapts wide tables, and loads Mermaid only on the pages that have a diagram."""
+    html = re.sub(r"(?s)<table>.*?</table>", lambda table: readable_table(table[0]), html)
     if 'class="mermaid"' not in html:
         return html
     return html + f'<script src="{posixpath.relpath("assets/mermaid.js", page.url or ".")}"></script>'

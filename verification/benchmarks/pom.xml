@@ -141,7 +141,7 @@
             <configuration>
               <outputFile>${project.basedir}/target/benchmarks.jar</outputFile>
               <filters combine.children="append">
-                <!-- Libraries of the other side have this file, too; one is enough. -->
+                <!-- Several of the bundled libraries contain this file; one copy is enough. -->
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>

@@ -22,7 +22,8 @@
   </properties>
 
   <dependencies>
-    <!-- Only for the order of the build: the test's Maven must not download a library while this build downloads it. -->
+    <!-- Only for build ordering: the Maven started by the test must not download a library at the same time as this
+         build. -->
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-cli</artifactId>
@@ -56,7 +57,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The example of the README runs on both servers. -->
+    <!-- The README example runs against both servers. -->
     <dependency>
       <groupId>dev.baton</groupId>
       <artifactId>baton-testing</artifactId>

@@ -2,107 +2,241 @@
 # Starts, stops and examines the server with the commands of Apache ZooKeeper's script of this name.
 #
 #   zkServer.sh [--config DIR] {start-foreground|start|stop|restart|status|version|print-cmd} [FILE] [OPTION...]
-set -e
-. "$(dirname "$0")/zkEnv.sh"
+ZOOBINDIR=$(dirname "$(readlink -f "$0")")
+# shellcheck source=reference-server/image/bin/zkEnv.sh
+. "$ZOOBINDIR/zkEnv.sh"
 
-command=${1:-}
+START_SECONDS_MAX=10
+STOP_SECONDS_MAX=60
+
+action=${1:-}
 [ $# -eq 0 ] || shift
-file=
+from_variables=$in_image
 case "${1:-}" in
-    '' | -*) ;;
+    '' | -*) [ "$ZOOCFG" = "$ZOOCFGDIR/zoo.cfg" ] || from_variables=false ;;
     *)
-        file=$1
+        ZOOCFG=$(config_path "$1")
+        from_variables=false
         shift
         ;;
 esac
-
-# Without a file, the server reads the variables of the container. It creates zoo.cfg and myid if they are missing.
-if [ -n "$file" ] || [ -n "${ZOOCFG:-}" ]; then
-    set -- "$(config_file "$file")" "$@"
-else
+if $from_variables; then
+    # The server reads the variables of the container, and creates zoo.cfg and myid if they are missing.
+    export ZOO_CONF_DIR="$ZOOCFGDIR"
     set -- --environment "$@"
+else
+    set -- "$ZOOCFG" "$@"
 fi
-pid_file=${ZOOPIDFILE:-${ZOO_DATA_DIR:-/data}/zookeeper_server.pid}
+
+# Monitoring scripts look for the name of Apache's main class with jps or pgrep. Only the release jars have that class.
+main=dev.baton.server.main.BatonServerMain
+[ ! -e "$ZOOKEEPER_PREFIX/lib/baton.jar" ] || main=org.apache.zookeeper.server.quorum.QuorumPeerMain
 
 heap=-XX:MaxRAMPercentage=70
 [ -z "${ZK_SERVER_HEAP:-}" ] || heap=-Xmx${ZK_SERVER_HEAP}m
-# Java warns of an archive of classes that does not fit the operator's flags. It works without the archive, too.
-flags="$heap -XX:+ExitOnOutOfMemoryError -Xlog:cds=off,cds+dynamic=off"
-[ -z "${JMXPORT:-}" ] || flags="$flags -Dcom.sun.management.jmxremote.port=$JMXPORT\
- -Dcom.sun.management.jmxremote.authenticate=${JMXAUTH:-false} -Dcom.sun.management.jmxremote.ssl=${JMXSSL:-false}"
+# Java warns if the CDS archive does not match the operator's flags. It works without the archive, too.
+flags="$heap -XX:+ExitOnOutOfMemoryError -Xlog:cds=off,cds+dynamic=off --enable-native-access=ALL-UNNAMED"
+if [ "${JMXDISABLE:-false}" = false ]; then
+    jmx=-Dcom.sun.management.jmxremote
+    if [ -n "${JMXPORT:-}" ]; then
+        flags="$flags $jmx.port=$JMXPORT $jmx.authenticate=${JMXAUTH:-false} $jmx.ssl=${JMXSSL:-false}"
+        flags="$flags${JMXHOSTNAME:+ -Djava.rmi.server.hostname=$JMXHOSTNAME}"
+    elif [ -n "${JMXLOCALONLY:-}" ]; then
+        flags="$flags $jmx $jmx.local.only=$JMXLOCALONLY"
+    fi
+fi
 [ -z "${ZOO_DATADIR_AUTOCREATE_DISABLE:-}" ] || flags="$flags -Dzookeeper.datadir.autocreate=false"
-# This path can contain spaces, so it is no part of the flags.
-options=
-[ ! -e "$ZOO_CONF_DIR/jvm.options" ] || options=@$ZOO_CONF_DIR/jvm.options
-# The operator's flags come last, so that they override the others.
 own_flags="${SERVER_JVMFLAGS:-} ${JVMFLAGS:-}"
 
-# Returns whether the process of the pid file is the server that 'start' has started. After a reboot, another process can
-# have its number.
+# shellcheck disable=SC3028
+log_name=zookeeper-${USER:-}-server-${HOSTNAME:-$(uname -n)}
+output=$ZOO_LOG_DIR/$log_name.out
+mark=
+
+# Runs "$1 java ..." with the server's command line. The other arguments are passed to the server.
+run_server() {
+    launcher=$1
+    shift
+    # The operator's flags come last, so that they override the others. Paths stay separate because of spaces.
+    # shellcheck disable=SC2086
+    set -- $own_flags -cp "$CLASSPATH" "$main" "$@"
+    [ ! -e "$ZOOCFGDIR/jvm.options" ] || set -- "@$ZOOCFGDIR/jvm.options" "$@"
+    [ ! -e "$ZOOCFGDIR/logback.xml" ] || set -- "-Dlogback.configurationFile=$ZOOCFGDIR/logback.xml" \
+        "-Dzookeeper.log.dir=$ZOO_LOG_DIR" "-Dzookeeper.log.file=${ZOO_LOG_FILE:-$log_name.log}" "$@"
+    # shellcheck disable=SC2086
+    $launcher "$JAVA" ${mark:+"$mark"} "$SHARED_CLASSES" $flags "$@"
+}
+
+print_quoted() {
+    printf '%s\n' "$@" | sed -e 's/["$`\\]/\\&/g' -e 's/.*/"&"/' | tr '\n' ' '
+    echo
+}
+
+# The small test image has a CDS archive, but not this script.
+archive_classes() {
+    # shellcheck source=tools/cli/bin/class-archive.sh
+    [ ! -e "$ZOOBINDIR/class-archive.sh" ] || . "$ZOOBINDIR/class-archive.sh"
+}
+
+# Sets pid_file. Like Apache's, it is in dataDir, where service managers and the previous server's script expect it.
+find_pid_file() {
+    pid_file=${ZOOPIDFILE:-}
+    if [ -z "$pid_file" ]; then
+        [ -r "$ZOOCFG" ] || fail "Cannot read $ZOOCFG, which names the directory of the pid file."
+        data_dir=$(config_value dataDir)
+        pid_file=${data_dir:-data}/zookeeper_server.pid
+    fi
+}
+
+# Returns whether the process in the pid file is this server. After a reboot, another process can have its PID, even
+# another server on this machine.
 is_running() {
-    [ -f "$pid_file" ] || return 1
-    pid=$(cat "$pid_file")
-    line=$(tr '\0' ' ' 2>/dev/null <"/proc/$pid/cmdline") || line=$(ps -o args= -p "$pid" 2>/dev/null) || return 1
+    pid=$(cat "$pid_file" 2>/dev/null) || return 1
+    line=$(tr '\0' ' ' 2>/dev/null <"/proc/$pid/cmdline") || line=$(ps -ww -o args= -p "$pid" 2>/dev/null) || return 1
     case " $line " in
-        *" $MARK "*) return 0 ;;
+        *" $(mark_of_pid_file) "*) return 0 ;;
+        *" -Dbaton.pidfile="*) return 1 ;;
+        # Apache's script has started this server, which is about to be replaced.
+        *QuorumPeerMain*) return 0 ;;
         *) return 1 ;;
     esac
 }
-MARK=-Dbaton.pidfile=$pid_file
 
-# The small image of the tests has an archive of classes, but not this script.
-archive_classes() {
-    [ ! -e "$home/bin/class-archive.sh" ] || . "$home/bin/class-archive.sh"
+mark_of_pid_file() {
+    echo "-Dbaton.pidfile=$(readlink -f "$(dirname "$pid_file")")/${pid_file##*/}"
 }
 
-case "$command" in
+# Waits for a fifth of a second. Returns false instead once the caller has waited for $1 seconds.
+keep_waiting() {
+    rounds=$((rounds + 1))
+    [ "$rounds" -le $(($1 * 5)) ] && sleep 0.2
+}
+
+start() {
+    if $from_variables && [ ! -e "$ZOOCFG" ]; then
+        # shellcheck disable=SC2086
+        "$JAVA" "$SHARED_CLASSES" $TOOL_FLAGS -jar "$JAR" --write-config || exit
+    fi
+    find_pid_file
+    printf 'Starting zookeeper ... '
+    if is_running; then
+        echo "already running as process $pid."
+        exit 1
+    fi
+    pid_dir=$(dirname "$pid_file")
+    if [ -z "${ZOOPIDFILE:-}" ] && [ ! -d "$pid_dir" ]; then
+        if [ -n "${ZOO_DATADIR_AUTOCREATE_DISABLE:-}" ]; then
+            echo "FAILED TO START"
+            fail "The data directory $pid_dir is missing. Check whether its disk is mounted, or run zkServer-initialize.sh."
+        fi
+        # The server would also create its data directory for the owner only.
+        (umask 077 && mkdir -p "$pid_dir") || true
+    fi
+    # Checking first avoids a running server that "stop" cannot find.
+    if ! mkdir -p "$pid_dir" || ! printf '' >"$pid_file"; then
+        echo "FAILED TO WRITE PID"
+        exit 1
+    fi
+    if ! mkdir -p "$ZOO_LOG_DIR" || ! printf '' >"$output"; then
+        start_failed
+    fi
+    archive_classes
+    mark=$(mark_of_pid_file)
+    # This does the same as nohup, which a small busybox lacks.
+    (trap '' HUP && run_server exec "$@") >>"$output" 2>&1 </dev/null &
+    server=$!
+    if ! printf %s "$server" >"$pid_file"; then
+        kill "$server"
+        echo "FAILED TO WRITE PID"
+        exit 1
+    fi
+    # A server that reads much data, or logs elsewhere, counts as started if it is still running after this time.
+    rounds=0
+    until grep -q ' listening address=' "$output"; do
+        keep_waiting $START_SECONDS_MAX || break
+        kill -0 "$server" 2>/dev/null || start_failed
+    done
+    echo STARTED
+}
+
+start_failed() {
+    echo "FAILED TO START"
+    rm -f "$pid_file"
+    [ ! -f "$output" ] || tail -n 20 "$output" >&2
+    exit 1
+}
+
+stop() {
+    find_pid_file
+    printf 'Stopping zookeeper ... '
+    if [ ! -e "$pid_file" ]; then
+        if [ -d "$(dirname "$pid_file")" ] && [ ! -x "$(dirname "$pid_file")" ]; then
+            stop_failed "Cannot look for $pid_file. Run this command as the user of the server."
+        fi
+        echo "no zookeeper to stop (could not find file $pid_file)"
+        return
+    fi
+    [ -r "$pid_file" ] || stop_failed "Cannot read $pid_file. Run this command as the user of the server."
+    if ! is_running; then
+        echo "no zookeeper to stop (process $pid of $pid_file is not a running server)"
+        rm -f "$pid_file"
+        return
+    fi
+    kill "$pid" || stop_failed "Cannot send a signal to process $pid. Run this command as the user of the server."
+    rounds=0
+    while is_running; do
+        keep_waiting $STOP_SECONDS_MAX || stop_failed "Process $pid is still running after $STOP_SECONDS_MAX seconds."
+    done
+    rm -f "$pid_file"
+    echo STOPPED
+}
+
+stop_failed() {
+    echo "FAILED TO STOP"
+    fail "$1"
+}
+
+status() {
+    set -- dev.baton.server.main.HealthProbe "$ZOOCFG"
+    case ${CLIENT_JVMFLAGS:-} in
+        *-Dzookeeper.ssl.*) set -- "$@" --tls ;;
+    esac
+    # System properties can be part of the configuration. JMX, agents and log files belong to the running server.
+    properties=
+    for flag in $(grep -s '^-D[^ ]*$' "$ZOOCFGDIR/jvm.options") $own_flags ${CLIENT_JVMFLAGS:-}; do
+        case $flag in
+            -Dcom.sun.management.* | -Dlogback.*) ;;
+            -D*) properties="$properties $flag" ;;
+        esac
+    done
+    # shellcheck disable=SC2086
+    "$JAVA" "$SHARED_CLASSES" $TOOL_FLAGS $properties -cp "$CLASSPATH" "$@" || {
+        echo "Error contacting service. It is probably not running."
+        exit 1
+    }
+}
+
+case "$action" in
+    start | start-foreground | stop | restart | status) echo "Using config: $ZOOCFG" >&2 ;;
+esac
+case "$action" in
     start-foreground)
         archive_classes
-        # The flags are separate words.
-        # shellcheck disable=SC2086
-        exec "$JAVA" "$SHARED_CLASSES" $flags ${options:+"$options"} $own_flags -jar "$JAR" "$@"
+        [ -n "${ZOO_NOEXEC:-}" ] || run_server exec "$@"
+        run_server command "$@"
         ;;
-    start)
-        if is_running; then
-            echo "already running as process $(cat "$pid_file")"
-            exit 1
-        fi
-        mkdir -p "${ZOO_LOG_DIR:-/logs}"
-        archive_classes
-        # shellcheck disable=SC2086
-        nohup "$JAVA" "$MARK" "$SHARED_CLASSES" $flags ${options:+"$options"} $own_flags -jar "$JAR" "$@" \
-            >"${ZOO_LOG_DIR:-/logs}/zookeeper.out" 2>&1 </dev/null &
-        echo $! >"$pid_file"
-        sleep 1
-        is_running || { echo "FAILED TO START"; exit 1; }
-        echo "Starting zookeeper ... STARTED"
-        ;;
-    stop)
-        if is_running; then
-            kill "$pid"
-            while is_running; do sleep 0.2; done
-        fi
-        rm -f "$pid_file"
-        echo "Stopping zookeeper ... STOPPED"
-        ;;
+    start) start "$@" ;;
+    stop) stop ;;
     restart)
-        "$0" stop
-        exec "$0" start ${file:+"$file"}
+        stop
+        start "$@"
         ;;
-    status)
-        # shellcheck disable=SC2086
-        "$JAVA" "$SHARED_CLASSES" $TOOL_FLAGS -cp "$JAR" dev.baton.server.main.HealthProbe "$(config_file "$file")" || {
-            echo "Error contacting service. It is probably not running."
-            exit 1
-        }
-        ;;
+    status) status ;;
     version)
         # shellcheck disable=SC2086
         exec "$JAVA" "$SHARED_CLASSES" $TOOL_FLAGS -jar "$JAR" --version
         ;;
-    print-cmd) echo "$JAVA $SHARED_CLASSES $flags $options $own_flags -jar $JAR $*" ;;
-    *)
-        echo "Usage: $0 [--config DIR] {start|start-foreground|stop|version|restart|status|print-cmd} [FILE]" >&2
-        exit 1
-        ;;
+    print-cmd) run_server print_quoted "$@" ;;
+    print-classpath) echo "CLASSPATH=$CLASSPATH" ;;
+    *) fail "Usage: $0 [--config DIR] {start|start-foreground|stop|version|restart|status|print-cmd} [FILE]" ;;
 esac

@@ -22,6 +22,12 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.baton</groupId>
+      <artifactId>baton-testing-shaded</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.projectreactor</groupId>
       <artifactId>reactor-core</artifactId>
       <scope>test</scope>
@@ -29,6 +35,16 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-webflux</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.persistence</groupId>
+      <artifactId>jakarta.persistence-api</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jetbrains.kotlinx</groupId>
+      <artifactId>kotlinx-coroutines-core-jvm</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -54,14 +70,12 @@
                   <includes>
                     <include>**/ClosedPort.java</include>
                     <include>**/annotation/*.java</include>
+                    <include>**/BaseInAnotherPackage.java</include>
+                    <include>**/Reminders.java</include>
                     <include>**/*AutoConfigurationTest.java</include>
                     <include>**/FailureAnalysesTest.java</include>
                     <include>**/BatonMetricsTest.java</include>
                   </includes>
-                  <excludes>
-                    <!-- It runs a server in the application, which needs Netty 4.2. -->
-                    <exclude>**/BatonEmbeddedAutoConfigurationTest.java</exclude>
-                  </excludes>
                 </resource>
               </resources>
             </configuration>
@@ -82,6 +96,7 @@
             <configuration>
               <sources>
                 <source>${project.build.directory}/shared-tests</source>
+                <source>${project.basedir}/src/test/java</source>
               </sources>
             </configuration>
           </execution>
@@ -91,7 +106,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- There are the recorded failure analyses. -->
+          <!-- For the recorded failure analyses. -->
           <workingDirectory>${project.basedir}/../../boot</workingDirectory>
         </configuration>
       </plugin>

@@ -14,7 +14,7 @@
   <artifactId>baton-spring-versions-server</artifactId>
 
   <name>Baton Spring Versions: Server</name>
-  <description>Writes the class path of the test server, which needs Netty 4.2 also if the application has 4.1</description>
+  <description>Writes the class path of the test server, which needs Netty 4.2 even if the application uses 4.1</description>
 
   <dependencies>
     <dependency>

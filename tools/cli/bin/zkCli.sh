@@ -1,32 +1,80 @@
 #!/bin/sh
 # Accepts the arguments of ZooKeeper's zkCli.sh, for example: zkCli.sh -server zk1:2181 ls /
 # Without a command it starts the shell.
-FILE=
+ZOOBINDIR=$(dirname "$(readlink -f "$0")")
+# The archive and the image have this file, but a source tree does not.
+# shellcheck source=reference-server/image/bin/zkEnv.sh
+[ ! -e "$ZOOBINDIR/zkEnv.sh" ] || . "$ZOOBINDIR/zkEnv.sh"
+
+client_file=
 while [ $# -gt 0 ]; do
     case $1 in
-        -server) export BATON_CONNECT="$2"; shift 2 ;;
-        -client-configuration) FILE=$2; shift 2 ;;
-        -timeout) shift 2 ;;
-        -r) export BATON_READ_ONLY=true; shift ;;
-        -waitforconnection) shift ;;
+        -server) export BATON_CONNECT="${2:?-server needs host:port}" && shift ;;
+        -client-configuration) client_file=${2:?-client-configuration needs a file} && shift ;;
+        -timeout) : "${2:?-timeout needs milliseconds}" && shift ;;
+        -r) export BATON_READ_ONLY=true ;;
+        -waitforconnection) ;;
         *) break ;;
     esac
+    shift
 done
-
-# Sets the variable $2 to the value of the setting $1 of ZooKeeper's client, if there is one.
-use() {
-    VALUE=$({
-        [ -z "$FILE" ] || cat "$FILE"
-        printf '%s\n' ${CLIENT_JVMFLAGS:-} | sed 's/^-D//'
-    } | sed -n "s/^zookeeper\.$1 *= *//p" | tail -n 1)
-    [ -z "$VALUE" ] || export "$2=$VALUE"
-}
-if [ -n "$FILE${CLIENT_JVMFLAGS:-}" ]; then
-    use client.secure BATON_TLS
-    use ssl.trustStore.location BATON_TLS_TRUST
-    use ssl.trustStore.password BATON_TLS_TRUST_PASSWORD
-    use ssl.keyStore.location BATON_TLS_CERTIFICATE
-    use ssl.keyStore.password BATON_TLS_PASSWORD
+if [ -n "$client_file" ] && [ ! -r "$client_file" ]; then
+    echo "Cannot read $client_file." >&2
+    exit 2
 fi
+flags="${CLIENT_JVMFLAGS:-} ${JVMFLAGS:-}"
+
+# Prints a setting of ZooKeeper's client. As in that client, the file overrides the system properties.
+setting() {
+    {
+        # shellcheck disable=SC2086
+        printf '%s\n' $flags | sed -n 's/^-D//p'
+        [ -z "$client_file" ] || cat "$client_file"
+    } | sed -n -e 's/[[:space:]]*$//' -e "s/^[[:space:]]*$1[[:space:]]*[=:][[:space:]]*//p" | tail -n 1
+}
+
+# Exports the variable $2 with the value of the setting zookeeper.$1, if there is one.
+use() {
+    value=$(setting "zookeeper.$1")
+    [ -z "$value" ] || export "$2=$value"
+}
+
+# Like use, for a password that can also be in a file.
+use_password() {
+    use "$1" "$2"
+    value=$(setting "zookeeper.$1Path")
+    if [ -n "$value" ]; then
+        value=$(cat "$value") || exit 2
+        export "$2=$value"
+    fi
+}
+
+if [ -n "$client_file${CLIENT_JVMFLAGS:-}${JVMFLAGS:-}" ]; then
+    use client.secure BATON_TLS
+    # JVMFLAGS also applies to the server, so the stores that it names mean nothing unless the client uses TLS.
+    if [ "${BATON_TLS:-false}" != false ]; then
+        use ssl.trustStore.location BATON_TLS_TRUST
+        use_password ssl.trustStore.password BATON_TLS_TRUST_PASSWORD
+        use ssl.keyStore.location BATON_TLS_CERTIFICATE
+        use_password ssl.keyStore.password BATON_TLS_PASSWORD
+    fi
+    jaas=$(setting java.security.auth.login.config)
+    section=$(setting zookeeper.sasl.clientconfig)
+    if [ -n "$jaas" ] && [ "$(setting zookeeper.sasl.client)" != false ] &&
+        grep -Eqs "(^|[[:space:];])${section:-Client}[[:space:]]*(\{|\$)" "$jaas"; then
+        echo "Warning: this shell does not support SASL, and does not log in with $jaas." \
+            "Set BATON_AUTH=digest:USER:PASSWORD, or use a client certificate." >&2
+    fi
+fi
+
+# The remaining flags may choose a garbage collector or start an agent, which would conflict with the server or the tool.
+java_flags=${ZK_CLIENT_HEAP:+-Xmx${ZK_CLIENT_HEAP}m}
+for flag in $flags; do
+    case $flag in
+        -Djava.net.* | -Djavax.net.*) java_flags="$java_flags $flag" ;;
+    esac
+done
+export BATON_JAVA_OPTS="$java_flags ${BATON_JAVA_OPTS:-}"
+
 [ $# -gt 0 ] || set -- shell
-exec "$(dirname "$(readlink -f "$0")")/baton" "$@"
+exec "$ZOOBINDIR/baton" "$@"

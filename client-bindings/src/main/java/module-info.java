@@ -1,13 +1,17 @@
-/** Connects the client and the recipes to Jackson and Micrometer. Each class needs only the library that it is for. */
-@SuppressWarnings({"requires-automatic", "requires-transitive-automatic"}) // Micrometer has no descriptors
+/** JDBC, Jackson and Micrometer integrations for the client and the recipes. Each class needs only its own library. */
+@SuppressWarnings({"requires-automatic", "requires-transitive-automatic"}) // Micrometer has no module descriptors
 module dev.baton.bindings {
     requires transitive dev.baton.client;
     requires static transitive dev.baton.recipes;
-    requires static transitive com.fasterxml.jackson.databind;
+    requires static transitive java.sql;
+    // Not transitive, or an application would need both versions of Jackson to compile.
+    requires static com.fasterxml.jackson.databind;
+    requires static tools.jackson.databind;
     requires static transitive micrometer.core;
     requires static transitive micrometer.observation;
     requires static org.jspecify;
 
+    exports dev.baton.bindings.jdbc;
     exports dev.baton.bindings.json;
     exports dev.baton.bindings.metrics;
 }

@@ -1,5 +1,5 @@
-/** The client. Programs see its API; the recipes also see the hooks that they need. */
-@SuppressWarnings("module") // the modules of the recipes and of the test kit are built later
+/** The Baton client. Exports its API to everyone, and its internal hooks only to Baton's own modules. */
+@SuppressWarnings("module") // the recipes and test kit modules are built later
 module dev.baton.client {
     requires transitive dev.baton.wire;
     requires com.github.benmanes.caffeine;

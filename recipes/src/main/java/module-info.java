@@ -1,9 +1,8 @@
-/** Locks, leaders and the other recipes: their API, without state machines and drivers. */
-@SuppressWarnings("module") // the build has no starter yet when it compiles this module
+/** Distributed locks, leader election and the other recipes. The state machines and drivers are not part of the API. */
+@SuppressWarnings("module") // the starter module has not been built yet when this module is compiled
 module dev.baton.recipes {
     requires transitive dev.baton.client;
     requires com.fasterxml.jackson.core;
-    requires com.github.benmanes.caffeine;
     requires org.slf4j;
     requires static com.google.errorprone.annotations;
     requires static org.jspecify;

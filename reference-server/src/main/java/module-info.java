@@ -1,5 +1,5 @@
 /** The server, as a program and for embedding. */
-// The Prometheus library has no descriptors, and the module of the test kit is built later.
+// Suppressed because some dependencies are automatic modules, and the test kit's module is built later.
 @SuppressWarnings({"requires-automatic", "module"})
 module dev.baton.server {
     requires transitive dev.baton.server.core;
@@ -13,7 +13,6 @@ module dev.baton.server {
     requires io.netty.handler;
     requires io.netty.transport;
     requires io.netty.transport.classes.epoll;
-    requires io.netty.transport.classes.io_uring;
     requires io.netty.transport.unix.common;
     requires java.management;
     requires java.security.jgss;

@@ -35,6 +35,20 @@ tests:
       - {expr: *firing, eval_time: 6m, exp_samples: []}
       - {expr: *firing, eval_time: 8m, exp_samples: [{labels: '{alertname="MemberUnreachable"}', value: 1}]}
       - {expr: *firing, eval_time: 11m, exp_samples: [{labels: '{alertname="MemberUnreachable"}', value: 1}, {labels: '{alertname="FollowerBehind"}', value: 1}]}
+  - name: the leader misses a member about which a follower knows nothing
+    interval: 1m
+    input_series:
+      - {series: 'baton_member_reachable{job="zk",instance="2",member="1"}', values: NaN NaN NaN NaN NaN}
+      - {series: 'baton_member_reachable{job="zk",instance="3",member="1"}', values: 0x4}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 3m, exp_samples: [{labels: '{alertname="MemberUnreachable"}', value: 1}]}
+  - name: members disagree about their data while nobody writes
+    interval: 1m
+    input_series:
+      - {series: 'digest_mismatches_count{job="zk",instance="1"}', values: 0x20}
+      - {series: 'baton_condition{job="zk",instance="1",condition="data-differs"}', values: 1x20}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 20m, exp_samples: [{labels: '{alertname="DataDiffers"}', value: 1}]}
   - name: only one of two members misses a third
     interval: 1m
     input_series:
@@ -68,8 +82,8 @@ tests:
   - name: the disk is slow
     interval: 1m
     input_series:
-      - {series: 'fsynctime{job="zk",instance="1",quantile="0.99"}', values: 150x10 250x10}
-      - {series: 'fsynctime{job="zk",instance="1",quantile="0.999"}', values: 900x20}
+      - {series: 'baton_condition{job="zk",instance="1",condition="disk-slow"}', values: 0x4 1x1 0x3 1x10}
+      - {series: 'baton_condition{job="zk",instance="1",condition="no-clients"}', values: 1x20}
     promql_expr_test:
       - {expr: *firing, eval_time: 15m, exp_samples: []}
       - {expr: *firing, eval_time: 17m, exp_samples: [{labels: '{alertname="SlowDisk"}', value: 1}]}
@@ -83,7 +97,8 @@ tests:
   - name: the disk has little space
     interval: 1m
     input_series:
-      - {series: 'baton_disk_free_bytes{job="zk",instance="1",dir="dataDir"}', values: 900000000x20}
+      - {series: 'baton_disk_free_bytes{job="zk",instance="1",dir="dataDir"}', values: 60000000000x20}
+      - {series: 'baton_condition{job="zk",instance="1",condition="disk-low"}', values: 1x20}
     promql_expr_test:
       - {expr: *firing, eval_time: 9m, exp_samples: []}
       - {expr: *firing, eval_time: 11m, exp_samples: [{labels: '{alertname="DiskFull"}', value: 1}]}

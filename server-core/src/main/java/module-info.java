@@ -9,6 +9,8 @@ module dev.baton.server.core {
             dev.baton.server;
     exports dev.baton.server.statemachine to
             dev.baton.server;
+    exports dev.baton.server.health to
+            dev.baton.server;
     exports dev.baton.server.quorum to
             dev.baton.server;
     exports dev.baton.server.session to
@@ -20,6 +22,8 @@ module dev.baton.server.core {
     exports dev.baton.server.txn to
             dev.baton.server;
     exports dev.baton.server.zab to
+            dev.baton.server;
+    exports dev.baton.server.zab.discovery to
             dev.baton.server;
     exports dev.baton.server.zab.election to
             dev.baton.server;

@@ -20,6 +20,8 @@
       <outputDirectory>bin</outputDirectory>
       <includes>
         <include>zkServer.sh</include>
+        <include>zkServer-initialize.sh</include>
+        <include>zkCleanup.sh</include>
         <include>zkEnv.sh</include>
       </includes>
       <fileMode>0755</fileMode>
@@ -31,6 +33,18 @@
     <fileSet>
       <directory>../../client-bindings/monitoring</directory>
       <outputDirectory>monitoring</outputDirectory>
+    </fileSet>
+    <!-- In the sources, the chart's directory "monitoring" is a link. The archive gets the files. -->
+    <fileSet>
+      <directory>../helm</directory>
+      <outputDirectory>helm</outputDirectory>
+      <excludes>
+        <exclude>baton/monitoring/**</exclude>
+      </excludes>
+    </fileSet>
+    <fileSet>
+      <directory>../../reference-server/monitoring</directory>
+      <outputDirectory>helm/baton/monitoring</outputDirectory>
     </fileSet>
     <fileSet>
       <directory>target/docs</directory>

@@ -1,6 +1,6 @@
 /**
- * The protocol's records and frames. All modules can use the values that the API of the client contains, and their
- * encoding. Only Baton's modules can use the rest.
+ * The protocol's records and frames. The types that appear in the client API, and their encoding, are exported to all
+ * modules; the rest only to Baton's own.
  */
 @SuppressWarnings("module") // the compiler does not know these modules yet, since they are built later
 module dev.baton.wire {
@@ -15,6 +15,7 @@ module dev.baton.wire {
     exports dev.baton.wire.path to
             dev.baton.client,
             dev.baton.recipes,
+            dev.baton.server,
             dev.baton.server.core;
     exports dev.baton.wire.certificate to
             dev.baton.client,

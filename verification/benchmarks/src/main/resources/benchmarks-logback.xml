@@ -9,6 +9,9 @@
     </encoder>
   </appender>
   <logger name="org.apache.curator.framework.state" level="ERROR"/>
+  <!-- Closing a queue interrupts its consumer, which Curator logs as an error. -->
+  <logger name="org.apache.curator.framework.recipes.queue" level="OFF"/>
+  <logger name="org.apache.curator.framework.imps.CuratorFrameworkImpl" level="OFF"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>

@@ -2,6 +2,7 @@ create table if not exists orders (
     id varchar(36) primary key,
     item varchar(50) not null,
     quantity int not null,
+    attempt int, -- the attempt that has shipped the order
     shipment int
 );
 create table if not exists shipments (

@@ -4,21 +4,22 @@ import dev.baton.data.Acl;
 import java.util.List;
 
 /**
- * Decides the ACL of each znode that is created without one. This includes the znodes of recipes and missing parents.
+ * Supplies the ACL for znodes that are created without an explicit one, including the znodes of recipes and missing
+ * parents.
  *
- * <p>The client calls it for each creation, on the thread of the caller, on the callback thread or on the event loop.
- * So it must be fast and must not block. If it throws an exception or returns an empty list, the creation fails with an
+ * <p>The client calls the provider for every create, on the calling thread, the callback thread or the event loop, so
+ * it must be fast and must not block. If it throws an exception or returns an empty list, the create fails with an
  * {@link IllegalArgumentException}.
  */
 @FunctionalInterface
 public interface AclProvider {
-    /** Gives every client all permissions. */
+    /** Grants all permissions to everyone. */
     AclProvider OPEN = path -> Acl.OPEN;
 
     /**
-     * Returns the ACL of a new znode, which must not be empty.
+     * Returns the ACL for a new znode. The list must not be empty.
      *
-     * @param path the path as the caller gave it; for a missing part of the chroot, the full path
+     * @param path the path as the caller specified it, or the full path when a missing part of the chroot is created
      */
     List<Acl> aclOf(String path);
 }

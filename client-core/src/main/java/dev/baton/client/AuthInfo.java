@@ -1,22 +1,17 @@
 package dev.baton.client;
 
+import dev.baton.client.internal.Arguments;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
-/**
- * Credentials of a client: a scheme, and bytes in the format of this scheme. {@link #toString()} does not contain the
- * bytes.
- */
+/** Client credentials: an authentication scheme and scheme-specific bytes. {@link #toString()} omits the bytes. */
 public final class AuthInfo {
     private final String scheme;
     private final byte[] credentials;
 
     private AuthInfo(String scheme, byte[] credentials) {
-        this.scheme = Objects.requireNonNull(scheme, "scheme");
+        this.scheme = Arguments.notBlank("scheme", scheme);
         this.credentials = credentials.clone();
-        if (scheme.isBlank()) {
-            throw new IllegalArgumentException("scheme is blank; give for example 'digest'");
-        }
     }
 
     /** Creates credentials for any scheme. */
@@ -24,10 +19,11 @@ public final class AuthInfo {
         return new AuthInfo(scheme, credentials);
     }
 
-    /** Creates credentials of the scheme {@code digest} from a user name and a password. */
+    /** Creates credentials for the {@code digest} scheme from a user name and a password. */
     public static AuthInfo digest(String user, String password) {
-        if (user.isEmpty() || user.indexOf(':') >= 0) {
-            throw new IllegalArgumentException("the user of scheme digest must not be empty or contain ':'");
+        Objects.requireNonNull(password, "password");
+        if (Arguments.notBlank("user", user).indexOf(':') >= 0) {
+            throw new IllegalArgumentException("the user name for the digest scheme must not contain ':'");
         }
         return new AuthInfo("digest", (user + ":" + password).getBytes(StandardCharsets.UTF_8));
     }

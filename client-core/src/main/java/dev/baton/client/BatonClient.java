@@ -2,16 +2,14 @@ package dev.baton.client;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.CheckReturnValue;
-import dev.baton.client.error.Applied;
-import dev.baton.client.error.ClientClosedException;
-import dev.baton.client.error.ErrorContext;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateListener;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.event.Watcher;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.ClientHooks;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.session.QuorumCheck;
 import dev.baton.client.session.WatchUpdate;
 import dev.baton.client.transport.SessionDriver;
 import dev.baton.data.Acl;
@@ -34,27 +32,32 @@ import dev.baton.wire.op.WhoAmI;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A client of an ensemble. It keeps one session and reconnects by itself. See the package for its guarantees.
+ * A client for a Baton or Apache ZooKeeper ensemble. It maintains one session and reconnects automatically. The package
+ * documentation describes its guarantees.
  *
- * <p>A method whose name ends in {@code Async} returns a future. The method without this ending waits for the result.
- * Futures complete on the callback thread. Code after them delays only other callbacks, but a method that waits throws
- * an {@link IllegalStateException} there.
+ * <p>Methods with the {@code Async} suffix return a future; their counterparts without it block until the result is
+ * available. Futures complete on the callback thread. A slow dependent stage delays only other callbacks, but calling a
+ * blocking method on that thread throws an {@link IllegalStateException}.
  *
- * <p>The client is thread-safe and shares its threads with all clients of the process. Create one client for each
+ * <p>The client is thread-safe and shares its threads with all other clients in the process. Create one client per
  * process.
  */
 @CheckReturnValue
@@ -68,18 +71,20 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
     private static final String CONFIG_PATH = "/zookeeper/config";
     private static final @Nullable Void NOTHING = null;
 
-    static {
-        ClientHooks.install(new RecipeHooks());
-    }
-
     private final ClientOptions options;
     final RequestSender requests;
-    /** The client that owns the session: this one, unless it is a namespace or another view. */
+    /** The client that owns the session: this instance, unless it is a namespace or another kind of view. */
     final BatonClient owner;
 
-    private final LeaseRenewal leaseRenewal;
+    /** The caches and recipes to notify after {@link #addAuthAsync}. All views of a client share this queue. */
+    final Queue<Runnable> authListeners;
 
-    /** This client and its views for other callers. */
+    final CloseSequence closing;
+
+    /** See {@link RecipeContext#shared}. All views of a client share this map, and only the event loop uses it. */
+    final Map<Class<?>, Object> sharedByRecipes;
+
+    /** This client and its sibling views, one for each kind of caller. */
     private final Map<Caller, BatonClient> views;
 
     private BatonClient(ClientOptions options, SessionDriver driver) {
@@ -91,8 +96,10 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         super(driver);
         this.options = options;
         this.owner = owner == null ? this : owner;
+        authListeners = owner == null ? new ConcurrentLinkedQueue<>() : owner.authListeners;
+        sharedByRecipes = owner == null ? new HashMap<>() : owner.sharedByRecipes;
         this.requests = requests;
-        leaseRenewal = owner == null ? new LeaseRenewal(this) : owner.leaseRenewal;
+        closing = owner == null ? new CloseSequence(driver, options.closeTimeout()) : owner.closing;
         views = new EnumMap<>(Caller.class);
         views.put(Caller.USER, this);
         views.put(Caller.WAITING_USER, new BatonClient(this, Caller.WAITING_USER));
@@ -103,24 +110,28 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         super(other.driver);
         options = other.options;
         owner = other.owner;
+        authListeners = other.authListeners;
+        sharedByRecipes = other.sharedByRecipes;
         requests = new RequestSender(other.requests, caller, other.requests.timeout());
         views = other.views;
-        leaseRenewal = other.leaseRenewal;
+        closing = other.closing;
     }
 
     /**
-     * Creates a client with default options. Returns at once; the client connects in the background.
+     * Creates a client with the default options. Returns immediately and connects in the background.
      *
-     * @param hosts as in {@link ClientOptions#of(String)}, for example {@code "zk1:2181,zk2:2181,zk3:2181"}
+     * @param hosts the connect string (see {@link ClientOptions#of(String)}), for example
+     *     {@code "zk1:2181,zk2:2181,zk3:2181"}
      */
     public static BatonClient connect(String hosts) {
         return connect(ClientOptions.of(hosts));
     }
 
     /**
-     * Creates a client with options. Returns at once; the client connects in the background.
+     * Creates a client with the given options. Returns immediately and connects in the background.
      *
-     * @param hosts as in {@link ClientOptions#of(String)}; they replace the servers and the chroot of the options
+     * @param hosts the connect string (see {@link ClientOptions#of(String)}), which overrides the servers and the
+     *     chroot in {@code options}
      * @param options for example {@code ClientOptions.DEFAULT.withSessionTimeout(timeout)}
      */
     public static BatonClient connect(String hosts, ClientOptions options) {
@@ -128,79 +139,97 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
     }
 
     /**
-     * Creates a client. Returns at once; the client connects in the background. Requests wait for the connection, at
-     * most until their timeout.
+     * Creates a client with the given options. Returns immediately and connects in the background. Requests made before
+     * the client is connected wait for the connection until they time out.
      */
     public static BatonClient connect(ClientOptions options) {
         return new BatonClient(options, SessionDriver.start(DriverConfigFactory.of(options)));
     }
 
     /**
-     * Creates a client that continues the session of another process, with its ephemeral znodes but without its watches
-     * and credentials. If the session has expired, the listeners receive the state {@code LOST}, and the client opens a
-     * new session.
-     */
-    public static BatonClient resume(ClientOptions options, DetachedSession session) {
-        return new BatonClient(options, SessionDriver.start(DriverConfigFactory.of(options), session.take()));
-    }
-
-    /**
-     * Returns a view of this client with another root: all paths of requests, results, events and errors are relative
-     * to it. The first creation of a znode creates the root as a container if it does not exist. Closing the view has
-     * no effect.
+     * Returns a view of this client with a different root. All paths in requests, results, events and errors are
+     * relative to that root. If the root does not exist, the first create makes it a container znode. Closing the view
+     * has no effect.
      *
      * @param path the new root, relative to the root of this client
      */
     public BatonClient namespace(String path) {
-        String below = OptionChecks.path(path).equals(ZnodePath.ROOT) ? "" : path;
+        String below = Arguments.anyPath(path).equals(ZnodePath.ROOT) ? "" : path;
         return viewWith(new RequestSender(driver, options, requests.namespace() + below, operationTimeout()));
     }
 
     /**
-     * Returns a view of this client whose requests end after another time. Recipes and caches use the timeout of the
-     * client that they get. The view shares the session of this client, and closing the view has no effect.
+     * Returns a view of this client with a different operation timeout. Recipes and caches use the timeout of the
+     * client or view they were created with. The view shares this client's session, and closing it has no effect.
      *
      * <pre>{@code
      * client.withTimeout(Duration.ofMillis(200)).getData("/config");
      * }</pre>
      *
-     * @param timeout the time for each request, including the time without a connection; positive, at most a year
+     * @param timeout the timeout of each request, including any time spent waiting for a connection; must be positive
+     *     and at most one year
      */
     public BatonClient withTimeout(Duration timeout) {
-        return viewWith(new RequestSender(requests, Caller.USER, OptionChecks.positive("timeout", timeout)));
+        return viewWith(new RequestSender(
+                requests,
+                Caller.USER,
+                Arguments.between("timeout", timeout, Duration.ofNanos(1), Duration.ofDays(365))));
+    }
+
+    BatonClient until(BooleanSupplier abandoned) {
+        return viewWith(new RequestSender(requests, Caller.USER, requests.timeout(), abandoned));
     }
 
     private BatonClient viewWith(RequestSender sender) {
         return new BatonClient(options, driver, owner, sender).view(requests.caller());
     }
 
-    /** Returns an empty transaction: several operations that the ensemble executes together or not at all. */
+    /** Returns an empty transaction, to which you add operations that the ensemble executes atomically. */
     public Transaction transaction() {
         return new Transaction(this, List.of());
     }
 
-    /** Creates a znode, as {@link #create(String, byte[])} does, without waiting. */
+    /** Asynchronous version of {@link #create(String, byte[])}: creates a persistent znode. */
     public CompletableFuture<CreateResult> createAsync(String path, byte @Nullable [] data) {
         return createAsync(path, data, CreateOptions.DEFAULT);
     }
 
-    /** Creates a znode, with options. */
+    /** Asynchronously creates a znode with the given options. */
     public CompletableFuture<CreateResult> createAsync(String path, byte @Nullable [] data, CreateOptions options) {
         if (options.hasOverwrite()) {
             options.checkConsistent();
             return inSteps(view -> new CreateOrSetData(view, path, data, options.withoutOverwrite()).run());
         }
+        if (options.protectedId() == null) {
+            return sendCreate(path, data, options);
+        }
+        // Generate a new protection id for each call. If an id were reused, the lookup after a lost reply would find
+        // the znode of the earlier call.
+        CreateOptions unique = options.withProtection();
+        if (!options.mode().isEphemeral()) {
+            return sendCreate(path, data, unique);
+        }
+        ProtectedEphemeral znode = new ProtectedEphemeral(this, path, unique);
+        return requests.caller() == Caller.USER
+                ? CallbackFuture.of(
+                        znode.guard(view(Caller.WAITING_USER).sendCreate(path, data, unique)),
+                        driver::runCallback,
+                        late -> znode.delete())
+                : znode.guard(sendCreate(path, data, unique));
+    }
+
+    private CompletableFuture<CreateResult> sendCreate(String path, byte @Nullable [] data, CreateOptions options) {
         return requests.createsInSteps(options)
                 ? inSteps(view -> view.requests.create(path, data, options))
                 : requests.create(path, data, options);
     }
 
-    /** Deletes a znode, as {@link #delete(String)} does, without waiting. */
+    /** Asynchronous version of {@link #delete(String)}: deletes a znode. */
     public CompletableFuture<Void> deleteAsync(String path) {
         return deleteAsync(path, DeleteOptions.DEFAULT);
     }
 
-    /** Deletes a znode, with options. */
+    /** Asynchronously deletes a znode with the given options. */
     public CompletableFuture<Void> deleteAsync(String path, DeleteOptions options) {
         if (options.hasChildren()) {
             return inSteps(view -> new RecursiveDelete(view, path).run());
@@ -208,34 +237,34 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         return requests.call(path, at -> new Delete.Request(at, options.version()), (body, zxid) -> NOTHING);
     }
 
-    /** Returns the stat of a znode, as {@link #exists(String)} does, without waiting. */
+    /** Asynchronous version of {@link #exists(String)}: reads the stat of a znode, if it exists. */
     public CompletableFuture<Optional<Stat>> existsAsync(String path) {
         return existsAsync(path, null);
     }
 
-    /** Returns the stat of a znode, and sets a watch. */
+    /** Asynchronously reads the stat of a znode and sets a one-time watch, even if the znode does not exist. */
     public CompletableFuture<Optional<Stat>> existsAsync(String path, @Nullable Watcher watcher) {
         WatchUpdate watch = requests.watch(WatchUpdate.Kind.EXISTS, watcher);
         return requests.call(
                 path, at -> new Exists.Request(at, watch != null), watch, (body, zxid) -> ResponseMapper.exists(body));
     }
 
-    /** Reads the data and the stat of a znode, as {@link #getData(String)} does, without waiting. */
+    /** Asynchronous version of {@link #getData(String)}: reads the data and stat of a znode. */
     public CompletableFuture<NodeData> getDataAsync(String path) {
         return getDataAsync(path, null);
     }
 
-    /** Reads the data and the stat of a znode, and sets a watch. */
+    /** Asynchronously reads the data and stat of a znode and sets a one-time watch. */
     public CompletableFuture<NodeData> getDataAsync(String path, @Nullable Watcher watcher) {
-        return requests.readData(requests.chroot().toServer(OptionChecks.path(path)), path, watcher);
+        return requests.readData(requests.chroot().toServer(Arguments.anyPath(path)), path, watcher);
     }
 
-    /** Returns the names of a znode's children, as {@link #getChildren(String)} does, without waiting. */
+    /** Asynchronous version of {@link #getChildren(String)}: lists the children of a znode. */
     public CompletableFuture<NodeChildren> getChildrenAsync(String path) {
         return getChildrenAsync(path, null);
     }
 
-    /** Returns the names of a znode's children, and sets a watch. */
+    /** Asynchronously lists the children of a znode and sets a one-time watch. */
     public CompletableFuture<NodeChildren> getChildrenAsync(String path, @Nullable Watcher watcher) {
         WatchUpdate watch = requests.watch(WatchUpdate.Kind.CHILDREN, watcher);
         return requests.call(
@@ -245,61 +274,58 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
                 (body, zxid) -> ResponseMapper.children(body));
     }
 
-    /** Replaces the data of a znode, as {@link #setData(String, byte[])} does, without waiting. */
+    /** Asynchronous version of {@link #setData(String, byte[])}: replaces the data of a znode. */
     public CompletableFuture<Stat> setDataAsync(String path, byte @Nullable [] data) {
         return setDataAsync(path, data, ANY_VERSION);
     }
 
-    /** Replaces the data of a znode if it has a version. */
+    /** Asynchronously replaces the data of a znode if its version matches {@code version}. */
     public CompletableFuture<Stat> setDataAsync(String path, byte @Nullable [] data, int version) {
         return requests.call(
                 path, at -> new SetData.Request(at, data, version), (body, zxid) -> ResponseMapper.setData(body));
     }
 
-    /** Reads the ACL of a znode, as {@link #getAcl(String)} does, without waiting. */
+    /** Asynchronous version of {@link #getAcl(String)}: reads the ACL of a znode. */
     public CompletableFuture<NodeAcl> getAclAsync(String path) {
         return requests.call(path, at -> new GetAcl.Request(at), (body, zxid) -> ResponseMapper.acl(body));
     }
 
-    /** Replaces the ACL of a znode, as {@link #setAcl(String, List)} does, without waiting. */
+    /** Asynchronous version of {@link #setAcl(String, List)}: replaces the ACL of a znode. */
     public CompletableFuture<Stat> setAclAsync(String path, List<Acl> acl) {
         return setAclAsync(path, acl, ANY_VERSION);
     }
 
-    /** Replaces the ACL of a znode if the ACL has a version. */
+    /** Asynchronously replaces the ACL of a znode if the ACL version matches {@code version}. */
     public CompletableFuture<Stat> setAclAsync(String path, List<Acl> acl, int version) {
         return requests.call(
                 path,
-                at -> new SetAcl.Request(at, OptionChecks.acl(acl), version),
+                at -> new SetAcl.Request(at, Arguments.acl(acl), version),
                 (body, zxid) -> ResponseMapper.setAcl(body));
     }
 
     /**
-     * Waits until the connected server has applied all committed transactions, as {@link #sync(String)} does, without
-     * waiting.
+     * Asynchronous version of {@link #sync(String)}: completes when the connected server has applied all transactions
+     * committed before this call.
      */
     public CompletableFuture<Void> syncAsync(String path) {
         return requests.call(path, at -> new Sync.Request(at), (body, zxid) -> NOTHING);
     }
 
-    /** Executes several reads in one request, as {@link #multiRead(ReadBatch)} does, without waiting. */
+    /** Asynchronous version of {@link #multiRead(ReadBatch)}: executes several reads in one request. */
     public CompletableFuture<List<ReadResult>> multiReadAsync(ReadBatch reads) {
         return requests.call(
                 RequestMapper.multiRead(reads, requests.chroot()),
                 (body, zxid) -> ResponseMapper.multiRead(body, zxid, reads));
     }
 
-    /**
-     * Registers a watcher that receives each further event of a znode, as
-     * {@link #addWatch(String, AddWatchMode, Watcher)} does, without waiting.
-     */
+    /** Asynchronous version of {@link #addWatch(String, AddWatchMode, Watcher)}: adds a persistent watch. */
     public CompletableFuture<ListenerRegistration> addWatchAsync(String path, AddWatchMode mode, Watcher watcher) {
         return PersistentWatch.addAsync(this, path, mode, watcher);
     }
 
     /**
-     * Removes all watches of this type that this client has on a path, as {@link #removeWatches(String, WatcherType)}
-     * does, without waiting.
+     * Asynchronous version of {@link #removeWatches(String, WatcherType)}: removes all of this client's watches of the
+     * given type from a path.
      */
     public CompletableFuture<Void> removeWatchesAsync(String path, WatcherType type) {
         return requests.call(
@@ -310,9 +336,10 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
     }
 
     /**
-     * Removes one watcher from a path, as {@link #removeWatcher(String, WatcherType, Watcher)} does, without waiting.
+     * Asynchronous version of {@link #removeWatcher(String, WatcherType, Watcher)}: removes one watcher from a path.
      */
     public CompletableFuture<Void> removeWatcherAsync(String path, WatcherType type, Watcher watcher) {
+        Objects.requireNonNull(watcher, "watcher");
         return requests.call(
                 path,
                 at -> new RemoveWatches.Request(at, type.code()),
@@ -321,16 +348,14 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
     }
 
     /**
-     * Returns whether the server has a watch of this type on a path, as {@link #checkWatches(String, WatcherType)}
-     * does, without waiting.
+     * Asynchronous version of {@link #checkWatches(String, WatcherType)}: checks whether the server has a watch of the
+     * given type on a path.
      */
     public CompletableFuture<Boolean> checkWatchesAsync(String path, WatcherType type) {
         return requests.checkWatches(path, type);
     }
 
-    /**
-     * Returns the paths of this session's ephemeral znodes, as {@link #getEphemerals(String)} does, without waiting.
-     */
+    /** Asynchronous version of {@link #getEphemerals(String)}: lists this session's ephemeral znodes. */
     public CompletableFuture<List<String>> getEphemeralsAsync(String prefix) {
         return requests.call(
                 prefix,
@@ -338,7 +363,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
                 (body, zxid) -> ResponseMapper.ephemerals(body, requests.chroot()));
     }
 
-    /** Returns the number of a znode's descendants, as {@link #countDescendants(String)} does, without waiting. */
+    /** Asynchronous version of {@link #countDescendants(String)}: counts the descendants of a znode. */
     public CompletableFuture<Integer> countDescendantsAsync(String path) {
         return requests.call(
                 path,
@@ -347,67 +372,68 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
                         .totalNumber());
     }
 
-    /**
-     * Returns the identities that the server has authenticated on this connection, as {@link #whoAmI()} does, without
-     * waiting.
-     */
+    /** Asynchronous version of {@link #whoAmI()}: lists the identities that are authenticated on this connection. */
     public CompletableFuture<List<ClientInfo>> whoAmIAsync() {
         return requests.call(
                 new WhoAmI.Request(),
                 (body, zxid) -> ResponseMapper.cast(WhoAmI.Response.class, body).clientInfo());
     }
 
-    /**
-     * Sends credentials to the server now, and after each reconnection, as {@link #addAuth(AuthInfo)} does, without
-     * waiting.
-     */
+    /** Asynchronous version of {@link #addAuth(AuthInfo)}: sends credentials now and after every reconnection. */
     public CompletableFuture<Void> addAuthAsync(AuthInfo auth) {
-        return requests.call(new Auth.Request(0, auth.scheme(), auth.credentials()), (body, zxid) -> NOTHING);
+        return requests.call(new Auth.Request(0, auth.scheme(), auth.credentials()), (body, zxid) -> {
+            authListeners.forEach(driver::execute);
+            return NOTHING;
+        });
     }
 
-    /** Reads the configuration of the ensemble, as {@link #getConfig()} does, without waiting. */
+    /** Asynchronous version of {@link #getConfig()}: reads the ensemble configuration. */
     public CompletableFuture<NodeData> getConfigAsync() {
         return getConfigAsync(null);
     }
 
-    /** Reads the configuration of the ensemble, and sets a watch. */
+    /** Asynchronously reads the ensemble configuration and sets a one-time watch. */
     public CompletableFuture<NodeData> getConfigAsync(@Nullable Watcher watcher) {
         return requests.readData(CONFIG_PATH, CONFIG_PATH, watcher);
     }
 
-    /** Changes the members of the ensemble, as {@link #reconfig(Reconfiguration)} does, without waiting. */
+    /** Asynchronous version of {@link #reconfig(Reconfiguration)}: changes the members of the ensemble. */
     public CompletableFuture<NodeData> reconfigAsync(Reconfiguration change) {
         return requests.call(RequestMapper.reconfig(change), (body, zxid) -> ResponseMapper.data(body));
     }
 
-    /** Starts an operation of several requests. Only its result needs the callback thread. */
+    /** Starts a multi-request operation. Only its final result goes through the callback thread. */
     private <T> CompletableFuture<T> inSteps(Function<BatonClient, CompletableFuture<T>> operation) {
         return requests.caller() == Caller.USER
                 ? forUser(operation.apply(view(Caller.WAITING_USER)))
                 : operation.apply(this);
     }
 
-    /** Returns a future that completes as another one does, but on the callback thread. */
+    /** Returns a future that mirrors {@code result} but completes on the callback thread. */
     private <T> CompletableFuture<T> forUser(CompletableFuture<T> result) {
         return CallbackFuture.of(result, driver::runCallback, unused -> {});
     }
 
-    /** Returns the current state of the connection. Listeners may not have received it yet. */
+    /** Returns the current connection state. Listeners may not have been notified of it yet. */
     public ConnectionState state() {
         return driver.state();
     }
 
-    /** Returns the id of the session, or 0 if there is none. */
+    /** Returns the session id, or 0 if there is no session. */
     public long sessionId() {
         return driver.sessionId();
     }
 
-    /** Returns the session timeout that the server granted, or the requested one if there is no session. */
+    /** Returns the negotiated session timeout, or the requested timeout if there is no session. */
     public Duration sessionTimeout() {
         return Duration.ofNanos(driver.timeoutNanos());
     }
 
-    /** Returns the timeout of each request, see {@link ClientOptions#withOperationTimeout} and {@link #withTimeout}. */
+    int maxFrameBytes() {
+        return options.maxFrameBytes();
+    }
+
+    /** Returns the timeout of each request; see {@link ClientOptions#withOperationTimeout} and {@link #withTimeout}. */
     public Duration operationTimeout() {
         return requests.timeout();
     }
@@ -418,60 +444,64 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
     }
 
     /**
-     * Returns the rest of the session lease: the time for which the leader cannot have expired the session, by this
-     * client's clock. The result is zero if there is no session, or if the leader may have expired it.
+     * Returns the remaining session lease: the time, measured on this client's clock, during which the leader cannot
+     * have expired the session. Returns zero if there is no session or if the leader may already have expired it.
      *
-     * <p>Only two writes or syncs, one after the other, extend the lease. A client that only reads must call
-     * {@link #sync(String)} twice now and then to extend it.
+     * <p>Recipes renew the lease while they hold or wait for something. Otherwise only the application's own writes
+     * extend it, so a client that only reads sees its lease run out even though its session stays alive. Behind an
+     * observer master in an Apache ZooKeeper ensemble the result can be too large; see
+     * {@code docs/explanations/sessions-and-leases.md}.
      */
     public Duration remainingLease() {
-        return Duration.ofNanos(Math.max(0, driver.leaseExpiryNanos() - System.nanoTime()));
+        return Duration.ofNanos(Math.max(0, leaseExpiryNanos() - System.nanoTime()));
     }
 
     /**
-     * Adds a listener that receives the current state first, and then each change, in order. It runs on the callback
-     * thread.
+     * Adds a listener that is called with the current state first and then with every change, in order. The listener
+     * runs on the callback thread.
      */
     @CanIgnoreReturnValue
     public ListenerRegistration addConnectionStateListener(ConnectionStateListener listener) {
+        Objects.requireNonNull(listener, "listener");
         return driver.addListener(listener);
     }
 
     /**
-     * Replaces the list of servers. The client keeps its connection if the list contains its server, except when
-     * clients must spread over added servers. Otherwise it moves to another server within two seconds, at a moment
-     * without requests in flight, and keeps its session.
+     * Replaces the server list. If the new list contains the connected server, the client stays on it unless clients
+     * need to be rebalanced across added servers. Otherwise the client moves to another server within two seconds, at a
+     * moment when no request is in flight, and keeps its session.
      *
-     * @param connectString as in {@link ClientOptions#of(String)}; a chroot in it must be the chroot of this client
+     * @param connectString the new servers (see {@link ClientOptions#of(String)}); if it includes a chroot, that must
+     *     be this client's chroot
      */
     public void updateServers(String connectString) {
         ConnectString parsed = ConnectString.parse(connectString);
         if (!parsed.chroot().isEmpty() && !parsed.chroot().equals(options.chroot())) {
-            throw new IllegalArgumentException("the chroot of a client cannot change: it is '" + options.chroot()
-                    + "', not '" + parsed.chroot() + "'");
+            throw new IllegalArgumentException("cannot change the chroot of a client from '" + options.chroot()
+                    + "' to '" + parsed.chroot() + "'");
         }
         driver.updateHosts(DriverConfigFactory.hosts(parsed.servers(), options.shuffledServers()));
     }
 
     /**
-     * Waits until the client is connected, that is, has a session on a server. Returns at once if it is, and if the
-     * client is closed or the server refused its credentials.
+     * Waits until the client is connected, that is, until it has a session on a server. Returns immediately if the
+     * client is already connected, is closed, or has failed to authenticate.
      *
-     * @return whether the client is connected. If not, {@link #diagnostics()} shows why
+     * @return whether the client is connected; if it is not, {@link #diagnostics()} shows why
      */
     public boolean awaitConnected(Duration timeout) throws InterruptedException {
         refuseOnCallbackThread();
-        OptionChecks.positive("timeout", timeout);
+        Arguments.positive(timeout);
         CompletableFuture<Boolean> connected = new CompletableFuture<>();
         Consumer<ConnectionState> decide = state -> {
             if (state.isConnected() || state.isFinal()) {
                 connected.complete(state.isConnected());
             }
         };
-        // on the event loop, so that a slow callback of the application does not delay the result
-        try (ListenerRegistration unused = addRecipeListener(change -> decide.accept(change.state()))) {
+        // Listen on the event loop, so that a slow application callback cannot delay the result.
+        try (ListenerRegistration unused = driver.addRecipeListener(change -> decide.accept(change.state()))) {
             decide.accept(state());
-            return connected.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return connected.get(RecipeContext.nanos(timeout), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             return false;
         } catch (ExecutionException e) {
@@ -479,91 +509,67 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         }
     }
 
-    /** Returns the last events of this client, for logs and support. This also works after closing. */
+    /**
+     * Returns this client's recent connection events, for logging and troubleshooting. Also works on a closed client.
+     */
     public ConnectionDiagnostics diagnostics() {
         return ConnectionDiagnostics.of(this, options.sessionTimeout(), driver.timeline());
     }
 
     /**
-     * Ends the session and closes the client. The server deletes the session's ephemeral znodes. Watchers
-     * do not see this deletion.
+     * Closes the session and shuts the client down gracefully. The server deletes the session's ephemeral znodes; this
+     * client's watchers are not notified of those deletions.
      *
-     * <p>Requests that were sent before still receive their replies. Other requests fail with
-     * {@code ClientClosedException}. If the connection is broken, the client looks for a server until the close timeout
-     * is over. If it finds none, the session expires on the servers after its timeout, and the ephemeral znodes stay
-     * until then.
+     * <p>Closing the session hands this client's locks to other clients, so the holders are told first:
+     * {@code isHeld()} and {@code isLeader()} return false as soon as this method is called, and tasks running under a
+     * lock or leadership are interrupted. The session stays open until those tasks return or the close timeout elapses.
+     * If the timeout elapses first, the client logs a warning and closes the session anyway.
      *
-     * <p>The future never fails. It completes after the futures of all requests, shortly after the close timeout at the
-     * latest if no callback blocks. On a view, this method does nothing.
+     * <p>Requests that have been sent by then still receive their replies; all others fail with
+     * {@code ClientClosedException}. If the client is disconnected, it tries to reconnect until the close timeout
+     * elapses. If it reaches no server, the session and its ephemeral znodes remain until the session expires.
+     *
+     * <p>The returned future never fails. It completes after the futures of all requests and, unless a callback blocks,
+     * at the latest shortly after twice the close timeout. Calling this method on a view has no effect.
      */
     public CompletableFuture<Void> closeAsync() {
         if (owner != this) {
             return CompletableFuture.completedFuture(NOTHING);
         }
-        return driver.closeAsync().thenRunAsync(() -> {}, driver::runCallback);
+        return closing.start().thenRunAsync(() -> {}, driver::runCallback);
     }
 
     /**
-     * Closes the client without ending the session. Its ephemeral znodes stay for the rest of the session timeout.
-     * Another process can continue the session with {@link #resume}.
-     *
-     * <p>Requests that were sent before still receive their replies. Other requests fail with
-     * {@code ClientClosedException}. The future fails with the same exception if the client was closed before or has no
-     * session. On a view, this method throws an {@link IllegalStateException}.
-     *
-     * <p>The client does not release the locks and leaderships of its recipes. An ephemeral znode that waits for a
-     * lock, an election or a semaphore blocks all participants behind it while the session lives. So first cancel
-     * acquisitions, close elections, release permits, and then call {@link #sync(String)}. Another process can take
-     * over only a mutex that this client holds.
-     */
-    public CompletableFuture<DetachedSession> detachSessionAsync() {
-        if (owner != this) {
-            throw new IllegalStateException("the session belongs to the client, not to one of its views");
-        }
-        CompletableFuture<DetachedSession> result = new CompletableFuture<>();
-        driver.handOverAsync().whenComplete((ticket, error) -> {
-            if (ticket == null) {
-                result.completeExceptionally(
-                        new ClientClosedException(new ErrorContext("detachSession", null, lastZxid()), Applied.NO));
-            } else {
-                result.complete(new DetachedSession(ticket));
-            }
-        });
-        return forUser(result);
-    }
-
-    /**
-     * Does the same as {@link #detachSessionAsync()}, and waits until the client has ended, shortly after the close
-     * timeout at the latest.
-     */
-    public DetachedSession detachSession() throws InterruptedException {
-        refuseOnCallbackThread();
-        return await(CallbackFuture.awaited(detachSessionAsync()), options.closeTimeout());
-    }
-
-    /**
-     * Closes the client as {@link #closeAsync()} does, and waits until it is closed. On the callback thread, this
-     * method returns at once.
+     * Closes the client like {@link #closeAsync()} and waits until it is closed. On the callback thread, this method
+     * returns immediately. If the interrupt flag is already set, the method still waits and leaves the flag set.
      */
     @Override
     public void close() {
         if (owner != this) {
             return;
         }
-        CompletableFuture<Void> closed = driver.closeAsync();
         if (driver.isCallbackThread()) {
+            var unused = closing.start();
             return;
         }
+        // Clear the flag before closing starts. If the caller is a task running under one of this client's locks,
+        // closing interrupts it, and that new interrupt must cut the wait below short.
+        boolean interrupted = Thread.interrupted();
+        CompletableFuture<Void> closed = closing.start();
         long limitMillis = options.closeTimeout().toMillis() + CLOSE_MARGIN_MILLIS;
         try {
-            closed.get(limitMillis, TimeUnit.MILLISECONDS);
+            closed.get(limitMillis + options.closeTimeout().toMillis(), TimeUnit.MILLISECONDS);
             driver.awaitThreads(Duration.ofMillis(limitMillis));
             driver.eventsDelivered().get(limitMillis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            interrupted = true;
         } catch (ExecutionException | TimeoutException e) {
-            // The session expires on the server. A callback that never returns must not block the caller.
-            LOG.warn("close was not confirmed: client={}", this, e);
+            // Give up waiting: a callback that never returns must not block the caller, and the server will expire the
+            // session anyway.
+            LOG.warn("gave up waiting for the client to close: client={}", this, e);
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -581,7 +587,12 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
         return Objects.requireNonNull(views.get(caller));
     }
 
-    void renewLease() {
-        leaseRenewal.renew();
+    long leaseExpiryNanos() {
+        return closing.isStarted() ? System.nanoTime() - 1 : driver.leaseExpiryNanos();
+    }
+
+    /** See {@link RecipeContext#quorumSync}. The path is used only in error messages. */
+    CompletableFuture<Void> quorumSyncAsync(String path) {
+        return requests.call(path, at -> QuorumCheck.REQUEST, (body, zxid) -> NOTHING);
     }
 }

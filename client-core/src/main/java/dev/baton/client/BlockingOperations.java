@@ -1,6 +1,8 @@
 package dev.baton.client;
 
+import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
+import dev.baton.client.error.OverloadedException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.event.Watcher;
 import dev.baton.client.transport.SessionDriver;
@@ -9,230 +11,279 @@ import dev.baton.data.AddWatchMode;
 import dev.baton.data.ClientInfo;
 import dev.baton.data.Stat;
 import dev.baton.data.WatcherType;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The methods of {@link BatonClient} that wait for a reply. Each waits for the future of the method of the same name
- * with the ending {@code Async}, and throws the exception that it fails with.
+ * The blocking methods of {@link BatonClient}. Each one waits for the future of its {@code Async} counterpart and
+ * throws the exception that the future fails with.
  *
- * <p>A call on the client's callback thread throws an {@link IllegalStateException}. An interrupt ends the call with an
- * {@link InterruptedException}; the request continues, and the server may execute it.
+ * <p>Calling one on the client's callback thread throws an {@link IllegalStateException}. An interrupt aborts the call
+ * with a {@link RequestInterruptedException} and leaves the interrupt flag set. If the flag was set before the call,
+ * nothing is sent; otherwise the server may still execute the request. A call that has already succeeded returns its
+ * result and leaves the interrupt flag set.
  */
-abstract sealed class BlockingOperations extends LibraryOperations permits BatonClient {
-    /** After a shorter wait, the callback thread can simply be busy: the call itself has used up its time. */
+abstract sealed class BlockingOperations permits BatonClient {
+    /**
+     * How long a call must have waited for the watchers before it reports the callback thread as blocked. A shorter
+     * wait proves nothing: the request may have used up most of the timeout while the callback thread is merely busy.
+     */
     private static final long BLOCKED_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
 
+    final SessionDriver driver;
+
     BlockingOperations(SessionDriver driver) {
-        super(driver);
+        this.driver = driver;
+    }
+
+    /** Throws an exception if called on the client's callback thread or event loop. */
+    void refuseOnCallbackThread() {
+        if (driver.isCallbackThread()) {
+            throw new IllegalStateException(
+                    "blocking call on the client's callback thread, which would hold up all other callbacks. Use the"
+                            + " asynchronous method, or do the work on another thread");
+        }
     }
 
     /**
      * Creates a persistent znode. Throws {@code NoNodeException} if the parent does not exist, and
-     * {@code NodeExistsException} if the znode exists.
+     * {@code NodeExistsException} if the znode already exists.
      */
-    public CreateResult create(String path, byte @Nullable [] data) throws InterruptedException {
-        return await(client().createAsync(path, data));
+    public CreateResult create(String path, byte @Nullable [] data) {
+        return write("create", path, client -> client.createAsync(path, data));
     }
 
-    /** Does the same as {@link #create(String, byte[])}, with options. */
-    public CreateResult create(String path, byte @Nullable [] data, CreateOptions options) throws InterruptedException {
-        return await(client().createAsync(path, data, options));
+    /** Creates a znode like {@link #create(String, byte[])}, with the given options. */
+    public CreateResult create(String path, byte @Nullable [] data, CreateOptions options) {
+        return write("create", path, client -> client.createAsync(path, data, options));
     }
 
     /**
      * Deletes a znode. Throws {@code NoNodeException} if it does not exist, and {@code NotEmptyException} if it has
      * children.
      */
-    public void delete(String path) throws InterruptedException {
-        await(client().deleteAsync(path));
+    public void delete(String path) {
+        write("delete", path, client -> client.deleteAsync(path));
     }
 
-    /** Does the same as {@link #delete(String)}, with options. */
-    public void delete(String path, DeleteOptions options) throws InterruptedException {
-        await(client().deleteAsync(path, options));
+    /** Deletes a znode like {@link #delete(String)}, with the given options. */
+    public void delete(String path, DeleteOptions options) {
+        write("delete", path, client -> client.deleteAsync(path, options));
     }
 
     /** Returns the stat of a znode, or empty if the znode does not exist. */
-    public Optional<Stat> exists(String path) throws InterruptedException {
-        return await(client().existsAsync(path));
+    public Optional<Stat> exists(String path) {
+        return read("exists", path, client -> client.existsAsync(path));
     }
 
     /**
-     * Does the same as {@link #exists(String)}, and sets a watcher that receives the next change, once. Unlike the
-     * other reads, this one also sets the watch if the znode does not exist.
+     * Returns the stat of a znode like {@link #exists(String)}, and sets a one-time watch that reports the next change.
+     * Unlike the other reads, this method sets the watch even if the znode does not exist.
      */
-    public Optional<Stat> exists(String path, @Nullable Watcher watcher) throws InterruptedException {
-        return await(client().existsAsync(path, watcher));
+    public Optional<Stat> exists(String path, @Nullable Watcher watcher) {
+        return read("exists", path, client -> client.existsAsync(path, watcher));
     }
 
-    /** Reads the data and the stat of a znode. Throws {@code NoNodeException} if it does not exist. */
-    public NodeData getData(String path) throws InterruptedException {
-        return await(client().getDataAsync(path));
+    /** Reads the data and stat of a znode. Throws {@code NoNodeException} if it does not exist. */
+    public NodeData getData(String path) {
+        return read("getData", path, client -> client.getDataAsync(path));
     }
 
-    /** Does the same as {@link #getData(String)}, and sets a watcher that receives the next change, once. */
-    public NodeData getData(String path, @Nullable Watcher watcher) throws InterruptedException {
-        return await(client().getDataAsync(path, watcher));
+    /** Reads a znode like {@link #getData(String)}, and sets a one-time watch that reports the next change. */
+    public NodeData getData(String path, @Nullable Watcher watcher) {
+        return read("getData", path, client -> client.getDataAsync(path, watcher));
     }
 
     /**
      * Returns the names of a znode's children, in no particular order, and the znode's stat. Throws
      * {@code NoNodeException} if the znode does not exist.
      */
-    public NodeChildren getChildren(String path) throws InterruptedException {
-        return await(client().getChildrenAsync(path));
+    public NodeChildren getChildren(String path) {
+        return read("getChildren", path, client -> client.getChildrenAsync(path));
     }
 
-    /** Does the same as {@link #getChildren(String)}, and sets a watcher that receives the next change, once. */
-    public NodeChildren getChildren(String path, @Nullable Watcher watcher) throws InterruptedException {
-        return await(client().getChildrenAsync(path, watcher));
+    /** Lists the children like {@link #getChildren(String)}, and sets a one-time watch that reports the next change. */
+    public NodeChildren getChildren(String path, @Nullable Watcher watcher) {
+        return read("getChildren", path, client -> client.getChildrenAsync(path, watcher));
     }
 
     /**
      * Replaces the data of a znode and returns the new stat. Throws {@code NoNodeException} if the znode does not
      * exist.
      */
-    public Stat setData(String path, byte @Nullable [] data) throws InterruptedException {
-        return await(client().setDataAsync(path, data));
+    public Stat setData(String path, byte @Nullable [] data) {
+        return write("setData", path, client -> client.setDataAsync(path, data));
     }
 
-    /** Replaces the data only if they have this version. Otherwise it throws {@code BadVersionException}. */
-    public Stat setData(String path, byte @Nullable [] data, int version) throws InterruptedException {
-        return await(client().setDataAsync(path, data, version));
+    /** Replaces the data of a znode if its version matches, and throws {@code BadVersionException} otherwise. */
+    public Stat setData(String path, byte @Nullable [] data, int version) {
+        return write("setData", path, client -> client.setDataAsync(path, data, version));
     }
 
     /** Reads the ACL of a znode. Throws {@code NoNodeException} if it does not exist. */
-    public NodeAcl getAcl(String path) throws InterruptedException {
-        return await(client().getAclAsync(path));
+    public NodeAcl getAcl(String path) {
+        return read("getAcl", path, client -> client.getAclAsync(path));
     }
 
     /**
      * Replaces the ACL of a znode. Throws {@code NoNodeException} if the znode does not exist, and
      * {@code InvalidAclException} if the server does not accept the ACL.
      */
-    public Stat setAcl(String path, List<Acl> acl) throws InterruptedException {
-        return await(client().setAclAsync(path, acl));
+    public Stat setAcl(String path, List<Acl> acl) {
+        return write("setAcl", path, client -> client.setAclAsync(path, acl));
     }
 
-    /** Replaces the ACL only if it has this version. Otherwise it throws {@code BadVersionException}. */
-    public Stat setAcl(String path, List<Acl> acl, int version) throws InterruptedException {
-        return await(client().setAclAsync(path, acl, version));
+    /** Replaces the ACL of a znode if the ACL version matches, and throws {@code BadVersionException} otherwise. */
+    public Stat setAcl(String path, List<Acl> acl, int version) {
+        return write("setAcl", path, client -> client.setAclAsync(path, acl, version));
     }
 
     /**
-     * Waits until the connected server has applied all transactions that were committed before this call. Later reads
-     * of this client are then at least as new.
+     * Waits until the connected server has applied all transactions committed before this call, so that this client's
+     * subsequent reads reflect them. On Apache ZooKeeper this guarantee does not hold for up to {@code syncLimit} ticks
+     * after a leader change, because the deposed leader answers without consulting a quorum.
      */
-    public void sync(String path) throws InterruptedException {
-        await(client().syncAsync(path));
+    public void sync(String path) {
+        read("sync", path, client -> client.syncAsync(path));
     }
 
     /**
-     * Executes several reads in one request. Each read succeeds or fails on its own; the results are in the order of
-     * the reads.
+     * Executes several reads in one request. Each read succeeds or fails independently, and the results are in the same
+     * order as the reads.
      */
-    public List<ReadResult> multiRead(ReadBatch reads) throws InterruptedException {
-        return await(client().multiReadAsync(reads));
+    public List<ReadResult> multiRead(ReadBatch reads) {
+        return read("multiRead", null, client -> client.multiReadAsync(reads));
     }
 
     /**
-     * Registers a watcher that receives each further event of a znode, which need not exist. The client renews the
-     * watch after a reconnection. The watch ends when the registration is closed or the session is lost.
+     * Adds a persistent watch, which reports every subsequent event of a znode. The znode does not have to exist. The
+     * client restores the watch after a reconnection, and it stays active until the registration is closed or the
+     * session is lost.
      */
-    public ListenerRegistration addWatch(String path, AddWatchMode mode, Watcher watcher) throws InterruptedException {
-        return await(client().addWatchAsync(path, mode, watcher));
+    public ListenerRegistration addWatch(String path, AddWatchMode mode, Watcher watcher) {
+        return read("addWatch", path, client -> client.addWatchAsync(path, mode, watcher));
     }
 
     /**
-     * Removes all watches of this type that this client has on a path. Their watchers receive an event of a
-     * {@code REMOVED} type. Throws {@code NoWatcherException} if there is none.
+     * Removes all of this client's watches of the given type from a path. Their watchers receive one of the
+     * {@code REMOVED} event types. Throws {@code NoWatcherException} if there is no such watch.
      */
-    public void removeWatches(String path, WatcherType type) throws InterruptedException {
-        await(client().removeWatchesAsync(path, type));
+    public void removeWatches(String path, WatcherType type) {
+        write("removeWatches", path, client -> client.removeWatchesAsync(path, type));
     }
 
     /**
-     * Removes one watcher from a path. With the last watcher of a type, the server removes the watch. Throws
+     * Removes one watcher from a path. Removing the last watcher of a type also removes the watch on the server. Throws
      * {@code NoWatcherException} if the watcher is not registered.
      */
-    public void removeWatcher(String path, WatcherType type, Watcher watcher) throws InterruptedException {
-        await(client().removeWatcherAsync(path, type, watcher));
+    public void removeWatcher(String path, WatcherType type, Watcher watcher) {
+        write("removeWatcher", path, client -> client.removeWatcherAsync(path, type, watcher));
     }
 
-    /** Returns whether the server has a watch of this type on a path for this client. */
-    public boolean checkWatches(String path, WatcherType type) throws InterruptedException {
-        return await(client().checkWatchesAsync(path, type));
+    /** Returns whether the server has a watch of the given type on a path for this client. */
+    public boolean checkWatches(String path, WatcherType type) {
+        return read("checkWatches", path, client -> client.checkWatchesAsync(path, type));
     }
 
     /** Returns the paths of this session's ephemeral znodes that start with a prefix, in no particular order. */
-    public List<String> getEphemerals(String prefix) throws InterruptedException {
-        return await(client().getEphemeralsAsync(prefix));
+    public List<String> getEphemerals(String prefix) {
+        return read("getEphemerals", prefix, client -> client.getEphemeralsAsync(prefix));
     }
 
     /** Returns the number of a znode's descendants. Throws {@code NoNodeException} if the znode does not exist. */
-    public int countDescendants(String path) throws InterruptedException {
-        return await(client().countDescendantsAsync(path));
+    public int countDescendants(String path) {
+        return read("countDescendants", path, client -> client.countDescendantsAsync(path));
     }
 
     /** Returns the identities that the server has authenticated on this connection. */
-    public List<ClientInfo> whoAmI() throws InterruptedException {
-        return await(client().whoAmIAsync());
+    public List<ClientInfo> whoAmI() {
+        return read("whoAmI", null, client -> client.whoAmIAsync());
     }
 
-    /** Sends credentials to the server now, and after each reconnection. */
-    public void addAuth(AuthInfo auth) throws InterruptedException {
-        await(client().addAuthAsync(auth));
+    /** Sends credentials to the server now and again after every reconnection. */
+    public void addAuth(AuthInfo auth) {
+        write("addAuth", null, client -> client.addAuthAsync(auth));
     }
 
-    /** Reads the configuration of the ensemble: the znode {@code /zookeeper/config}, whatever the chroot. */
-    public NodeData getConfig() throws InterruptedException {
-        return await(client().getConfigAsync());
+    /** Reads the ensemble configuration from the znode {@code /zookeeper/config}, regardless of the chroot. */
+    public NodeData getConfig() {
+        return read("getConfig", null, client -> client.getConfigAsync());
     }
 
-    /** Does the same as {@link #getConfig()}, and sets a watcher that receives the next change, once. */
-    public NodeData getConfig(@Nullable Watcher watcher) throws InterruptedException {
-        return await(client().getConfigAsync(watcher));
+    /** Reads the configuration like {@link #getConfig()}, and sets a one-time watch that reports the next change. */
+    public NodeData getConfig(@Nullable Watcher watcher) {
+        return read("getConfig", null, client -> client.getConfigAsync(watcher));
     }
 
     /** Changes the members of the ensemble and returns the new configuration. */
-    public NodeData reconfig(Reconfiguration change) throws InterruptedException {
-        return await(client().reconfigAsync(change));
+    public NodeData reconfig(Reconfiguration change) {
+        return write("reconfig", null, client -> client.reconfigAsync(change));
     }
 
-    /** Returns a view whose futures need no callback thread. The check comes before anything is sent. */
-    private BatonClient client() {
+    /** Sends a read-only request and waits for its result. */
+    <T> T read(String operation, @Nullable String path, Function<BatonClient, CompletableFuture<T>> request) {
+        return send(operation, path, Applied.NO, request);
+    }
+
+    /** Sends a request that may change data and waits for its result. */
+    <T> T write(String operation, @Nullable String path, Function<BatonClient, CompletableFuture<T>> request) {
+        return send(operation, path, Applied.UNKNOWN, request);
+    }
+
+    private <T> T send(
+            String operation,
+            @Nullable String path,
+            Applied ifInterrupted,
+            Function<BatonClient, CompletableFuture<T>> request) {
         BatonClient client = (BatonClient) this;
-        client.refuseOnCallbackThread();
-        return client.view(Caller.WAITING_USER);
+        refuseOnCallbackThread();
+        if (Thread.interrupted()) {
+            throw RecipeContext.of(client).interrupted(operation, path, Applied.NO);
+        }
+        try {
+            // This view's futures complete on the event loop, so a busy callback thread cannot hold up the result.
+            return await(request.apply(client.view(Caller.WAITING_USER)));
+        } catch (InterruptedException e) {
+            throw RecipeContext.of(client).interrupted(operation, path, ifInterrupted);
+        } catch (OverloadedException e) {
+            // With OverloadPolicy.AWAIT, an interrupt aborts the wait for capacity before anything is sent.
+            throw Thread.interrupted() ? RecipeContext.of(client).interrupted(operation, path, Applied.NO) : e;
+        }
     }
 
     /**
-     * Waits for a future that completes on the event loop, then until the watchers have received the events that the
-     * result reflects. It does not wait for a watcher that blocks for longer than the timeout of the call, or that has
-     * delayed another call for so long.
+     * Waits for a future that completes on the event loop, and then until the watchers have received the events that
+     * the result reflects. The wait for the watchers is bounded by the call's timeout, and is skipped if a blocked
+     * watcher has already made another call time out.
      */
     <T> T await(CompletableFuture<T> future) throws InterruptedException {
-        return await(future, ((BatonClient) this).operationTimeout());
-    }
-
-    /** Does the same with another limit for the wait for watchers. */
-    <T> T await(CompletableFuture<T> future, Duration timeout) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        long deadlineNanos =
+                System.nanoTime() + ((BatonClient) this).operationTimeout().toNanos();
         T result;
         try {
             result = future.get();
         } catch (ExecutionException e) {
             awaitEvents(deadlineNanos);
             throw thrown(e.getCause());
+        } catch (InterruptedException e) {
+            // Cancelling tells the request that nobody will receive its result, such as the handle of a watch.
+            if (future.cancel(false) || future.isCompletedExceptionally()) {
+                throw e;
+            }
+            Thread.currentThread().interrupt();
+            return future.join();
         }
-        awaitEvents(deadlineNanos);
+        try {
+            awaitEvents(deadlineNanos);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
         return result;
     }
 
@@ -261,6 +312,6 @@ abstract sealed class BlockingOperations extends LibraryOperations permits Baton
         }
         return cause instanceof IllegalArgumentException wrong
                 ? wrong
-                : new IllegalStateException("the client failed in an unforeseen way", cause);
+                : new IllegalStateException("the client failed with an unexpected error", cause);
     }
 }

@@ -1,5 +1,7 @@
 package dev.baton.client;
 
+import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.Durations;
 import dev.baton.wire.session.FrameLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,15 +12,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Options of a {@link BatonClient}. Immutable: each {@code with} method returns a changed copy. A wrong value causes an
- * {@link IllegalArgumentException} with the allowed range.
+ * Options for a {@link BatonClient}. Instances are immutable: each {@code with} method returns a modified copy. An
+ * invalid value causes an {@link IllegalArgumentException} that states the allowed range.
  */
 public final class ClientOptions {
     private static final Duration MILLI = Duration.ofMillis(1);
     private static final Duration DAY = Duration.ofDays(1);
 
     /**
-     * The default options. Their server is {@code localhost:2181}, see
+     * The default options, which connect to {@code localhost:2181}. To use them with other servers, see
      * {@link BatonClient#connect(String, ClientOptions)}.
      */
     public static final ClientOptions DEFAULT = of("localhost:2181");
@@ -32,79 +34,94 @@ public final class ClientOptions {
     /**
      * Returns the default options for the given servers.
      *
-     * @param connectString {@code host:port,host:port/chroot}; the default port is 2181; an IPv6 address needs brackets
+     * @param connectString {@code host:port,host:port/chroot}; the port defaults to 2181, and IPv6 addresses must be
+     *     enclosed in brackets
      */
     public static ClientOptions of(String connectString) {
         return new ClientOptions(new Values(ConnectString.parse(connectString), connectString));
     }
 
     /**
-     * Returns the default options for servers that a provider finds at run time.
+     * Returns the default options for servers that are discovered at run time.
      *
-     * @param hosts the client calls it with each attempt to connect
-     * @param chroot the prefix of all paths of this client, or "" for none
+     * @param hosts supplies the servers; called for every connection attempt
+     * @param chroot the prefix of all of this client's paths, or "" for none
      */
     public static ClientOptions of(HostProvider hosts, String chroot) {
         Objects.requireNonNull(hosts, "hosts");
         String prefix = chroot.equals("/") ? "" : chroot;
         if (!prefix.isEmpty()) {
-            OptionChecks.path(prefix);
+            Arguments.anyPath(prefix);
         }
         return new ClientOptions(new Values(new ConnectString(List.of(), prefix), hosts + prefix))
                 .with(v -> v.hostProvider = hosts);
     }
 
-    /** Sets the session timeout to request. The server may grant another one. Default is 20 s. */
+    /**
+     * Sets the session timeout to request. The server may grant a different one. The default is 20 s.
+     *
+     * <p>Even a pause shorter than a third of the timeout can suspend a lock and cancel the task running under it.
+     * Choose at least four times the longest pause you expect.
+     */
     public ClientOptions withSessionTimeout(Duration timeout) {
-        OptionChecks.between("sessionTimeout", timeout, Duration.ofMillis(100), DAY);
+        Arguments.between("sessionTimeout", timeout, Duration.ofMillis(100), DAY);
         return with(v -> v.sessionTimeout = timeout);
     }
 
     /**
-     * Sets the maximum time for one attempt to connect to one server, including TLS and the session handshake. Default
+     * Sets the timeout of one connection attempt to one server, including the TLS and session handshakes. The default
      * is 5 s.
      *
-     * <p>With several servers, an attempt gets at most an equal share of the session timeout. The client leaves a
-     * server earlier if it accepts the connection but does not reply to the handshake.
+     * <p>With several servers, an attempt gets at most an equal share of the session timeout. The client gives up
+     * sooner on a server that accepts the connection but does not answer the handshake.
      */
     public ClientOptions withConnectTimeout(Duration timeout) {
-        OptionChecks.between("connectTimeout", timeout, MILLI, DAY);
+        Arguments.between("connectTimeout", timeout, MILLI, DAY);
         return with(v -> v.connectTimeout = timeout);
     }
 
-    /** Sets the timeout of each request; {@link BatonClient#withTimeout} changes it for a view. Default is 15 s. */
+    /**
+     * Sets the timeout of each request. The default is 15 s; {@link BatonClient#withTimeout} overrides it for a view.
+     */
     public ClientOptions withOperationTimeout(Duration timeout) {
-        OptionChecks.between("operationTimeout", timeout, MILLI, DAY);
+        Arguments.between("operationTimeout", timeout, MILLI, DAY);
         return with(v -> v.operationTimeout = timeout);
     }
 
-    /** Sets the maximum time in which closing looks for a server and waits for its confirmation. Default is 2 s. */
+    /**
+     * Sets the timeout for each of the two phases of a graceful shutdown: waiting for tasks that run under a lock or
+     * leadership, and then reaching a server and waiting for it to confirm the close. The default is 2 s.
+     */
     public ClientOptions withCloseTimeout(Duration timeout) {
-        OptionChecks.between("closeTimeout", timeout, MILLI, DAY);
+        Arguments.between("closeTimeout", timeout, MILLI, DAY);
         return with(v -> v.closeTimeout = timeout);
     }
 
     /**
-     * Sets the pause after an attempt to connect to all servers. It begins at {@code min} and doubles up to
-     * {@code max}, with jitter. Default is 50 ms to 1 s.
+     * Sets how long the client backs off after it has tried every server without success. The delay starts at
+     * {@code min} and doubles up to {@code max}, with jitter. The defaults are 50 ms and 1 s.
      */
     public ClientOptions withBackoff(Duration min, Duration max) {
-        OptionChecks.between("backoff min", min, MILLI, DAY);
-        OptionChecks.between("backoff max", max, min, DAY);
+        Arguments.between("backoff min", min, MILLI, DAY);
+        Arguments.between("backoff max", max, min, DAY);
         return with(v -> {
             v.minBackoff = min;
             v.maxBackoff = max;
         });
     }
 
-    /** Sets the maximum number of requests without a reply. Default is 8192. */
+    /**
+     * Sets the maximum number of requests in flight, that is, awaiting a reply. The default is 8192. Requests from
+     * recipes and caches are counted separately. A higher value also raises their limit, but a lower one does not
+     * reduce it, because they send several requests together.
+     */
     public ClientOptions withMaxInFlight(int maxInFlight) {
-        OptionChecks.between("maxInFlight", maxInFlight, 1, 1 << 20);
+        Arguments.between("maxInFlight", maxInFlight, 1, 1 << 20);
         return with(v -> v.maxInFlight = maxInFlight);
     }
 
     /**
-     * Sets what a request does when the maximum of {@link #withMaxInFlight} is reached. Default is
+     * Sets what happens to a request when the {@link #withMaxInFlight} limit is reached. The default is
      * {@link OverloadPolicy#FAIL}.
      */
     public ClientOptions withOverloadPolicy(OverloadPolicy policy) {
@@ -113,71 +130,73 @@ public final class ClientOptions {
     }
 
     /**
-     * Sets the maximum size of a request or reply, as {@code jute.maxbuffer} does in Apache ZooKeeper. Default is
-     * 1,048,575 bytes.
+     * Sets the maximum size of a request or reply, like {@code jute.maxbuffer} in Apache ZooKeeper. The default is
+     * 1,048,575 bytes. A reply may be 88 bytes larger to allow for its header and stat, so that the client can read
+     * back any data it can write.
      */
     public ClientOptions withMaxFrameBytes(int maxFrameBytes) {
-        OptionChecks.between("maxFrameBytes", maxFrameBytes, 1_024, 1 << 30);
+        Arguments.between("maxFrameBytes", maxFrameBytes, 1_024, 1 << 30);
         return with(v -> v.maxFrameBytes = maxFrameBytes);
     }
 
-    /**
-     * Sets whether the client may connect to a server that has lost its quorum and serves only reads. Default is false.
-     */
+    /** Sets whether the client may connect to a read-only server, which has lost its quorum. The default is false. */
     public ClientOptions withReadOnlyAllowed(boolean allowed) {
         return with(v -> v.readOnlyAllowed = allowed);
     }
 
-    /** Adds credentials, which the client sends on each connection. */
+    /** Adds credentials that the client sends on every connection. */
     public ClientOptions withAuth(AuthInfo auth) {
         Objects.requireNonNull(auth, "auth");
         return with(v -> v.auth.add(auth));
     }
 
-    /** Adds credentials, which the client sends on each connection. */
+    /** Adds credentials that the client sends on every connection. */
     public ClientOptions withAuth(String scheme, byte[] credentials) {
         return withAuth(AuthInfo.of(scheme, credentials));
     }
 
     /**
-     * Sets the executor that runs callbacks: watchers, listeners and the code after futures. The client gives it one
-     * task at a time, so any executor is suitable. Default are daemon threads that all clients share.
+     * Sets the executor that runs callbacks: watchers, listeners and the dependent stages of futures. The client
+     * submits one task at a time, so any executor will do. By default, callbacks run on daemon threads shared by all
+     * clients.
      */
     ClientOptions withCallbackExecutor(Executor executor) {
         Objects.requireNonNull(executor, "executor");
         return with(v -> v.callbackExecutor = executor);
     }
 
-    /** Sets whether the client tries the servers in random order, which spreads clients over them. Default is true. */
+    /** Sets whether the client tries the servers in random order, which spreads the load. The default is true. */
     public ClientOptions withShuffledServers(boolean shuffled) {
         return with(v -> v.shuffled = shuffled);
     }
 
-    /** Uses TLS on each connection. */
+    /** Enables TLS for all connections. */
     public ClientOptions withTls(TlsOptions tls) {
         Objects.requireNonNull(tls, "tls");
         return with(v -> v.tls = tls);
     }
 
-    /** Uses SASL authentication on each connection. */
+    /** Enables SASL authentication for all connections. */
     public ClientOptions withSasl(SaslOptions sasl) {
         Objects.requireNonNull(sasl, "sasl");
         return with(v -> v.sasl = sasl);
     }
 
-    /** Sets the resolver for host names. Default is {@link NameResolver#PLATFORM}. */
+    /** Sets the host name resolver. The default is {@link NameResolver#PLATFORM}. */
     ClientOptions withNameResolver(NameResolver resolver) {
         Objects.requireNonNull(resolver, "resolver");
         return with(v -> v.resolver = resolver);
     }
 
-    /** Sets a listener that receives the end of each request. Default is none. */
+    /** Sets a listener that is notified when each request completes. By default there is none. */
     public ClientOptions withRequestListener(RequestListener listener) {
         Objects.requireNonNull(listener, "listener");
         return with(v -> v.listener = listener);
     }
 
-    /** Sets the ACL of znodes that are created without one. Default is {@link AclProvider#OPEN}. */
+    /**
+     * Sets the provider of ACLs for znodes created without an explicit one. The default is {@link AclProvider#OPEN}.
+     */
     public ClientOptions withAclProvider(AclProvider provider) {
         Objects.requireNonNull(provider, "provider");
         return with(v -> v.aclProvider = provider);
@@ -188,7 +207,7 @@ public final class ClientOptions {
         return values.connectText;
     }
 
-    /** Returns the prefix of all paths of this client, or "" for none. */
+    /** Returns the prefix of all of this client's paths, or "" for none. */
     public String chroot() {
         return values.connect.chroot();
     }
@@ -198,7 +217,7 @@ public final class ClientOptions {
         return values.sessionTimeout;
     }
 
-    /** Returns the maximum time for one attempt to connect. */
+    /** Returns the timeout of one connection attempt. */
     public Duration connectTimeout() {
         return values.connectTimeout;
     }
@@ -208,27 +227,27 @@ public final class ClientOptions {
         return values.operationTimeout;
     }
 
-    /** Returns the maximum time for closing. */
+    /** Returns the timeout for each phase of closing the client. */
     public Duration closeTimeout() {
         return values.closeTimeout;
     }
 
-    /** Returns the first pause after an attempt to connect to all servers. */
+    /** Returns the initial backoff after a failed round of connection attempts. */
     public Duration minBackoff() {
         return values.minBackoff;
     }
 
-    /** Returns the longest pause after an attempt to connect to all servers. */
+    /** Returns the maximum backoff after a failed round of connection attempts. */
     public Duration maxBackoff() {
         return values.maxBackoff;
     }
 
-    /** Returns the maximum number of requests without a reply. */
+    /** Returns the maximum number of requests in flight. */
     public int maxInFlight() {
         return values.maxInFlight;
     }
 
-    /** Returns what a request does when too many are in flight. */
+    /** Returns what happens to a request when too many are in flight. */
     public OverloadPolicy overloadPolicy() {
         return values.overloadPolicy;
     }
@@ -259,32 +278,32 @@ public final class ClientOptions {
         return values.shuffled;
     }
 
-    /** Returns the options for TLS, or null for none. */
+    /** Returns the TLS options, or null if TLS is disabled. */
     public @Nullable TlsOptions tls() {
         return values.tls;
     }
 
-    /** Returns the options for SASL, or null for none. */
+    /** Returns the SASL options, or null if SASL is disabled. */
     public @Nullable SaslOptions sasl() {
         return values.sasl;
     }
 
-    /** Returns the resolver for host names. */
+    /** Returns the host name resolver. */
     NameResolver nameResolver() {
         return values.resolver;
     }
 
-    /** Returns the provider of ACLs. */
+    /** Returns the ACL provider. */
     public AclProvider aclProvider() {
         return values.aclProvider;
     }
 
-    /** Returns the listener for requests, or null. */
+    /** Returns the request listener, or null if there is none. */
     public @Nullable RequestListener requestListener() {
         return values.listener;
     }
 
-    /** Returns the provider of servers, or null if the connect string has them. */
+    /** Returns the host provider, or null if the servers come from the connect string. */
     public @Nullable HostProvider hostProvider() {
         return values.hostProvider;
     }
@@ -307,15 +326,17 @@ public final class ClientOptions {
         return new ClientOptions(copy);
     }
 
-    /** Leaves credentials out. */
+    /** Returns a description that omits the credentials. */
     @Override
     public String toString() {
-        return "ClientOptions[" + values.connectText + ", sessionTimeout=" + values.sessionTimeout + ", connectTimeout="
-                + values.connectTimeout + ", operationTimeout=" + values.operationTimeout + ", maxInFlight="
-                + values.maxInFlight + ", auth=" + values.auth + "]";
+        return "ClientOptions[" + values.connectText + ", sessionTimeout="
+                + Durations.format(values.sessionTimeout) + ", connectTimeout="
+                + Durations.format(values.connectTimeout) + ", operationTimeout="
+                + Durations.format(values.operationTimeout) + ", maxInFlight=" + values.maxInFlight + ", auth="
+                + values.auth + "]";
     }
 
-    /** The values. They do not change after an instance of the enclosing class has them. */
+    /** The option values. Never modified once they belong to an instance of the enclosing class. */
     private static final class Values {
         ConnectString connect;
         String connectText;

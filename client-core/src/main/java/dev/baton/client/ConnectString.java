@@ -1,27 +1,28 @@
 package dev.baton.client;
 
+import dev.baton.client.internal.Arguments;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
 /**
- * A parsed connect string: {@code host:port,host:port/chroot}, with or without {@code zookeeper://} in front.
+ * A parsed connect string: {@code host:port,host:port/chroot}, optionally prefixed with {@code zookeeper://}.
  *
  * @param servers the servers, at least one
- * @param chroot the prefix of all paths of the client, "" for none
+ * @param chroot the prefix of all of the client's paths, or "" for none
  */
 record ConnectString(List<Server> servers, String chroot) {
     private static final int DEFAULT_PORT = 2181;
     private static final String SCHEME = "zookeeper://";
 
-    /** A host name or IP address, without the brackets of an IPv6 address, and a port. */
+    /** A host and a port. An IPv6 address is stored without its brackets. */
     record Server(String host, int port) {}
 
     static ConnectString parse(String whole) {
         Objects.requireNonNull(whole, "the connect string is null");
         String text = whole.startsWith(SCHEME) ? whole.substring(SCHEME.length()) : whole;
         if (text.contains("://")) {
-            throw wrong(whole, "only " + SCHEME + " may stand in front of the servers");
+            throw wrong(whole, "the only supported prefix is " + SCHEME);
         }
         int slash = text.indexOf('/');
         String hosts = slash < 0 ? text : text.substring(0, slash);
@@ -29,9 +30,9 @@ record ConnectString(List<Server> servers, String chroot) {
         if (chroot.equals("/")) {
             chroot = "";
         } else if (chroot.contains(",")) {
-            throw wrong(whole, "the chroot follows the last server, and applies to all servers");
+            throw wrong(whole, "the chroot must come after the last server, and applies to all servers");
         } else if (!chroot.isEmpty()) {
-            OptionChecks.path(chroot);
+            Arguments.anyPath(chroot);
         }
         List<Server> servers = new ArrayList<>();
         for (String item : hosts.split(",", -1)) {
@@ -45,7 +46,7 @@ record ConnectString(List<Server> servers, String chroot) {
             throw wrong(whole, "a server is missing");
         }
         if (item.indexOf('@') >= 0) {
-            throw wrong(whole, "a host name contains no '@'");
+            throw wrong(whole, "a host name must not contain '@'");
         }
         if (item.startsWith("[")) {
             int end = item.indexOf(']');
@@ -82,19 +83,19 @@ record ConnectString(List<Server> servers, String chroot) {
             throw wrong(whole, "'" + text + "' is not a port");
         }
         if (port < 1 || port > 65_535) {
-            throw wrong(whole, "port " + port + " is not in 1 to 65535");
+            throw wrong(whole, "port " + port + " must be between 1 and 65535");
         }
         return port;
     }
 
     private static IllegalArgumentException wrong(String whole, String why) {
         if (whole.indexOf('@') >= 0) {
-            // The message does not repeat the text, because it can contain a password.
+            // Do not echo the connect string: it may contain a password.
             return new IllegalArgumentException(
                     "the connect string contains '@'; pass a user name and a password to ClientOptions.withAuth"
                             + " instead; expected host:port,host:port/chroot");
         }
         return new IllegalArgumentException(
-                "connect string '" + whole + "': " + why + "; expected host:port,host:port/chroot");
+                "invalid connect string '" + whole + "': " + why + "; expected host:port,host:port/chroot");
     }
 }

@@ -8,18 +8,18 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The last events of a client, for people. {@link #toString()} returns them as a timeline.
+ * A client's connection state and recent events, for troubleshooting. {@link #toString()} formats them as a timeline.
  *
  * @param state the current state
- * @param since the time of the last change of the state
- * @param reason the kind of cause of the last change
- * @param detail the cause of the last change in words
- * @param sessionId the session, or 0 if there is none
+ * @param since when the state last changed
+ * @param reason the reason for the last change
+ * @param detail a human-readable description of that reason
+ * @param sessionId the session id, or 0 if there is no session
  * @param requestedTimeout the session timeout that the client requests
- * @param negotiatedTimeout the session timeout that the server granted; the requested one if there is no session
+ * @param negotiatedTimeout the session timeout that the server granted, or the requested one if there is no session
  * @param lastZxid the highest zxid that the client has seen in this session
- * @param timeline the last 128 attempts to connect, changes of state and failures, oldest first; refusals by the server
- *     are not included
+ * @param timeline the last 128 connection attempts, state changes and failures, oldest first; error replies from the
+ *     server are not included
  */
 public record ConnectionDiagnostics(
         ConnectionState state,
@@ -31,7 +31,7 @@ public record ConnectionDiagnostics(
         Duration negotiatedTimeout,
         long lastZxid,
         List<Entry> timeline) {
-    /** One event. */
+    /** One event in the timeline. */
     public record Entry(Instant time, String event) {}
 
     public ConnectionDiagnostics {
@@ -54,18 +54,19 @@ public record ConnectionDiagnostics(
                         .toList());
     }
 
-    /** Returns the last event in words, for example the address of a server and why the attempt to connect failed. */
+    /** Describes the most recent event, for example a server's address and why connecting to it failed. */
     public String lastEvent() {
         return timeline.isEmpty()
-                ? "no attempt to connect yet"
+                ? "no connection attempt yet"
                 : timeline.get(timeline.size() - 1).event();
     }
 
     @Override
     public String toString() {
-        StringBuilder text = new StringBuilder("state " + state + ", session 0x" + Long.toHexString(sessionId)
-                + ", timeout granted " + negotiatedTimeout.toMillis() + " ms of " + requestedTimeout.toMillis()
-                + " ms asked, last zxid 0x" + Long.toHexString(lastZxid));
+        StringBuilder text =
+                new StringBuilder("state " + state + ", session 0x" + Long.toHexString(sessionId) + ", session timeout "
+                        + negotiatedTimeout.toMillis() + " ms (requested " + requestedTimeout.toMillis()
+                        + " ms), last zxid 0x" + Long.toHexString(lastZxid));
         for (Entry entry : timeline) {
             text.append('\n').append(entry.time()).append("  ").append(entry.event());
         }

@@ -4,31 +4,33 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.ErrorContext;
+import dev.baton.client.internal.Futures;
+import dev.baton.client.session.QuorumCheck;
+import dev.baton.wire.op.Sync;
 import dev.baton.wire.path.ZnodePath;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * A position in the history of the ensemble. One process sends it to another, in a header for example. A read with
- * {@link #readAtLeast} there returns data that is at least as new as what the first process has seen.
+ * A position in the ensemble's history, for read-your-writes consistency across processes. One process passes the token
+ * to another, for example in a header. Reading with {@link #readAtLeast} there returns data at least as recent as what
+ * the first process had seen.
  *
  * @param zxid the last transaction that the process has seen
  */
 public record ConsistencyToken(long zxid) {
     private static final String PREFIX = "baton1-";
 
-    /** Returns the position that a client has seen by its writes and reads. */
+    /** Returns the latest position that a client has seen through its reads and writes. */
     public static ConsistencyToken of(BatonClient client) {
         return new ConsistencyToken(client.lastZxid());
     }
 
     /**
-     * Parses the text that {@link #toString()} returns.
+     * Parses the text returned by {@link #toString()}.
      *
-     * @throws IllegalArgumentException if the text has another format
+     * @throws IllegalArgumentException if the text is malformed
      */
     public static ConsistencyToken parse(String text) {
         try {
@@ -36,9 +38,10 @@ public record ConsistencyToken(long zxid) {
                 return new ConsistencyToken(Long.parseUnsignedLong(text.substring(PREFIX.length()), 16));
             }
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("'" + text + "' is not a consistency token", e);
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not a consistency token; expected the result of toString()", e);
         }
-        throw new IllegalArgumentException("'" + text + "' is not a consistency token; it begins with " + PREFIX);
+        throw new IllegalArgumentException("'" + text + "' is not a consistency token; it must begin with " + PREFIX);
     }
 
     /** Returns the later of two positions. */
@@ -47,80 +50,91 @@ public record ConsistencyToken(long zxid) {
     }
 
     /**
-     * Reads data that is at least as new as this token. If the client has not seen the token's transaction yet, it
-     * sends a {@code sync} together with the request.
+     * Reads data that is at least as recent as this token. If the client has not yet seen the token's transaction, it
+     * sends a {@code sync} ahead of the read. If the server is still behind after that, as a deposed Apache ZooKeeper
+     * leader can be, the client retries the read once a quorum has answered.
      *
-     * @param read one asynchronous request of this client, for example {@code () -> client.getDataAsync("/x")}
+     * @param read makes one asynchronous request with {@code client}, for example {@code () ->
+     *     client.getDataAsync("/x")}
      */
-    public <T> T readAtLeast(BatonClient client, Supplier<CompletableFuture<T>> read) throws InterruptedException {
-        client.refuseOnCallbackThread();
-        return await(client, readAtLeastAsync(client, read));
+    public <T> T readAtLeast(BatonClient client, Supplier<CompletableFuture<T>> read) {
+        return client.read("read", null, view -> inTime(client, readAtLeastAsync(client, read)));
     }
 
-    /** Reads data that is at least as new as this token, as {@link #readAtLeast} does, without waiting. */
+    /** Asynchronous version of {@link #readAtLeast}. */
     @CheckReturnValue
     public <T> CompletableFuture<T> readAtLeastAsync(BatonClient client, Supplier<CompletableFuture<T>> read) {
-        return client.lastZxid() >= zxid ? read.get() : behindSync(client, read);
+        Objects.requireNonNull(read, "read");
+        return client.lastZxid() >= zxid ? read.get() : behindSync(client, read, zxid, false);
     }
 
     /**
-     * Reads data that is at least as new as all transactions committed before this call. The client sends a
-     * {@code sync} together with the request.
+     * Reads data that reflects all transactions committed before this call, by sending a {@code sync} ahead of the
+     * read.
      *
-     * <p>Baton's servers confirm the {@code sync} with a quorum. On servers of Apache ZooKeeper the result can be older
-     * while the leader changes.
+     * <p>Baton servers confirm the {@code sync} with a quorum. Apache ZooKeeper servers can return stale data during a
+     * leader change.
      *
-     * @param read one asynchronous request of this client, for example {@code () -> client.getDataAsync("/x")}
+     * @param read makes one asynchronous request with {@code client}, for example {@code () ->
+     *     client.getDataAsync("/x")}
      */
-    public static <T> T readLinearizable(BatonClient client, Supplier<CompletableFuture<T>> read)
-            throws InterruptedException {
-        client.refuseOnCallbackThread();
-        return await(client, readLinearizableAsync(client, read));
+    public static <T> T readLinearizable(BatonClient client, Supplier<CompletableFuture<T>> read) {
+        return client.read("read", null, view -> inTime(client, readLinearizableAsync(client, read)));
     }
 
     /**
-     * Waits for the result, at most for the operation timeout. The caller's request needs the callback thread, which a
-     * callback of the user can block.
+     * Applies the operation timeout to a read. The caller's future completes on the callback thread, so a blocked
+     * callback could otherwise delay it indefinitely.
      */
-    private static <T> T await(BatonClient client, CompletableFuture<T> answer) throws InterruptedException {
-        try {
-            answer.get(client.operationTimeout().toNanos(), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException e) {
-            // the call below throws it
-        } catch (TimeoutException e) {
-            throw new DeadlineExceededException(
-                    new ErrorContext("read", null, client.lastZxid()),
-                    Applied.NO,
-                    true,
-                    "no reply, or a callback blocks the callback thread of " + client);
-        }
-        return client.await(answer);
+    private static <T> CompletableFuture<T> inTime(BatonClient client, CompletableFuture<T> answer) {
+        CompletableFuture<T> result = Futures.unwrapFailures(answer);
+        RecipeContext.of(client)
+                .onTimeout(
+                        result,
+                        client.operationTimeout(),
+                        () -> result.completeExceptionally(new DeadlineExceededException(
+                                new ErrorContext("read", null, client.lastZxid()),
+                                Applied.NO,
+                                true,
+                                "the server has not replied, or a callback is blocking the callback thread of "
+                                        + client)));
+        return result;
     }
 
-    /** Reads the newest data, as {@link #readLinearizable} does, without waiting. */
+    /** Asynchronous version of {@link #readLinearizable}. */
     @CheckReturnValue
     public static <T> CompletableFuture<T> readLinearizableAsync(
             BatonClient client, Supplier<CompletableFuture<T>> read) {
-        return behindSync(client, read);
+        return behindSync(client, read, 0, false);
     }
 
-    private static <T> CompletableFuture<T> behindSync(BatonClient client, Supplier<CompletableFuture<T>> read) {
-        CompletableFuture<Void> synced = client.syncAsync(ZnodePath.ROOT);
-        // The requests of a session take effect in order, so the client sends the read without waiting for the sync. If
-        // the client repeats the read on another connection, the result is still new enough: a server that has seen
-        // less than the session rejects the client. In another session, however, the earlier sync does not count.
+    /**
+     * Sends a sync followed by the read, and repeats both if the server was still behind or the session has changed.
+     *
+     * @param atLeast the zxid that the server must have reached after a plain sync
+     * @param quorum whether to use a quorum check instead of a plain sync. The read is then accepted even if the server
+     *     has not reached {@code atLeast}: no newer data exists, so the token may come from another ensemble
+     */
+    private static <T> CompletableFuture<T> behindSync(
+            BatonClient client, Supplier<CompletableFuture<T>> read, long atLeast, boolean quorum) {
+        CompletableFuture<Boolean> synced = quorum
+                ? client.requests.call(ZnodePath.ROOT, at -> QuorumCheck.REQUEST, (body, seen) -> true)
+                : client.requests.call(ZnodePath.ROOT, Sync.Request::new, (body, seen) -> seen >= atLeast);
+        // A session's requests take effect in order, so the read can be sent without waiting for the sync. If the
+        // client retries the read on another connection, the result is still recent enough, because a server that is
+        // behind the session refuses the connection. The sync does not carry over to a new session, however.
         CompletableFuture<T> answer = read.get();
         CompletableFuture<T> result = new CompletableFuture<>();
         long session = client.sessionId();
-        answer.whenComplete((value, error) -> synced.whenComplete((done, failure) -> {
+        answer.whenComplete((value, error) -> synced.whenComplete((caughtUp, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(failure);
-            } else if (error != null) {
+            } else if (caughtUp && error != null) {
                 result.completeExceptionally(error);
-            } else if (client.sessionId() == session || session == 0) {
+            } else if (caughtUp && (client.sessionId() == session || session == 0)) {
                 result.complete(value);
             } else {
-                behindSync(client, read).whenComplete((again, late) -> {
+                behindSync(client, read, atLeast, quorum || !caughtUp).whenComplete((again, late) -> {
                     if (late == null) {
                         result.complete(again);
                     } else {
@@ -132,7 +146,7 @@ public record ConsistencyToken(long zxid) {
         return result;
     }
 
-    /** Returns the token as text, for headers. */
+    /** Returns the token as text, suitable for a header. */
     @Override
     public String toString() {
         return PREFIX + Long.toHexString(zxid);

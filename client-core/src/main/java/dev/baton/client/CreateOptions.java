@@ -1,5 +1,6 @@
 package dev.baton.client;
 
+import dev.baton.client.internal.Arguments;
 import dev.baton.data.Acl;
 import dev.baton.data.CreateMode;
 import java.time.Duration;
@@ -10,14 +11,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Options of {@link BatonClient#create(String, byte[], CreateOptions)}. Immutable: each {@code with} method returns a
- * changed copy.
+ * Options for {@link BatonClient#create(String, byte[], CreateOptions)}. Instances are immutable: each {@code with}
+ * method returns a modified copy.
  *
- * <p>For Curator's {@code creatingParentContainersIfNeeded()} use {@link #withParents()}, for {@code withProtection()}
- * use {@link #withProtection()}, and for {@code orSetData()} use {@link #withOverwrite()}.
+ * <p>If you are migrating from Curator, use {@link #withParents()} for {@code creatingParentContainersIfNeeded()},
+ * {@link #withProtection()} for {@code withProtection()}, and {@link #withOverwrite()} for {@code orSetData()}.
  */
 public final class CreateOptions {
-    /** Creates a persistent znode with the ACL of the client's {@link AclProvider}. */
+    /** The default options: a persistent znode with the ACL from the client's {@link AclProvider}. */
     public static final CreateOptions DEFAULT = new CreateOptions(new Values());
 
     private static final Duration TTL_MAX = Duration.ofMillis((1L << 40) - 1);
@@ -28,7 +29,7 @@ public final class CreateOptions {
         this.values = values;
     }
 
-    /** The options; changed only before an instance has them. */
+    /** The option values. Never modified once they belong to an instance of the enclosing class. */
     private static final class Values {
         private CreateMode mode = CreateMode.PERSISTENT;
         private @Nullable List<Acl> acl;
@@ -50,15 +51,15 @@ public final class CreateOptions {
         return new CreateOptions(copy);
     }
 
-    /** Returns the default options with another mode. A TTL mode also needs {@link #withTtl}. */
+    /** Returns the default options with the given mode. A TTL mode also requires {@link #withTtl}. */
     public static CreateOptions of(CreateMode mode) {
         Objects.requireNonNull(mode, "mode");
         return DEFAULT.with(v -> v.mode = mode);
     }
 
-    /** Sets the ACL, which must not be empty. Default is the ACL of the client's {@link AclProvider}. */
+    /** Sets the ACL, which must not be empty. By default, the ACL comes from the client's {@link AclProvider}. */
     public CreateOptions withAcl(List<Acl> acl) {
-        List<Acl> copy = OptionChecks.acl(acl);
+        List<Acl> copy = Arguments.acl(acl);
         if (copy.isEmpty()) {
             throw new IllegalArgumentException("acl is empty; use Acl.OPEN to give every client all permissions");
         }
@@ -66,47 +67,52 @@ public final class CreateOptions {
     }
 
     /**
-     * Sets the time to live, 1 ms to 2^40 - 1 ms. The server deletes the znode after this time without a change, if it
-     * has no children. The mode must be a TTL mode.
+     * Sets the time to live, from 1 ms to 2^40 - 1 ms. The server deletes the znode if it has no children and has not
+     * been modified for this long. Requires a TTL mode.
      */
     public CreateOptions withTtl(Duration ttl) {
-        OptionChecks.between("ttl", ttl, Duration.ofMillis(1), TTL_MAX);
+        Arguments.between("ttl", ttl, Duration.ofMillis(1), TTL_MAX);
         return with(v -> v.ttl = ttl);
     }
 
-    /** Creates missing parents first, as containers with the ACL of the client's {@link AclProvider}. */
+    /** Creates any missing parents, as containers with the ACL from the client's {@link AclProvider}. */
     public CreateOptions withParents() {
         return with(v -> v.parents = true);
     }
 
     /**
-     * Replaces the data if the znode exists, instead of failing. The result has the stat after the change. This takes
-     * several requests if the znode does not exist; the options for the new znode then apply.
+     * Replaces the data instead of failing if the znode already exists. The result contains the stat after the change.
+     * If the znode does not exist, it is created with the other options, which takes several requests.
      */
     public CreateOptions withOverwrite() {
         return with(v -> v.overwrite = true);
     }
 
     /**
-     * Protects the creation against a connection that breaks before the reply. The name of the znode gets the prefix
-     * {@code _c_<id>-} with a random id. With it the client finds out after the reconnection whether the znode exists,
-     * so the outcome is known while the session lives.
+     * Protects the create against losing the connection before the reply arrives. The znode's name is prefixed with
+     * {@code _c_<id>-}, where the id is random. After reconnecting, the client uses the prefix to find out whether the
+     * znode was created, so the outcome is known unless the session expires or the call times out first. Each call gets
+     * its own id, so the options can be reused. If another client deletes the znode before this one has reconnected, no
+     * trace of it remains, and it is created again.
+     *
+     * <p>If the call is cancelled or interrupted, or fails with an unknown outcome, the caller never learns the name.
+     * In that case the client deletes the znode in the background if it is ephemeral; a persistent znode remains.
      */
     public CreateOptions withProtection() {
         return with(v -> v.protectedId = UUID.randomUUID().toString());
     }
 
-    /** Returns the kind of the znode. */
+    /** Returns the create mode. */
     public CreateMode mode() {
         return values.mode;
     }
 
-    /** Returns the ACL, or null for the ACL of the client's {@link AclProvider}. */
+    /** Returns the ACL, or null if it comes from the client's {@link AclProvider}. */
     public @Nullable List<Acl> acl() {
         return values.acl;
     }
 
-    /** Returns the time to live, or null. */
+    /** Returns the time to live, or null if none is set. */
     public @Nullable Duration ttl() {
         return values.ttl;
     }

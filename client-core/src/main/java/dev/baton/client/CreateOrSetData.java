@@ -5,7 +5,7 @@ import dev.baton.client.error.NodeExistsException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Replaces the data of a znode, or creates the znode if it does not exist. Other clients may do the same meanwhile. */
+/** Replaces the data of a znode, or creates the znode if it is missing. Tolerates other clients doing the same. */
 final class CreateOrSetData {
     private static final int ROUNDS_MAX = 8;
 

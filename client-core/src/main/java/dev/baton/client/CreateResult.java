@@ -3,9 +3,10 @@ package dev.baton.client;
 import dev.baton.data.Stat;
 
 /**
- * A znode that the client has created.
+ * The result of creating a znode.
  *
- * @param path the path of the znode, with its sequence number and the prefix of a protected creation
- * @param stat the stat of the znode; {@link Stat#czxid()} identifies it among all znodes that have ever had this path
+ * @param path the actual path of the znode, including any sequence number and protection prefix
+ * @param stat the stat of the znode; {@link Stat#czxid()} distinguishes it from all other znodes that have ever had
+ *     this path
  */
 public record CreateResult(String path, Stat stat) {}

@@ -1,5 +1,6 @@
 package dev.baton.client;
 
+import dev.baton.client.internal.Arguments;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -11,49 +12,52 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * Converts values to bytes and back. An implementation has no state and is thread-safe.
+ * Converts values to and from bytes. Implementations must be stateless and thread-safe.
  *
  * @param <T> the type of the value
  */
 public interface DataCodec<T> {
-    /** Returns a codec that converts text to UTF-8. */
+    /** Returns a codec that encodes strings as UTF-8. */
     static DataCodec<String> utf8() {
         return of(text -> text.getBytes(StandardCharsets.UTF_8), bytes -> new String(bytes, StandardCharsets.UTF_8));
     }
 
-    /** Returns a codec that leaves bytes as they are. */
+    /** Returns a codec that passes bytes through unchanged. */
     static DataCodec<byte[]> bytes() {
         return of(bytes -> bytes, bytes -> bytes);
     }
 
-    /** Returns the bytes of a value. */
+    /** Encodes a value. */
     byte[] encode(T value);
 
-    /** Returns the value of bytes. Throws an unchecked exception if the bytes have another format. */
+    /** Decodes a value. Throws an unchecked exception if the bytes are malformed. */
     T decode(byte[] bytes);
 
     /** Creates a codec from two functions. */
     static <T> DataCodec<T> of(Function<T, byte[]> encoder, Function<byte[], T> decoder) {
+        Objects.requireNonNull(encoder, "encoder");
+        Objects.requireNonNull(decoder, "decoder");
         return new DataCodec<>() {
             @Override
             public byte[] encode(T value) {
-                return Objects.requireNonNull(encoder.apply(value), "the encoder gave null");
+                return Objects.requireNonNull(encoder.apply(value), "the encoder returned null");
             }
 
             @Override
             public T decode(byte[] bytes) {
-                return Objects.requireNonNull(decoder.apply(bytes), "the decoder gave null");
+                return Objects.requireNonNull(decoder.apply(bytes), "the decoder returned null");
             }
         };
     }
 
     /**
-     * Returns a codec that also compresses the bytes with gzip. It reads uncompressed bytes too, so all processes need
-     * not change at the same time.
+     * Returns a codec that also compresses the bytes with gzip. It can still read uncompressed data, so processes do
+     * not all have to switch at the same time.
      *
-     * @param inflatedBytesMax the maximum size after decompression, so that a small znode cannot fill the memory
+     * @param inflatedBytesMax the maximum size after decompression, which keeps a small znode from exhausting the heap
      */
     default DataCodec<T> compressed(int inflatedBytesMax) {
+        Arguments.atLeast("inflatedBytesMax", inflatedBytesMax, 1);
         return of(value -> deflate(encode(value)), bytes -> decode(inflate(bytes, inflatedBytesMax)));
     }
 
@@ -78,7 +82,7 @@ public interface DataCodec<T> {
             }
             return inflated;
         } catch (IOException e) {
-            throw new UncheckedIOException("data that begins like gzip and is not", e);
+            throw new UncheckedIOException("the data has a gzip header but cannot be decompressed", e);
         }
     }
 }

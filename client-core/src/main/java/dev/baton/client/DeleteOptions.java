@@ -3,18 +3,18 @@ package dev.baton.client;
 import java.util.function.Consumer;
 
 /**
- * Options of {@link BatonClient#delete(String, DeleteOptions)}. Immutable: each {@code with} method returns a changed
- * copy.
+ * Options for {@link BatonClient#delete(String, DeleteOptions)}. Instances are immutable: each {@code with} method
+ * returns a modified copy.
  *
- * <p>For Curator's {@code deletingChildrenIfNeeded()} use {@link #withChildren()}.
+ * <p>If you are migrating from Curator, use {@link #withChildren()} for {@code deletingChildrenIfNeeded()}.
  */
 public final class DeleteOptions {
-    /** Deletes a znode of any version that has no children. */
+    /** The default options: the znode may have any version, but must have no children. */
     public static final DeleteOptions DEFAULT = new DeleteOptions(new Values());
 
     private final Values values;
 
-    /** The values; they change only before the options exist. */
+    /** The option values. Never modified once they belong to an instance of the enclosing class. */
     private static final class Values {
         private int version = BatonClient.ANY_VERSION;
         private boolean children;
@@ -35,20 +35,21 @@ public final class DeleteOptions {
         return new DeleteOptions(copy);
     }
 
-    /** Deletes the znode only if its data has this version. */
+    /** Deletes the znode only if its data version matches. */
     public DeleteOptions withVersion(int newVersion) {
         return with(v -> v.version = newVersion);
     }
 
     /**
-     * Deletes all descendants of the znode first, in transactions of at most 256 znodes. Does nothing if the znode does
-     * not exist. Fails with {@code NotEmptyException} after eight attempts if other clients keep creating children.
+     * Deletes the znode recursively, descendants first, in transactions of at most 256 znodes. Does nothing if the
+     * znode does not exist. Fails with {@code NotEmptyException} after eight attempts if other clients keep creating
+     * children.
      */
     public DeleteOptions withChildren() {
         return with(v -> v.children = true);
     }
 
-    /** Returns the version that the data must have, or {@link BatonClient#ANY_VERSION}. */
+    /** Returns the expected data version, or {@link BatonClient#ANY_VERSION}. */
     public int version() {
         return values.version;
     }

@@ -1,5 +1,6 @@
 package dev.baton.client;
 
+import dev.baton.client.internal.Arguments;
 import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
@@ -11,8 +12,8 @@ import javax.naming.directory.Attributes;
 import javax.naming.directory.InitialDirContext;
 
 /**
- * Finds the servers by the SRV records of a name, for example {@code _zookeeper._tcp.example.org}. It ignores
- * priorities and weights, since all members of an ensemble serve clients.
+ * Discovers servers through the DNS SRV records of a name such as {@code _zookeeper._tcp.example.org}. Priorities and
+ * weights are ignored, since every member of an ensemble serves clients.
  */
 public final class DnsSrvHostProvider implements HostProvider {
     private static final String SRV = "SRV";
@@ -23,28 +24,28 @@ public final class DnsSrvHostProvider implements HostProvider {
     private final String dnsUrl;
 
     private DnsSrvHostProvider(String name, String dnsUrl) {
-        this.name = Objects.requireNonNull(name, "name");
+        this.name = Arguments.notBlank("name", name);
         this.dnsUrl = Objects.requireNonNull(dnsUrl, "dnsUrl");
     }
 
-    /** Uses the name servers that the platform is configured with. */
+    /** Returns a provider that queries the system's name servers. */
     public static DnsSrvHostProvider of(String name) {
         return new DnsSrvHostProvider(name, "dns:");
     }
 
     /**
-     * Uses the given name server.
+     * Returns a provider that queries the given name server.
      *
      * @param nameServer {@code host:port} or {@code host}
      */
     public static DnsSrvHostProvider of(String name, String nameServer) {
-        return new DnsSrvHostProvider(name, "dns://" + nameServer);
+        return new DnsSrvHostProvider(name, "dns://" + Arguments.notBlank("nameServer", nameServer));
     }
 
     /**
-     * Returns the servers.
+     * Looks up the servers.
      *
-     * @throws IllegalStateException if the lookup fails; the client then keeps the last list
+     * @throws IllegalStateException if the lookup fails, in which case the client keeps its previous list
      */
     @Override
     @SuppressWarnings("BanJNDI") // this uses only the DNS provider, which returns text and no objects
@@ -60,7 +61,7 @@ public final class DnsSrvHostProvider implements HostProvider {
                 dns.close();
             }
         } catch (NamingException e) {
-            throw new IllegalStateException("no SRV records of " + name + ": " + e.getMessage(), e);
+            throw new IllegalStateException("cannot look up the SRV records of " + name + ": " + e.getMessage(), e);
         }
     }
 
@@ -71,7 +72,7 @@ public final class DnsSrvHostProvider implements HostProvider {
             // "priority weight port target."
             String[] fields = records.get(i).toString().split(" ");
             String target = fields[TARGET_FIELD];
-            // A target of "." says that there is no such service.
+            // A target of "." means that the service is not available.
             if (!target.equals(".")) {
                 String host = target.endsWith(".") ? target.substring(0, target.length() - 1) : target;
                 found.add(new ServerAddress(host, Integer.parseInt(fields[PORT_FIELD])));

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the options of the user to the configuration of the driver. No other class of the client uses random
- * numbers.
+ * Converts the user's options to the driver's configuration. Servers are shuffled and the random seed is chosen here,
+ * which keeps the session machine deterministic.
  */
 final class DriverConfigFactory {
     private DriverConfigFactory() {}
@@ -67,7 +67,7 @@ final class DriverConfigFactory {
         return hosts;
     }
 
-    /** Keeps the order of known servers, so that the same list twice is no change. */
+    /** Keeps known servers in their existing order, so that an unchanged list is not mistaken for an update. */
     private static @Nullable Supplier<List<HostPort>> hostSource(ClientOptions options) {
         HostProvider provider = options.hostProvider();
         if (provider == null) {

@@ -3,10 +3,10 @@ package dev.baton.client;
 import java.util.List;
 
 /**
- * Returns the servers of an ensemble, from service discovery for example.
+ * Supplies the servers of an ensemble, for example from service discovery.
  *
- * <p>The client calls it until it returns servers, and then again with each attempt to connect, on a thread that may
- * block. If it fails or returns an empty list, the client keeps the last list.
+ * <p>The client calls the provider repeatedly until it returns servers, and then again for every connection attempt, on
+ * a thread that may block. If it throws an exception or returns an empty list, the client keeps its previous list.
  */
 @FunctionalInterface
 public interface HostProvider {

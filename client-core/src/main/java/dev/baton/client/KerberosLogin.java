@@ -20,21 +20,21 @@ import org.ietf.jgss.Oid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs in to Kerberos and creates the GSSAPI mechanism for each connection. It uses a ticket for most of its lifetime
- * and logs in again before the ticket expires, so that no thread has to renew it. Thread-safe.
+ * Logs in to Kerberos and creates a GSSAPI mechanism for each connection. A ticket is reused for most of its lifetime
+ * and replaced by a new login before it expires, so no renewal thread is needed. Thread-safe.
  */
 final class KerberosLogin implements SaslOptions.Mechanism {
     private static final String MODULE = "com.sun.security.auth.module.Krb5LoginModule";
     private static final String MECHANISM = "GSSAPI";
     private static final String KERBEROS_5 = "1.2.840.113554.1.2.2";
 
-    /** The client uses a ticket until this part of its lifetime remains. */
+    /** A ticket is used until only {@code 1 / REST_DIVISOR} of its lifetime remains. */
     private static final int REST_DIVISOR = 5;
 
     private final Configuration configuration;
     private volatile @Nullable Subject loggedIn;
 
-    /** @param options of the JDK's login module for Kerberos */
+    /** @param options the options for the JDK's Kerberos login module */
     KerberosLogin(Map<String, String> options) {
         AppConfigurationEntry entry = new AppConfigurationEntry(MODULE, LoginModuleControlFlag.REQUIRED, options);
         configuration = new Configuration() {
@@ -51,9 +51,9 @@ final class KerberosLogin implements SaslOptions.Mechanism {
         try {
             return Subject.doAs(subject(), create);
         } catch (LoginException e) {
-            throw new SaslException("the login to Kerberos failed: " + e.getMessage(), e);
+            throw new SaslException("Kerberos login failed: " + e.getMessage(), e);
         } catch (PrivilegedActionException e) {
-            throw new SaslException("Kerberos has no credentials for the connection", e.getCause());
+            throw new SaslException("cannot obtain Kerberos credentials for the connection", e.getCause());
         }
     }
 
@@ -69,7 +69,7 @@ final class KerberosLogin implements SaslOptions.Mechanism {
                 Map.of(Sasl.CREDENTIALS, credential),
                 callbacks -> {});
         if (client == null) {
-            throw new SaslException("this JDK has no GSSAPI; it is part of the module jdk.security.jgss");
+            throw new SaslException("GSSAPI is not available in this JDK; add the module jdk.security.jgss");
         }
         return client;
     }

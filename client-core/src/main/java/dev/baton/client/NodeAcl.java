@@ -5,7 +5,7 @@ import dev.baton.data.Stat;
 import java.util.List;
 
 /**
- * The ACL and the stat of a znode. {@link Stat#aversion()} is the version of the ACL. The server masks digest ids for
- * clients without the permission ADMIN.
+ * The ACL and stat of a znode. {@link Stat#aversion()} is the ACL version. The server masks digest ids unless the
+ * client has the ADMIN permission.
  */
 public record NodeAcl(List<Acl> acl, Stat stat) {}

@@ -4,7 +4,7 @@ import dev.baton.data.Stat;
 import java.util.List;
 
 /**
- * The children of a znode at one moment.
+ * A snapshot of a znode's children.
  *
  * @param names the last segment of each child's path, in no particular order
  * @param stat the stat of the parent

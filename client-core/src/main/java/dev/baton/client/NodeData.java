@@ -6,13 +6,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data and the stat of a znode at one moment.
+ * A snapshot of a znode's data and stat.
  *
- * @param data the bytes, or null if the znode was created with null; the client does not copy them, so do not change
- *     them
+ * @param data the data, or null if the znode was created with null data; the array is not copied and must not be
+ *     modified
  */
 public record NodeData(byte @Nullable [] data, Stat stat) {
-    /** Returns the data as UTF-8 text, and "" for null. */
+    /** Returns the data decoded as UTF-8, or "" if the data is null. */
     public String text() {
         return data == null ? "" : new String(data, StandardCharsets.UTF_8);
     }
@@ -27,7 +27,7 @@ public record NodeData(byte @Nullable [] data, Stat stat) {
         return 31 * Arrays.hashCode(data) + stat.hashCode();
     }
 
-    /** Leaves the data out, since it may be secret. */
+    /** Returns a description that omits the data, which may be sensitive. */
     @Override
     public String toString() {
         return "NodeData[" + (data == null ? "null" : data.length + " bytes") + ", " + stat + "]";

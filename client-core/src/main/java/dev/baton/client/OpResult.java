@@ -15,7 +15,7 @@ public sealed interface OpResult {
         CHECK
     }
 
-    /** The operation has created a znode. */
+    /** The result of a create. */
     record Create(CreateResult created) implements OpResult {
         @Override
         public Kind kind() {
@@ -23,7 +23,7 @@ public sealed interface OpResult {
         }
     }
 
-    /** The operation has replaced the data of a znode, which now has this stat. */
+    /** The result of a setData, with the znode's new stat. */
     record SetData(Stat stat) implements OpResult {
         @Override
         public Kind kind() {
@@ -31,7 +31,7 @@ public sealed interface OpResult {
         }
     }
 
-    /** The operation has deleted a znode. */
+    /** The result of a delete. */
     record Delete() implements OpResult {
         @Override
         public Kind kind() {
@@ -39,7 +39,7 @@ public sealed interface OpResult {
         }
     }
 
-    /** The znode existed and had the required version. */
+    /** The result of a check: the znode existed and had the expected version. */
     record Check() implements OpResult {
         @Override
         public Kind kind() {

@@ -12,15 +12,15 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a znode and its missing parents. It tries the znode first, since parents are rarely missing. Then it goes up
- * to the first parent that it can create, and down again.
+ * Creates a znode and its missing parents. Parents are rarely missing, so it tries the znode first. If that fails, it
+ * walks up to the first ancestor that it can create, and then back down.
  *
- * <p>Parents are containers, which the server deletes when they have lost their last child. If this happens before the
- * znode exists, the creation starts again. Servers before ZooKeeper 3.5.3 have no containers; there, parents are
- * persistent. All paths are those of the server, so a missing chroot is created too.
+ * <p>Parents are created as containers, which the server deletes once their last child is gone. If that happens before
+ * the znode is created, the procedure starts over. Servers older than ZooKeeper 3.5.3 have no containers and get
+ * persistent parents. All paths are server paths, so a missing chroot is created too.
  *
- * <p>An existing parent needs no right to create it. The server checks the rights first, so after a refusal the client
- * looks whether the parent exists.
+ * <p>The client should not need permission to create a parent that already exists. But the server checks permissions
+ * before existence, so after a permission error the client checks whether the parent exists.
  */
 @SuppressWarnings("NullAway") // the result of ensureExists() has no value
 final class ParentCreator {
@@ -34,7 +34,7 @@ final class ParentCreator {
     private CreateMode parentMode = CreateMode.CONTAINER;
     private int rounds;
 
-    /** The requests that are necessary. */
+    /** The requests that this class sends. */
     interface Requests {
         /** Creates one znode whose parent exists. */
         CompletableFuture<CreateResult> createOnce(String path, byte @Nullable [] data, CreateOptions options);
@@ -54,7 +54,7 @@ final class ParentCreator {
         return result;
     }
 
-    /** Does the same as {@link #run()}, but an existing znode is no error. The result can be null. */
+    /** Like {@link #run()}, but also succeeds if the znode already exists. The result can be null. */
     CompletableFuture<?> ensureExists() {
         make(path, () -> result.complete(null));
         return result;

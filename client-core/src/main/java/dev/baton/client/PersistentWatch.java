@@ -1,5 +1,6 @@
 package dev.baton.client;
 
+import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.event.Watcher;
@@ -7,11 +8,18 @@ import dev.baton.client.session.WatchUpdate;
 import dev.baton.data.AddWatchMode;
 import dev.baton.data.WatcherType;
 import dev.baton.wire.op.AddWatch;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** A watch of {@code addWatch}. It passes events to the watcher until it is closed. */
+/** A watch added by {@code addWatch}. Forwards events to the watcher until it is closed. */
 final class PersistentWatch implements Watcher, ListenerRegistration {
+    /**
+     * The timeout for removing the watch, long enough to outlast any disconnection that the session survives. If the
+     * removal timed out, the client would restore the watch after every reconnection.
+     */
+    private static final Duration REMOVAL_TIMEOUT = Duration.ofDays(1);
+
     private final BatonClient client;
     private final String path;
     private final boolean recursive;
@@ -31,12 +39,26 @@ final class PersistentWatch implements Watcher, ListenerRegistration {
         boolean recursive = mode == AddWatchMode.PERSISTENT_RECURSIVE;
         PersistentWatch watch = new PersistentWatch(client, path, recursive, watcher);
         WatchUpdate.Kind kind = recursive ? WatchUpdate.Kind.RECURSIVE : WatchUpdate.Kind.PERSISTENT;
-        return client.requests()
+        CompletableFuture<ListenerRegistration> added = client.requests()
                 .call(
                         path,
                         at -> new AddWatch.Request(at, mode.code()),
                         client.requests().watch(kind, watch),
                         (body, zxid) -> watch);
+        CompletableFuture<ListenerRegistration> result = new CompletableFuture<>();
+        added.whenComplete((registration, error) -> {
+            if (error == null) {
+                if (!result.complete(registration)) {
+                    watch.close(); // the caller cancelled the future, so it has no registration to close
+                }
+                return;
+            }
+            if (error instanceof DeadlineExceededException late && late.sent()) {
+                watch.close(); // the server may still add the watch
+            }
+            result.completeExceptionally(error);
+        });
+        return result;
     }
 
     @Override
@@ -47,15 +69,16 @@ final class PersistentWatch implements Watcher, ListenerRegistration {
     }
 
     /**
-     * Removes the watch from the server in the background. If this fails, the watch has ended with its session or its
-     * client.
+     * Removes the watch from the server in the background. A failure is harmless: it means that the watch is already
+     * gone along with its session or client.
      */
     @Override
     public void close() {
         if (!closed) {
             closed = true;
-            var unused = client.removeWatcherAsync(
-                    path, recursive ? WatcherType.PERSISTENT_RECURSIVE : WatcherType.PERSISTENT, this);
+            var unused = client.withTimeout(REMOVAL_TIMEOUT)
+                    .removeWatcherAsync(
+                            path, recursive ? WatcherType.PERSISTENT_RECURSIVE : WatcherType.PERSISTENT, this);
         }
     }
 

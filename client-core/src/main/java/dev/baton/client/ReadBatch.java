@@ -1,15 +1,16 @@
 package dev.baton.client;
 
+import dev.baton.client.internal.Arguments;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
 /**
- * Several reads that the client sends in one request, with {@link BatonClient#multiRead(ReadBatch)}. Each read succeeds
- * or fails independently. Immutable: each method returns a longer batch.
+ * A batch of reads that {@link BatonClient#multiRead(ReadBatch)} sends in one request. Each read succeeds or fails
+ * independently. Instances are immutable: adding a read returns a new batch.
  */
 public final class ReadBatch {
-    /** An empty batch, to begin with. */
+    /** The empty batch, from which all others are built. */
     public static final ReadBatch EMPTY = new ReadBatch(List.of());
 
     private final List<Item> items;
@@ -20,12 +21,12 @@ public final class ReadBatch {
 
     /** Adds a read of a znode's data. Its result is a {@link ReadResult.Data}. */
     public ReadBatch getData(String path) {
-        return plus(new Item(OptionChecks.path(path), false));
+        return plus(new Item(Arguments.anyPath(path), false));
     }
 
     /** Adds a read of the names of a znode's children. Its result is a {@link ReadResult.ChildNames}. */
     public ReadBatch getChildren(String path) {
-        return plus(new Item(OptionChecks.path(path), true));
+        return plus(new Item(Arguments.anyPath(path), true));
     }
 
     /** Returns the number of reads. */

@@ -31,7 +31,7 @@ public sealed interface ReadResult {
         }
     }
 
-    /** The server refused this read. The other reads are not affected. */
+    /** A read that the server rejected. The other reads in the batch are not affected. */
     record Failed(ServerErrorException error) implements ReadResult {
         @Override
         public Kind kind() {

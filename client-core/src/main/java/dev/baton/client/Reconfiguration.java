@@ -1,11 +1,13 @@
 package dev.baton.client;
 
+import dev.baton.client.internal.Arguments;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of the ensemble's members, for {@link BatonClient#reconfig(Reconfiguration)}: either members to add and
- * remove, or the full new list. Immutable.
+ * A membership change for {@link BatonClient#reconfig(Reconfiguration)}: either the members to add and remove, or the
+ * complete new list. Instances are immutable.
  */
 public final class Reconfiguration {
     private static final long ANY_VERSION = -1;
@@ -21,47 +23,53 @@ public final class Reconfiguration {
         this.leaving = List.copyOf(leaving);
         this.members = members == null ? null : List.copyOf(members);
         this.fromVersion = fromVersion;
+        joining.forEach(server -> Arguments.notBlank("joining server", server));
+        leaving.forEach(number -> Arguments.notBlank("leaving server", number));
+        if (members != null) {
+            Arguments.notBlank("member", members);
+        }
         if (members == null && joining.isEmpty() && leaving.isEmpty()) {
-            throw new IllegalArgumentException("nothing to change: name at least one member");
+            throw new IllegalArgumentException("the reconfiguration is empty; specify at least one member");
         }
     }
 
     /**
-     * Adds or changes members.
+     * Returns a change that adds or updates members.
      *
-     * @param servers lines {@code server.N=address}, as in the configuration file
+     * @param servers {@code server.N=address} lines, as in the configuration file
      */
     public static Reconfiguration ofJoining(String... servers) {
         return new Reconfiguration(List.of(servers), List.of(), null, ANY_VERSION);
     }
 
     /**
-     * Removes members.
+     * Returns a change that removes members.
      *
-     * @param serverNumbers the numbers {@code N} of the members
+     * @param serverNumbers the ids of the members, that is, the {@code N} in {@code server.N}
      */
     public static Reconfiguration ofLeaving(String... serverNumbers) {
         return new Reconfiguration(List.of(), List.of(serverNumbers), null, ANY_VERSION);
     }
 
     /**
-     * Replaces all members.
+     * Returns a change that replaces the entire member list.
      *
-     * @param members lines {@code server.N=address}, as in the configuration file
+     * @param members {@code server.N=address} lines, as in the configuration file
      */
     public static Reconfiguration ofMembers(List<String> members) {
+        Objects.requireNonNull(members, "members");
         return new Reconfiguration(List.of(), List.of(), members, ANY_VERSION);
     }
 
     /** Also removes members in the same change, for example the member that a new one replaces. */
     public Reconfiguration withLeaving(String... serverNumbers) {
         if (members != null) {
-            throw new IllegalArgumentException("a full list of members already says which members leave");
+            throw new IllegalArgumentException("withLeaving cannot be combined with a full list of members");
         }
         return new Reconfiguration(joining, List.of(serverNumbers), null, fromVersion);
     }
 
-    /** Changes the members only if the current configuration has this version. */
+    /** Applies the change only if the current configuration has the given version. */
     public Reconfiguration withFromVersion(long newFromVersion) {
         return new Reconfiguration(joining, leaving, members, newFromVersion);
     }

@@ -2,6 +2,7 @@ package dev.baton.client;
 
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NotEmptyException;
+import dev.baton.client.internal.Arguments;
 import dev.baton.wire.path.ZnodePath;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -10,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Deletes a znode and its descendants: lists the subtree level by level, and then deletes from the end of the list, in
- * transactions. Other clients may delete or create znodes meanwhile. All steps run on the event loop.
+ * Deletes a znode and its descendants. Lists the subtree level by level, and then deletes it in transactions, deepest
+ * znodes first. Other clients may create or delete znodes concurrently. All steps run on the event loop.
  */
 @SuppressWarnings("NullAway") // a CompletableFuture<Void> completes with null
 final class RecursiveDelete {
@@ -31,7 +32,7 @@ final class RecursiveDelete {
             throw new IllegalArgumentException("the root of the tree cannot be deleted");
         }
         this.client = client;
-        this.root = OptionChecks.path(root);
+        this.root = Arguments.anyPath(root);
     }
 
     CompletableFuture<Void> run() {
@@ -90,7 +91,7 @@ final class RecursiveDelete {
         });
     }
 
-    /** Deletes the znodes of a batch whose transaction failed because another client changed one of them. */
+    /** Deletes a batch one znode at a time, after its transaction failed because another client changed one of them. */
     private void deleteSingly(List<String> batch, int index) {
         if (index == batch.size()) {
             delete();

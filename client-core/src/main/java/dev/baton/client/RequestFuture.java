@@ -1,16 +1,19 @@
 package dev.baton.client;
 
+import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.session.Completion;
 import dev.baton.wire.op.OpResponse;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The future of one request. It completes on the callback thread if code of the user can run after it, and otherwise on
- * the event loop.
+ * The future of one request. It completes on the callback thread if user code can be attached to it, and on the event
+ * loop otherwise.
  */
 final class RequestFuture<T> extends CompletableFuture<T> implements Completion {
     private static final Logger LOG = SafeLogger.of(RequestFuture.class);
@@ -18,24 +21,27 @@ final class RequestFuture<T> extends CompletableFuture<T> implements Completion 
     private final Answer<T> answer;
     private final RequestListener.@Nullable Pending pending;
     private final Caller caller;
+    private final BooleanSupplier abandoned;
 
     /** Converts the reply to the result. */
     @FunctionalInterface
     interface Answer<T> {
         /**
-         * Returns the result.
+         * Converts a reply.
          *
-         * @param response null if {@code exists} has found no znode
+         * @param response the reply, or null if {@code exists} found no znode
          * @throws BatonException if the reply contains an error
          */
         T from(@Nullable OpResponse response, long zxid);
     }
 
     RequestFuture(Answer<T> answer) {
-        this(answer, null, Caller.USER);
+        this(answer, null, Caller.USER, () -> false);
     }
 
-    RequestFuture(Answer<T> answer, RequestListener.@Nullable Pending pending, Caller caller) {
+    RequestFuture(
+            Answer<T> answer, RequestListener.@Nullable Pending pending, Caller caller, BooleanSupplier abandoned) {
+        this.abandoned = abandoned;
         this.answer = answer;
         this.pending = pending;
         this.caller = caller;
@@ -47,8 +53,13 @@ final class RequestFuture<T> extends CompletableFuture<T> implements Completion 
     }
 
     @Override
-    public boolean isOfLibrary() {
+    public boolean isLibraryRequest() {
         return caller == Caller.LIBRARY;
+    }
+
+    @Override
+    public boolean isAbandoned() {
+        return abandoned.getAsBoolean();
     }
 
     @Override
@@ -68,7 +79,10 @@ final class RequestFuture<T> extends CompletableFuture<T> implements Completion 
     @Override
     public void fail(BatonException error) {
         tell(error);
-        completeExceptionally(error);
+        // If the caller has abandoned the call, report a cancellation instead of a retryable error, which would keep
+        // the call's retry loops running.
+        boolean dropped = error.applied() == Applied.NO && error.retryable() && isAbandoned();
+        completeExceptionally(dropped ? new CancellationException("the caller abandoned the request") : error);
     }
 
     private void tell(@Nullable BatonException error) {

@@ -4,39 +4,39 @@ import dev.baton.client.error.BatonException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the end of each request of a client, for metrics and tracing. The client logs an exception of the listener
- * and continues.
+ * A listener that is notified when each of a client's requests completes, for metrics and tracing. Exceptions thrown by
+ * the listener are logged and otherwise ignored.
  */
 @FunctionalInterface
 public interface RequestListener {
     /**
-     * Receives the end of a request. The client calls this method on the event loop, before it completes the caller's
-     * future. So the method must be fast and never block.
+     * Called when a request completes or fails. This method runs on the event loop, before the caller's future
+     * completes, so it must be fast and must never block.
      *
      * @param operation the operation, for example {@code getData}
-     * @param path the path as the caller gave it, or null. Do not use it as a tag of a metric, since there are too many
-     *     paths
+     * @param path the path as the caller specified it, or null. Do not use it as a metric tag: its cardinality is too
+     *     high
      * @param elapsedNanos the time since the event loop received the request
-     * @param error the cause of a failure, or null
+     * @param error the failure, or null if the request succeeded
      */
     void onEnd(String operation, @Nullable String path, long elapsedNanos, @Nullable BatonException error);
 
     /**
-     * Receives the beginning of a request, on the thread of the caller. Tracing needs the context of this thread.
+     * Called when a request starts. This method runs on the calling thread, so that tracing can capture its context.
      *
-     * @return receives the end of this request; null if that is not needed
+     * @return a callback for the completion of this request, or null if none is needed
      */
     default @Nullable Pending onStart(String operation, @Nullable String path) {
         return null;
     }
 
-    /** Receives the end of one request. */
+    /** A callback for the completion of one request. */
     @FunctionalInterface
     interface Pending {
         /**
-         * Receives the end of the request, on the thread that completes the caller's future next.
+         * Called when the request completes or fails, on the thread that is about to complete the caller's future.
          *
-         * @param error the cause of a failure, or null
+         * @param error the failure, or null if the request succeeded
          */
         void onEnd(@Nullable BatonException error);
     }

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Converts arguments of the API to requests of the protocol, with the paths of the server. */
+/** Converts API arguments to protocol requests, which use server paths. */
 final class RequestMapper {
     private RequestMapper() {}
 

@@ -3,6 +3,7 @@ package dev.baton.client;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NoWatcherException;
 import dev.baton.client.event.Watcher;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.session.Chroot;
 import dev.baton.client.session.Operation;
@@ -24,34 +25,40 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Creates the operations of a client, or of one of its namespaces, and passes them to the driver. It converts the paths
- * of the caller to the paths of the server. Thread-safe.
+ * Builds the operations of a client or one of its namespaces and submits them to the driver, translating the caller's
+ * paths to server paths. Thread-safe.
  */
 final class RequestSender implements ParentCreator.Requests {
     private static final Logger LOG = SafeLogger.of(RequestSender.class);
 
     private final SessionDriver driver;
     private final Chroot chroot;
-    /** The part of the chroot that the session does not know, and so does not remove from the paths of events. */
+    /**
+     * The namespace below the session's chroot. The session does not know it, so watchers are wrapped to strip it from
+     * event paths.
+     */
     private final Chroot namespace;
 
     private final AclProvider acls;
     private final @Nullable RequestListener listener;
     private final Duration timeout;
     private final Caller caller;
+    private final BooleanSupplier abandoned;
 
     /** Whether the root of the namespace exists. All senders of the namespace share this. */
     private final AtomicBoolean namespaceMade;
 
-    /** Creates a sender for requests of the user. */
+    /** Creates a sender for the user's requests. */
     RequestSender(SessionDriver driver, ClientOptions options, String namespace, Duration timeout) {
         this.driver = driver;
         this.caller = Caller.USER;
+        this.abandoned = () -> false;
         this.namespace = new Chroot(namespace);
         chroot = new Chroot(options.chroot() + namespace);
         acls = options.aclProvider();
@@ -60,8 +67,14 @@ final class RequestSender implements ParentCreator.Requests {
         namespaceMade = new AtomicBoolean(namespace.isEmpty());
     }
 
-    /** Creates a sender for another caller, or with another timeout. */
+    /** Creates a sender for a different kind of caller or with a different timeout. */
     RequestSender(RequestSender other, Caller caller, Duration timeout) {
+        this(other, caller, timeout, other.abandoned);
+    }
+
+    /** Creates a sender whose unsent requests are dropped once {@code abandoned} returns true. */
+    RequestSender(RequestSender other, Caller caller, Duration timeout, BooleanSupplier abandoned) {
+        this.abandoned = abandoned;
         this.driver = other.driver;
         this.caller = caller;
         this.namespace = other.namespace;
@@ -84,7 +97,7 @@ final class RequestSender implements ParentCreator.Requests {
         return timeout;
     }
 
-    /** Returns whether the creation of a znode can take several requests. */
+    /** Returns whether creating a znode may take several requests. */
     boolean createsInSteps(CreateOptions options) {
         return options.hasParents() || !namespaceMade.get();
     }
@@ -106,7 +119,7 @@ final class RequestSender implements ParentCreator.Requests {
             Function<String, OpRequest> request,
             @Nullable WatchUpdate watch,
             RequestFuture.Answer<T> answer) {
-        String server = chroot.toServer(OptionChecks.path(path));
+        String server = chroot.toServer(Arguments.anyPath(path));
         OpRequest made = request.apply(server);
         RequestFuture<T> future = begin(made, path, answer);
         Operation operation = Operation.of(made, server, path, deadline(), future);
@@ -121,7 +134,7 @@ final class RequestSender implements ParentCreator.Requests {
         return future;
     }
 
-    /** Reads a znode by the path of the server, which may be outside of the chroot. */
+    /** Reads a znode by its server path, which may be outside the chroot. */
     CompletableFuture<NodeData> readData(String server, String path, @Nullable Watcher watcher) {
         OpRequest request = new GetData.Request(server, watcher != null);
         RequestFuture<NodeData> future = begin(request, path, (body, zxid) -> ResponseMapper.data(body));
@@ -158,7 +171,7 @@ final class RequestSender implements ParentCreator.Requests {
         return watcher == null ? null : WatchUpdate.register(kind, scoped(watcher));
     }
 
-    /** Returns the watcher as the session knows it. */
+    /** Returns the watcher in the form in which it is registered with the session. */
     Watcher scoped(Watcher watcher) {
         return ScopedWatcher.of(watcher, namespace, caller == Caller.LIBRARY);
     }
@@ -187,7 +200,7 @@ final class RequestSender implements ParentCreator.Requests {
         }
         List<Acl> given;
         try {
-            given = OptionChecks.acl(acls.aclOf(path));
+            given = Arguments.acl(acls.aclOf(path));
         } catch (Throwable e) {
             throw new IllegalArgumentException("the AclProvider failed for " + path, e);
         }
@@ -197,9 +210,7 @@ final class RequestSender implements ParentCreator.Requests {
         return given;
     }
 
-    /**
-     * Creates the root of the namespace if the first creation finds that it does not exist, and repeats the creation.
-     */
+    /** If the first create finds the namespace root missing, creates the root and retries. */
     private CompletableFuture<CreateResult> createdInNamespace(
             CompletableFuture<CreateResult> first, String target, byte @Nullable [] data, CreateOptions options) {
         CompletableFuture<CreateResult> result = new CompletableFuture<>();
@@ -228,7 +239,7 @@ final class RequestSender implements ParentCreator.Requests {
         return new ParentCreator(this, chroot.prefix(), null, asContainer).ensureExists();
     }
 
-    /** Returns the stat of a znode by the path of the server, which may be a part of the chroot. */
+    /** Returns the stat of a znode by its server path, which may be part of the chroot. */
     @Override
     public CompletableFuture<Optional<Stat>> existsOnServer(String server) {
         OpRequest request = new Exists.Request(server, false);
@@ -248,7 +259,7 @@ final class RequestSender implements ParentCreator.Requests {
         });
     }
 
-    /** Creates one znode by the path of the server, which may be a part of the chroot. */
+    /** Creates one znode by its server path, which may be part of the chroot. */
     @Override
     public CompletableFuture<CreateResult> createOnce(String server, byte @Nullable [] data, CreateOptions options) {
         String prefix = options.protectedId() == null ? null : protectedPrefix(options.protectedId());
@@ -257,7 +268,7 @@ final class RequestSender implements ParentCreator.Requests {
         try {
             request = RequestMapper.create(server, data, options, aclOf(path, options));
         } catch (IllegalArgumentException e) {
-            // not thrown, since this can be one of several steps, in a callback
+            // Fail the future instead of throwing: this may be a later step that runs in a callback.
             return CompletableFuture.failedFuture(e);
         }
         RequestFuture<CreateResult> future = begin(request, path, (body, zxid) -> ResponseMapper.created(body, chroot));
@@ -274,7 +285,7 @@ final class RequestSender implements ParentCreator.Requests {
                 LOG.warn("request listener failed: listener={}", listener, e);
             }
         }
-        return new RequestFuture<>(answer, pending, caller);
+        return new RequestFuture<>(answer, pending, caller, abandoned);
     }
 
     private long deadline() {
@@ -284,11 +295,11 @@ final class RequestSender implements ParentCreator.Requests {
     private static String protectedPath(String path, CreateOptions options) {
         return options.protectedId() == null
                 ? path
-                : OptionChecks.path(ZnodePath.child(
+                : Arguments.anyPath(ZnodePath.child(
                         ZnodePath.parent(path), protectedPrefix(options.protectedId()) + ZnodePath.name(path)));
     }
 
-    private static String protectedPrefix(String protectedId) {
+    static String protectedPrefix(String protectedId) {
         return "_c_" + protectedId + "-";
     }
 }

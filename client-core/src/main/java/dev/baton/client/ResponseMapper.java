@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Converts replies of the protocol to results of the API. */
+/** Converts protocol replies to API results. */
 final class ResponseMapper {
     private ResponseMapper() {}
 
@@ -59,7 +59,9 @@ final class ResponseMapper {
         return cast(SetAcl.Response.class, response).stat();
     }
 
-    /** Returns the paths below the chroot. The server compares the prefix as text, so its reply can contain others. */
+    /**
+     * Returns only the paths below the chroot. The server matches the prefix as plain text, so it may return others.
+     */
     static List<String> ephemerals(@Nullable OpResponse response, Chroot chroot) {
         return cast(GetEphemerals.Response.class, response).ephemerals().stream()
                 .filter(chroot::contains)
@@ -86,8 +88,8 @@ final class ResponseMapper {
     }
 
     /**
-     * Throws an exception if the transaction has failed. Then all results are errors: 0 before the operation that
-     * failed, its error code, and {@code RUNTIME_INCONSISTENCY} after it.
+     * Throws an exception if the transaction failed. In that case every result is an error code: 0 for the operations
+     * before the failed one, the actual error for that one, and {@code RUNTIME_INCONSISTENCY} for those after it.
      */
     private static void refuseFailed(List<MultiResult> results, List<Transaction.Step> steps, long zxid) {
         int culprit = -1;

@@ -1,5 +1,6 @@
 package dev.baton.client;
 
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.transport.SaslExchange;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,14 +17,15 @@ import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
 
 /**
- * Options for SASL authentication, for {@link ClientOptions#withSasl(SaslOptions)}. The exchange is the first thing on
- * each connection. If the server refuses it, the client gets the final state {@code AUTH_FAILED}.
+ * SASL authentication options, for {@link ClientOptions#withSasl(SaslOptions)}. The client authenticates on every
+ * connection before it sends any request. If authentication fails, the client enters the terminal state
+ * {@code AUTH_FAILED}.
  */
 public final class SaslOptions {
     /** The service name of all servers. */
     static final String PROTOCOL = "zookeeper";
 
-    /** The server name of the realm. Servers of Apache ZooKeeper use it on every host. */
+    /** The server name for DIGEST-MD5. Apache ZooKeeper servers use the same name on every host. */
     private static final String DIGEST_SERVER = "zk-sasl-md5";
 
     private final String name;
@@ -35,8 +37,8 @@ public final class SaslOptions {
         /**
          * Starts an exchange.
          *
-         * @param host the host name of the server, as in the connect string
-         * @throws SaslException if the exchange cannot start
+         * @param host the server's host name, as given in the connect string
+         * @throws SaslException if the exchange cannot be started
          */
         SaslClient start(String host) throws SaslException;
     }
@@ -48,7 +50,7 @@ public final class SaslOptions {
 
     /** Uses DIGEST-MD5 with a user name and a password. */
     public static SaslOptions digestMd5(String user, String password) {
-        Objects.requireNonNull(user, "user");
+        Arguments.notBlank("user", user);
         Objects.requireNonNull(password, "password");
         return new SaslOptions("DIGEST-MD5", host -> {
             SaslClient client = Sasl.createSaslClient(
@@ -58,18 +60,18 @@ public final class SaslOptions {
                         }
                     });
             if (client == null) {
-                throw new SaslException("this JDK has no DIGEST-MD5; it is part of the module java.security.sasl");
+                throw new SaslException("DIGEST-MD5 is not available in this JDK; add the module java.security.sasl");
             }
             return client;
         });
     }
 
     /**
-     * Uses Kerberos (GSSAPI) with a key table. The server has the principal {@code zookeeper/HOST}, and HOST is its name
-     * in the connect string. If Kerberos does not answer, the client tries again with the next connection.
+     * Uses Kerberos (GSSAPI) with a keytab. The server's principal is {@code zookeeper/HOST}, where HOST is its name in
+     * the connect string. If the KDC does not respond, the client retries on the next connection.
      *
-     * @param principal of this client, for example {@code billing@EXAMPLE.COM}
-     * @param keyTab file with the key of the principal
+     * @param principal this client's principal, for example {@code billing@EXAMPLE.COM}
+     * @param keyTab the keytab file that contains the principal's key
      */
     public static SaslOptions kerberos(String principal, Path keyTab) {
         return new SaslOptions(
@@ -80,19 +82,19 @@ public final class SaslOptions {
                         "keyTab",
                         keyTab.toAbsolutePath().toString(),
                         "principal",
-                        Objects.requireNonNull(principal, "principal"),
+                        Arguments.notBlank("principal", principal),
                         "doNotPrompt",
                         "true")));
     }
 
-    /** Uses Kerberos as {@link #kerberos(String, Path)} does, with the tickets that {@code kinit} has stored. */
+    /** Uses Kerberos like {@link #kerberos(String, Path)}, but with the ticket cache that {@code kinit} fills. */
     public static SaslOptions kerberosTicketCache() {
         return new SaslOptions("GSSAPI", new KerberosLogin(Map.of("useTicketCache", "true", "doNotPrompt", "true")));
     }
 
-    /** Uses any mechanism of the JDK. */
+    /** Uses any SASL mechanism available in the JDK. */
     public static SaslOptions of(String name, Mechanism mechanism) {
-        return new SaslOptions(Objects.requireNonNull(name, "name"), Objects.requireNonNull(mechanism, "mechanism"));
+        return new SaslOptions(Arguments.notBlank("name", name), Objects.requireNonNull(mechanism, "mechanism"));
     }
 
     SaslExchange steps() {
@@ -114,7 +116,7 @@ public final class SaslOptions {
         }
     }
 
-    /** Leaves user name and password out. */
+    /** Returns a description that omits the user name and password. */
     @Override
     public String toString() {
         return "SaslOptions[" + name + "]";

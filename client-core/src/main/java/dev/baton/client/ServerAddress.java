@@ -1,21 +1,18 @@
 package dev.baton.client;
 
-import java.util.Objects;
+import dev.baton.client.internal.Arguments;
 
 /**
  * The address of a server.
  *
- * @param host name or IP address, without the brackets of an IPv6 address; the client resolves a name at each attempt
- *     to connect
- * @param port 1 to 65535
+ * @param host a host name or an IP address (IPv6 without brackets); a name is resolved again for every connection
+ *     attempt
+ * @param port the port, from 1 to 65535
  */
 public record ServerAddress(String host, int port) {
     public ServerAddress {
-        Objects.requireNonNull(host, "host");
-        OptionChecks.between("port", port, 1, 65_535);
-        if (host.isBlank()) {
-            throw new IllegalArgumentException("the host is blank");
-        }
+        Arguments.notBlank("host", host);
+        Arguments.between("port", port, 1, 65_535);
     }
 
     @Override

@@ -1,8 +1,9 @@
 package dev.baton.client;
 
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.tls.FileContexts;
-import dev.baton.client.tls.KeyFiles;
 import dev.baton.client.tls.TlsEngines;
+import dev.baton.wire.certificate.KeyFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -12,23 +13,23 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Options for TLS, for {@link ClientOptions#withTls(TlsOptions)}. Immutable: each {@code with} method returns a changed
- * copy.
+ * TLS options, for {@link ClientOptions#withTls(TlsOptions)}. Instances are immutable: each {@code with} method returns
+ * a modified copy.
  *
- * <p>Keys and certificates come from files or from a supplier of an {@link SSLContext}. The client reads them again for
- * each connection, so a replaced file takes effect with the next connection. If the client has a certificate and the
- * server supports the scheme {@code x509}, the certificate also authenticates the client.
+ * <p>Keys and certificates come from files or from an {@link SSLContext} supplier. They are reloaded for every
+ * connection, so a rotated certificate takes effect on the next one. If the client has a certificate and the server
+ * supports the {@code x509} scheme, the certificate also authenticates the client (mutual TLS).
  *
- * <p>The JDK compares the server's certificate with the host of the connect string, as for HTTPS. The host must be a
- * subject alternative name. The common name counts only in a certificate without alternative names.
+ * <p>As with HTTPS, the JDK verifies the server's certificate against the host in the connect string. The host must be
+ * one of the subject alternative names; the common name is used only if the certificate has none.
  */
 public final class TlsOptions {
-    /** Trusts the certificates that the JDK trusts, and sends no certificate of the client. */
+    /** The default options: the JDK's default trust store and no client certificate. */
     public static final TlsOptions DEFAULT = new TlsOptions(new Values());
 
     private final Values values;
 
-    /** The values; they change only before the options exist. */
+    /** The option values. Never modified once they belong to an instance of the enclosing class. */
     private static final class Values {
         private @Nullable Supplier<SSLContext> contexts;
         private @Nullable KeyFiles key;
@@ -54,20 +55,23 @@ public final class TlsOptions {
         return new TlsOptions(copy);
     }
 
-    /** Uses the contexts of a supplier. The client calls it for each connection, on a thread that may block. */
+    /**
+     * Returns options that obtain their context from a supplier. The supplier is called for every connection, on a
+     * thread that may block.
+     */
     public static TlsOptions of(Supplier<SSLContext> contexts) {
         return DEFAULT.with(v -> v.contexts = Objects.requireNonNull(contexts, "contexts"));
     }
 
     /**
-     * Sets the certificates to trust, instead of those of the JDK.
+     * Sets the certificates to trust, replacing the JDK's default trust store.
      *
      * @param file a PEM file with one or more certificates ({@code .pem, .crt, .cer}), a JKS store ({@code .jks}) or a
      *     PKCS12 store
-     * @param password the password of the store; null for PEM
+     * @param password the store password, or null for PEM
      */
     public TlsOptions withTrust(Path file, char @Nullable [] password) {
-        return withFiles(values.key, new KeyFiles(file, null, password, KeyFiles.typeOf(file)));
+        return withFiles(values.key, KeyFiles.of(file, null, password));
     }
 
     /** Sets the certificates to trust, from a PEM file or from a store without a password. */
@@ -75,39 +79,42 @@ public final class TlsOptions {
         return withTrust(file, null);
     }
 
-    /** Sets the private key and the certificate chain of the client, from a JKS or PKCS12 store. */
+    /** Sets the client's private key and certificate chain from a JKS or PKCS12 key store. */
     public TlsOptions withKeyStore(Path file, char @Nullable [] password) {
-        String type = KeyFiles.typeOf(file);
-        if (type.equals(KeyFiles.PEM)) {
+        if (KeyFiles.PEM.equals(KeyFiles.typeOf(file))) {
             throw new IllegalArgumentException(file + " is a PEM file; use withKey(chain, key, password)");
         }
-        return withFiles(new KeyFiles(file, null, password, type), values.trust);
+        return withFiles(KeyFiles.of(file, null, password), values.trust);
     }
 
     /**
-     * Sets the private key and the certificate chain of the client, from PEM files. Both can be in one file.
+     * Sets the client's private key and certificate chain from PEM files. Both may be in the same file.
      *
-     * @param chain the client's certificate, followed by the certificates of its issuers
-     * @param privateKey the key in PKCS#8 format
-     * @param password the password of the key; null if the key is not encrypted
+     * @param chain the client's certificate, followed by those of its issuers
+     * @param privateKey the key in PKCS#8 format, or in unencrypted PKCS#1 or SEC1 format
+     * @param password the key's password, or null if the key is not encrypted
      */
     public TlsOptions withKey(Path chain, Path privateKey, char @Nullable [] password) {
-        return withFiles(new KeyFiles(chain, privateKey, password, KeyFiles.PEM), values.trust);
+        Objects.requireNonNull(chain, "chain");
+        Objects.requireNonNull(privateKey, "privateKey");
+        return withFiles(new KeyFiles(chain, KeyFiles.PEM, privateKey, password, null), values.trust);
     }
 
-    /** Sets whether the server's certificate must contain the host name. Default is true; use false in tests only. */
+    /**
+     * Sets whether to verify the host name in the server's certificate. The default is true; disable it only in tests.
+     */
     public TlsOptions withHostNameVerified(boolean verified) {
         return with(v -> v.hostNameVerified = verified);
     }
 
-    /** Sets the allowed protocol versions, for example {@code TLSv1.3}. Default are those of the JDK. */
+    /** Sets the allowed protocol versions, for example {@code TLSv1.3}. If not set, the JDK's defaults apply. */
     public TlsOptions withProtocols(List<String> names) {
-        return with(v -> v.protocols = List.copyOf(names));
+        return with(v -> v.protocols = Arguments.notBlank("protocol", names));
     }
 
-    /** Sets the allowed cipher suites. Default are those of the JDK. */
+    /** Sets the allowed cipher suites. If not set, the JDK's defaults apply. */
     public TlsOptions withCiphers(List<String> names) {
-        return with(v -> v.ciphers = List.copyOf(names));
+        return with(v -> v.ciphers = Arguments.notBlank("cipher suite", names));
     }
 
     TlsEngines engines() {
@@ -126,7 +133,7 @@ public final class TlsOptions {
         });
     }
 
-    /** Leaves passwords out. */
+    /** Returns a description that omits the passwords. */
     @Override
     public String toString() {
         return "TlsOptions["

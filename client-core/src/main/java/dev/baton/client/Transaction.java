@@ -1,6 +1,7 @@
 package dev.baton.client;
 
 import com.google.errorprone.annotations.CheckReturnValue;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.session.Chroot;
 import dev.baton.data.CreateMode;
 import dev.baton.wire.op.Check;
@@ -15,8 +16,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several operations that the ensemble executes together or not at all. {@link BatonClient#transaction()} returns an
- * empty one.
+ * A sequence of operations that the ensemble executes atomically: either all of them succeed or none does. Start with
+ * {@link BatonClient#transaction()}.
  *
  * <pre>{@code
  * client.transaction()
@@ -26,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  *         .commit();
  * }</pre>
  *
- * <p>Each operation sees the changes of the operations before it. A transaction is immutable: every method returns a
- * longer one. The client sends nothing before {@link #commit()}, and a transaction can be committed more than once.
+ * <p>Each operation sees the effects of the operations before it. Instances are immutable: adding an operation returns
+ * a new transaction. Nothing is sent until {@link #commit()}, and a transaction can be committed more than once.
  */
 public final class Transaction {
     private final BatonClient client;
@@ -38,22 +39,22 @@ public final class Transaction {
         this.steps = steps;
     }
 
-    /** Adds the creation of a persistent znode. Its result is an {@link OpResult.Create}. */
+    /** Adds an operation that creates a persistent znode. Its result is an {@link OpResult.Create}. */
     public Transaction create(String path, byte @Nullable [] data) {
         return create(path, data, CreateOptions.DEFAULT);
     }
 
     /**
-     * Adds the creation of a znode. Its result is an {@link OpResult.Create}.
+     * Adds an operation that creates a znode. Its result is an {@link OpResult.Create}.
      *
-     * @throws IllegalArgumentException if the options ask for parents, overwrite or protection, which need separate
-     *     requests
+     * @throws IllegalArgumentException if the options ask for parents, overwrite or protection, all of which need
+     *     separate requests
      */
     public Transaction create(String path, byte @Nullable [] data, CreateOptions options) {
         options.checkConsistent();
         if (options.hasParents() || options.hasOverwrite() || options.protectedId() != null) {
             throw new IllegalArgumentException(
-                    "create options in a transaction cannot have parents, overwrite or protection");
+                    "a create in a transaction does not support withParents, withOverwrite or protection");
         }
         return plus(
                 OpResult.Kind.CREATE,
@@ -61,24 +62,24 @@ public final class Transaction {
                 at -> RequestMapper.create(at, data, options, client.requests().aclOf(path, options)));
     }
 
-    /** Adds the replacement of a znode's data. Its result is an {@link OpResult.SetData}. */
+    /** Adds an operation that replaces a znode's data. Its result is an {@link OpResult.SetData}. */
     public Transaction setData(String path, byte @Nullable [] data) {
         return setData(path, data, BatonClient.ANY_VERSION);
     }
 
-    /** Adds the replacement of a znode's data. The transaction fails if the data has another version. */
+    /** Adds an operation that replaces a znode's data. The transaction fails if the data version does not match. */
     public Transaction setData(String path, byte @Nullable [] data, int version) {
-        return plus(OpResult.Kind.SET_DATA, OptionChecks.path(path), at -> new SetData.Request(at, data, version));
+        return plus(OpResult.Kind.SET_DATA, Arguments.anyPath(path), at -> new SetData.Request(at, data, version));
     }
 
-    /** Adds the deletion of a znode. */
+    /** Adds an operation that deletes a znode. */
     public Transaction delete(String path) {
         return delete(path, BatonClient.ANY_VERSION);
     }
 
-    /** Adds the deletion of a znode. The transaction fails if the znode's data has another version. */
+    /** Adds an operation that deletes a znode. The transaction fails if the data version does not match. */
     public Transaction delete(String path, int version) {
-        return plus(OpResult.Kind.DELETE, OptionChecks.path(path), at -> new Delete.Request(at, version));
+        return plus(OpResult.Kind.DELETE, Arguments.anyPath(path), at -> new Delete.Request(at, version));
     }
 
     /** Adds a condition: the transaction fails if the znode does not exist. */
@@ -86,17 +87,17 @@ public final class Transaction {
         return check(path, BatonClient.ANY_VERSION);
     }
 
-    /** Adds a condition: the transaction fails if the znode does not exist or its data has another version. */
+    /** Adds a condition: the transaction fails if the znode does not exist or its data version does not match. */
     public Transaction check(String path, int version) {
-        return plus(OpResult.Kind.CHECK, OptionChecks.path(path), at -> new Check.Request(at, version));
+        return plus(OpResult.Kind.CHECK, Arguments.anyPath(path), at -> new Check.Request(at, version));
     }
 
     /**
-     * Puts the operations of another transaction before the operations of this one. This transaction's client commits
-     * all of them.
+     * Inserts the operations of another transaction before those of this one. This transaction's client commits all of
+     * them.
      *
-     * <p>The paths of each operation belong to the client, or namespace, which the operation was built with. Both
-     * clients must use the same ensemble.
+     * <p>Each operation's path stays relative to the client or namespace that built it. Both clients must use the same
+     * ensemble.
      */
     public Transaction prepend(Transaction first) {
         List<Step> all = new ArrayList<>(first.steps.size() + steps.size());
@@ -111,18 +112,17 @@ public final class Transaction {
     }
 
     /**
-     * Executes all operations or none, and waits for the result at most for the client's operation timeout.
+     * Commits the transaction and waits for the result for up to the client's operation timeout.
      *
-     * @return one result for each operation, in their order
-     * @throws dev.baton.client.error.ServerErrorException of the type that the failed operation has when it is sent
-     *     alone; {@code opIndex()} returns the index of that operation
+     * @return one result per operation, in order
+     * @throws dev.baton.client.error.ServerErrorException if an operation fails; the exception has the same type as if
+     *     the operation had been sent on its own, and {@code opIndex()} returns its index
      */
-    public TransactionResult commit() throws InterruptedException {
-        client.refuseOnCallbackThread();
-        return client.await(client.view(Caller.WAITING_USER).requests().commit(this));
+    public TransactionResult commit() {
+        return client.write("multi", null, view -> view.requests().commit(this));
     }
 
-    /** Executes all operations or none. The future completes, or fails, as {@link #commit()} does. */
+    /** Asynchronous version of {@link #commit()}. */
     @CheckReturnValue
     public CompletableFuture<TransactionResult> commitAsync() {
         return client.requests().commit(this);
@@ -140,23 +140,23 @@ public final class Transaction {
     }
 
     /**
-     * Checks the path of a new znode. The name of a sequential znode may be its number alone, so its path may end with
-     * a slash.
+     * Validates the path of a new znode. A sequential znode's name may consist of just its sequence number, so its path
+     * may end with a slash.
      */
     static String creatablePath(String path, CreateMode mode) {
         if (mode.isSequential() && path.endsWith("/")) {
-            OptionChecks.path(path + "0");
+            Arguments.anyPath(path + "0");
             return path;
         }
-        return OptionChecks.path(path);
+        return Arguments.anyPath(path);
     }
 
     /**
      * One operation.
      *
-     * @param path the path as the user gave it, below {@code chroot}
-     * @param request makes the request for the path that the server knows; throws {@link IllegalArgumentException} if
-     *     the user's ACL provider fails
+     * @param path the path as the user specified it, relative to {@code chroot}
+     * @param request builds the request from the server path; throws {@link IllegalArgumentException} if the user's ACL
+     *     provider fails
      */
     record Step(OpResult.Kind kind, String path, Chroot chroot, Function<String, OpRequest> request) {
         OpRequest toRequest() {

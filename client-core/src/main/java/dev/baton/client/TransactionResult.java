@@ -6,14 +6,15 @@ import java.util.List;
 /**
  * The result of a committed {@link Transaction}.
  *
- * @param results one result for each operation, in their order
+ * @param results one result per operation, in order
  * @param zxid the zxid of the transaction
  */
 public record TransactionResult(List<OpResult> results, long zxid) {
     /**
-     * Returns the znode that an operation has created.
+     * Returns the znode that an operation created. ZooKeeper 3.6 and early 3.7 and 3.8 releases send no stat for it;
+     * the client then derives the stat from the transaction, with {@code ctime} and {@code mtime} set to 0.
      *
-     * @param index position of the operation in the transaction, from 0
+     * @param index the zero-based position of the operation in the transaction
      */
     public CreateResult created(int index) {
         if (results.get(index) instanceof OpResult.Create create) {
@@ -24,9 +25,9 @@ public record TransactionResult(List<OpResult> results, long zxid) {
     }
 
     /**
-     * Returns the new stat of the znode whose data an operation has replaced.
+     * Returns the new stat of the znode whose data an operation replaced.
      *
-     * @param index position of the operation in the transaction, from 0
+     * @param index the zero-based position of the operation in the transaction
      */
     public Stat stat(int index) {
         if (results.get(index) instanceof OpResult.SetData setData) {

@@ -1,5 +1,5 @@
 /**
- * The client for ensembles of Baton and Apache ZooKeeper: {@link dev.baton.client.BatonClient}.
+ * The client for Baton and Apache ZooKeeper ensembles. Start with {@link dev.baton.client.BatonClient}.
  *
  * <pre>{@code
  * try (BatonClient client = BatonClient.connect("zk1:2181,zk2:2181,zk3:2181")) {
@@ -10,18 +10,26 @@
  * }</pre>
  *
  * <ul>
- *   <li><b>Forms.</b> {@code getData} waits for the result, and {@code getDataAsync} returns a future. Each request has
- *       a second form with options or a timeout.
- *   <li><b>Order.</b> The ensemble executes the requests of a client in the order of the calls. The client delivers
- *       results, watch events and changes of state in the order of the server, on one callback thread, one at a time. A
- *       watcher receives an event before any result that shows the change.
- *   <li><b>Time.</b> Each request ends: with a reply, at its timeout, with its session, or with the client.
- *   <li><b>Broken connections.</b> Requests that the client has not sent wait for the next connection. Of those in
- *       flight, the client repeats reads and looks up the outcome of protected creations. All others fail with
- *       {@link dev.baton.client.error.OutcomeUnknownException}.
- *   <li><b>Sessions.</b> A client keeps its session over all reconnections. If the session expires, its requests fail,
+ *   <li><b>Blocking and asynchronous calls.</b> Every request comes in both forms: {@code getData} blocks, and
+ *       {@code getDataAsync} returns a future.
+ *   <li><b>Ordering.</b> The ensemble executes a client's requests in the order in which they were made. Results, watch
+ *       events and state changes are delivered in the order in which the server sent them, one at a time, on a single
+ *       callback thread. A watcher receives an event before any result that reflects the change.
+ *   <li><b>Timeouts.</b> No request hangs forever: it gets a reply, times out, or fails because the session expires or
+ *       the client is closed. {@code withTimeout} returns a view of the client with a different timeout.
+ *   <li><b>Cancellation.</b> Cancelling a future or interrupting a call only stops the wait; the client still sends the
+ *       request. It then cleans up what the caller could not remove without the result: a watch added by
+ *       {@code addWatch}, or a protected ephemeral znode.
+ *   <li><b>Interrupts.</b> An interrupted request throws the unchecked
+ *       {@link dev.baton.client.error.RequestInterruptedException} and leaves the interrupt flag set. If the flag was
+ *       already set, nothing is sent. Only methods that wait for other clients or for a connection throw
+ *       {@link java.lang.InterruptedException}.
+ *   <li><b>Connection loss and retries.</b> Requests that have not been sent wait for the next connection. Of those in
+ *       flight, reads are retried automatically, and the client looks up the outcome of protected creates. All others
+ *       fail with {@link dev.baton.client.error.OutcomeUnknownException}.
+ *   <li><b>Sessions.</b> A client keeps its session across reconnections. If the session expires, its requests fail,
  *       its ephemeral znodes and watches are gone, and the client opens a new session.
- *   <li><b>Errors.</b> See {@link dev.baton.client.error}. A wrong argument causes an
+ *   <li><b>Errors.</b> See {@link dev.baton.client.error}. An invalid argument causes an
  *       {@link java.lang.IllegalArgumentException}.
  * </ul>
  */

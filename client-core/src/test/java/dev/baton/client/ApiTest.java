@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -36,7 +35,7 @@ class ApiTest {
         Map<String, Type> found = new TreeMap<>();
         for (Method method : type.getDeclaredMethods()) {
             boolean operation = type == BlockingOperations.class || method.getReturnType() == CompletableFuture.class;
-            boolean own = Set.of("closeAsync", "detachSessionAsync").contains(method.getName());
+            boolean own = method.getName().equals("closeAsync");
             if (Modifier.isPublic(method.getModifiers()) && operation && !own) {
                 found.put(
                         method.getName().replaceFirst("Async$", "")
@@ -95,7 +94,7 @@ class ApiTest {
         assertThatThrownBy(() -> base.withSessionTimeout(Duration.ofMillis(1)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("sessionTimeout")
-                .hasMessageContaining("allowed");
+                .hasMessageContaining("must be between 100ms and 24h");
         assertThatThrownBy(() -> base.withSessionTimeout(Duration.ofSeconds(Long.MAX_VALUE)))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> base.withMaxInFlight(0)).hasMessageContaining("maxInFlight is 0");

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.event.ConnectionState;
-import dev.baton.client.internal.ClientHooks;
 import dev.baton.data.AddWatchMode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -122,7 +121,7 @@ class BlockedCallbackTest {
             }
             asked.complete(null);
             await().atMost(SECONDS_30).until(() -> client.state() == ConnectionState.CONNECTED);
-            assertThat(ClientHooks.onEventLoop(client).getDataAsync("/x")).succeedsWithin(SECONDS_30);
+            assertThat(RecipeContext.of(client).client().getDataAsync("/x")).succeedsWithin(SECONDS_30);
             release.countDown();
             calls.forEach(CompletableFuture::join);
         }

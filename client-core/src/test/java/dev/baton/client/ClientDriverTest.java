@@ -12,7 +12,6 @@ import dev.baton.client.error.ResponseTooLargeException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.client.event.ListenerRegistration;
-import dev.baton.client.internal.ClientHooks;
 import dev.baton.client.session.Operation;
 import dev.baton.client.transport.DriverConfig;
 import dev.baton.client.transport.SessionDriver;
@@ -112,7 +111,7 @@ class ClientDriverTest {
         try (BatonClient client = BatonClient.connect(options("no-such-host.invalid:2181"))) {
             await("an attempt to connect")
                     .atMost(SECONDS_30)
-                    .until(() -> client.diagnostics().toString().contains("cannot be resolved"));
+                    .until(() -> client.diagnostics().toString().contains("cannot resolve host"));
             assertThatThrownBy(() -> client.withTimeout(Duration.ofMillis(50)).getData("/x"))
                     .isInstanceOf(DeadlineExceededException.class)
                     .hasMessageContaining("never sent")
@@ -284,7 +283,7 @@ class ClientDriverTest {
                 try {
                     client.getData("/y");
                     return null;
-                } catch (RuntimeException | InterruptedException e) {
+                } catch (RuntimeException e) {
                     return e;
                 }
             });
@@ -320,7 +319,7 @@ class ClientDriverTest {
         try (FakeServer server = new FakeServer(once)) {
             BatonClient client = BatonClient.connect(options(server.address()));
             client.addConnectionStateListener(change -> told.add("application " + change.state()));
-            ClientHooks.addListener(client, change -> told.add("recipe " + change.state()));
+            RecipeContext.of(client).addStateListener(change -> told.add("recipe " + change.state()));
             ListenerRegistration silent =
                     client.addConnectionStateListener(change -> told.add("closed " + change.state()));
             client.addConnectionStateListener(change -> {

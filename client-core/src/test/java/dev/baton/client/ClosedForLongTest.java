@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Checks calls on a closed client whose event loop has also ended. */
+/** Checks calls on a closed client whose event loop has also terminated. */
 @Isolated("It waits for the end of all clients.")
 @Timeout(180)
 class ClosedForLongTest {

@@ -38,8 +38,8 @@ class ConnectStringTest {
                 "a:1,,b:2   | a server is missing",
                 "a:x        | 'x' is not a port",
                 "a:         | '' is not a port",
-                "a:0        | port 0 is not in 1 to 65535",
-                "a:70000    | port 70000 is not in 1 to 65535",
+                "a:0        | port 0 must be between 1 and 65535",
+                "a:70000    | port 70000 must be between 1 and 65535",
                 ":2181      | the host is missing",
                 "::1        | the host is missing",
                 "fe80::1    | an IPv6 address needs brackets",
@@ -48,8 +48,8 @@ class ConnectStringTest {
                 "[::1]2181  | only ':port' may follow the bracket",
                 "a:1//x     | empty segment",
                 "a:1/x/     | ends with '/'",
-                "a:1/x,b:1/x | the chroot follows the last server",
-                "http://a:1 | only zookeeper:// may stand in front",
+                "a:1/x,b:1/x | the chroot must come after the last server",
+                "http://a:1 | the only supported prefix is zookeeper://",
             })
     void refusesWithAReason(String text, String reason) {
         assertThatThrownBy(() -> ConnectString.parse(text))

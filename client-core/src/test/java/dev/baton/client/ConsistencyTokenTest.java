@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.op.EmptyResponse;
 import dev.baton.wire.op.GetData;
+import dev.baton.wire.op.Multi;
 import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.Sync;
 import dev.baton.wire.session.ReplyHeader;
@@ -21,13 +22,18 @@ class ConsistencyTokenTest {
     /** Replies with 5 as the last zxid. */
     private void serve(FakeServer.Connection connection) throws java.io.IOException {
         connection.handshake();
+        long zxid = 5;
         while (true) {
             WireReader frame = connection.readFrame();
-            ReplyHeader header = new ReplyHeader(frame.readInt(), 5, 0);
+            int xid = frame.readInt();
             int op = frame.readInt();
+            zxid = op == OpCode.SYNC.code() ? 6 : zxid;
+            ReplyHeader header = new ReplyHeader(xid, zxid, 0);
             asked.add(op);
             if (op == OpCode.SYNC.code()) {
                 connection.send(header, new Sync.Response("/"));
+            } else if (op == OpCode.MULTI.code()) {
+                connection.send(header, new Multi.Response(List.of()));
             } else if (op == OpCode.CLOSE_SESSION.code()) {
                 connection.send(header, EmptyResponse.INSTANCE);
                 return;
@@ -53,6 +59,15 @@ class ConsistencyTokenTest {
                     .readAtLeastAsync(client, () -> client.getDataAsync("/x"))
                     .join();
             assertThat(asked).containsExactly(OpCode.SYNC.code(), OpCode.GET_DATA.code());
+
+            // The server is still behind after the sync, as a deposed leader would be.
+            asked.clear();
+            ConsistencyToken.parse("baton1-7")
+                    .readAtLeastAsync(client, () -> client.getDataAsync("/x"))
+                    .join();
+            assertThat(asked)
+                    .containsExactly(
+                            OpCode.SYNC.code(), OpCode.GET_DATA.code(), OpCode.MULTI.code(), OpCode.GET_DATA.code());
 
             asked.clear();
             ConsistencyToken.readLinearizableAsync(client, () -> client.getDataAsync("/x"))

@@ -72,10 +72,11 @@ class DiagnosticsTest {
                 connection.sendRaw("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
         try (FakeServer fake = new FakeServer(http);
                 BatonClient client = BatonClient.connect(fake.address())) {
-            assertThatThrownBy(() -> client.withTimeout(Duration.ofSeconds(2)).getData("/x"))
+            await().atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertThat(client.diagnostics().toString())
+                            .contains("data in another protocol", "check the port, and whether it requires TLS"));
+            assertThatThrownBy(() -> client.withTimeout(Duration.ofMillis(200)).getData("/x"))
                     .isInstanceOf(DeadlineExceededException.class);
-            assertThat(client.diagnostics().toString())
-                    .contains("data of another protocol", "check the port, and whether it needs TLS");
         }
     }
 
@@ -97,7 +98,7 @@ class DiagnosticsTest {
             assertThat(diagnostics.timeline())
                     .isSortedAccordingTo((a, b) -> a.time().compareTo(b.time()));
             assertThat(diagnostics.toString())
-                    .startsWith("state CONNECTED, session 0x4d, timeout granted 4000 ms of 20000 ms asked");
+                    .startsWith("state CONNECTED, session 0x4d, session timeout 4000 ms (requested 20000 ms)");
         }
     }
 
@@ -161,14 +162,14 @@ class DiagnosticsTest {
     void blockingCallsOnTheCallbackThreadAreRefused() {
         try (FakeServer fake = new FakeServer(FakeServer::wellBehaved);
                 BatonClient client = BatonClient.connect(fake.address())) {
-            assertThat(client.isCallbackThread()).isFalse();
+            assertThat(RecipeContext.of(client).isCallbackThread()).isFalse();
             CompletableFuture<Throwable> refusal = new CompletableFuture<>();
             client.addConnectionStateListener(state -> {
                 try {
-                    assertThat(client.isCallbackThread()).isTrue();
+                    assertThat(RecipeContext.of(client).isCallbackThread()).isTrue();
                     client.getData("/x");
                     refusal.complete(null);
-                } catch (RuntimeException | InterruptedException | AssertionError e) {
+                } catch (RuntimeException | AssertionError e) {
                     refusal.complete(e);
                 }
             });

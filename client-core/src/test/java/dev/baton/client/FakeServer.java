@@ -118,15 +118,15 @@ public final class FakeServer implements AutoCloseable {
         }
     }
 
-    /** Opens sessions and answers getData, pings and the end of the session. */
+    /** Opens sessions, and answers getData, ping and closeSession requests. */
     public static void wellBehaved(Connection connection) throws IOException {
         connection.handshake();
         connection.serveReads();
     }
 
     /**
-     * Does the same, but answers no request before this future completes. A test needs this if it adds a callback to
-     * the result of a call. The callback runs on the thread of the test if the reply came before.
+     * Like {@code wellBehaved}, but answers no request until this future completes. Needed by tests that add a callback
+     * to a call's result, since the callback would run on the test thread if the reply arrived first.
      */
     public static Script wellBehavedAfter(CompletableFuture<?> asked) {
         return connection -> {
@@ -204,11 +204,11 @@ public final class FakeServer implements AutoCloseable {
 
         public void serveReads() throws IOException {
             while (serveOne()) {
-                // until the session ends
+                // until the session is closed
             }
         }
 
-        /** Answers one request. Returns false after the end of the session. */
+        /** Answers one request. Returns false once the session is closed. */
         public boolean serveOne() throws IOException {
             WireReader frame = readFrame();
             int xid = frame.readInt();

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.error.OverloadedException;
 import dev.baton.client.event.ConnectionState;
-import dev.baton.client.internal.ClientHooks;
 import dev.baton.data.AddWatchMode;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +35,8 @@ class OnEventLoopTest {
         try (FakeServer server = new FakeServer(patient);
                 BatonClient client = BatonClient.connect(options(server))) {
             CompletableFuture<Void> slow = client.getDataAsync("/x").thenRun(() -> awaitQuietly(busy));
-            CompletableFuture<Boolean> onLoop = ClientHooks.onEventLoop(client)
+            CompletableFuture<Boolean> onLoop = RecipeContext.of(client)
+                    .client()
                     .getDataAsync("/y")
                     .thenApply(node -> Thread.currentThread().getName().startsWith("baton-client-loop"));
             asked.complete(null);
@@ -52,17 +52,18 @@ class OnEventLoopTest {
         try (FakeServer server = new FakeServer(patient);
                 BatonClient client = BatonClient.connect(options(server))) {
             CompletableFuture<String> passedOn = new CompletableFuture<>();
-            ClientHooks.onEventLoop(client)
+            RecipeContext.of(client)
+                    .client()
                     .getDataAsync("/x")
-                    .thenRun(() -> ClientHooks.runCallback(
-                            client,
-                            () -> passedOn.complete(Thread.currentThread().getName())));
+                    .thenRun(() -> RecipeContext.of(client)
+                            .callback(() ->
+                                    passedOn.complete(Thread.currentThread().getName())));
             asked.complete(null);
             assertThat(passedOn.join()).startsWith("baton-callback");
 
             CompletableFuture<String> fromHere = new CompletableFuture<>();
-            ClientHooks.runCallback(
-                    client, () -> fromHere.complete(Thread.currentThread().getName()));
+            RecipeContext.of(client)
+                    .callback(() -> fromHere.complete(Thread.currentThread().getName()));
             assertThat(fromHere.join()).as("also from other threads").startsWith("baton-callback");
         }
     }
@@ -71,21 +72,21 @@ class OnEventLoopTest {
     void tasksRunOnTheEventLoopInOrder() {
         BatonClient client = BatonClient.connect("127.0.0.1:1");
         List<String> run = new CopyOnWriteArrayList<>();
-        ClientHooks.runOnEventLoop(client, () -> {
-            ClientHooks.runOnEventLoop(client, () -> run.add(threadKind()));
+        RecipeContext.of(client).execute(() -> {
+            RecipeContext.of(client).execute(() -> run.add(threadKind()));
             run.add("first");
         });
         await().atMost(SECONDS_30).until(() -> run.size() == 2);
         assertThat(run).containsExactly("first", "baton-client-loop");
         client.close();
-        ClientHooks.runOnEventLoop(client, () -> run.add("after the end, without an exception"));
+        RecipeContext.of(client).execute(() -> run.add("after the end, without an exception"));
     }
 
     @Test
     void waitingIsRefusedThere() {
         try (FakeServer server = new FakeServer(patient);
                 BatonClient client = BatonClient.connect(options(server))) {
-            BatonClient onLoop = ClientHooks.onEventLoop(client);
+            BatonClient onLoop = RecipeContext.of(client).client();
             CompletableFuture<Void> waited = onLoop.getDataAsync("/x")
                     .thenAccept(node ->
                             assertThatThrownBy(() -> onLoop.getData("/y")).isInstanceOf(IllegalStateException.class));
@@ -107,7 +108,8 @@ class OnEventLoopTest {
         try (FakeServer server = new FakeServer(once);
                 BatonClient client = BatonClient.connect(options(server))) {
             client.addWatchAsync("/x", AddWatchMode.PERSISTENT, event -> told.add(threadKind()));
-            ClientHooks.onEventLoop(client)
+            RecipeContext.of(client)
+                    .client()
                     .addWatchAsync("/x", AddWatchMode.PERSISTENT, event -> told.add(threadKind()));
             await().atMost(SECONDS_30).until(() -> told.size() == 2);
             client.getData("/y");
@@ -126,9 +128,9 @@ class OnEventLoopTest {
             BatonClient client = BatonClient.connect(options(server));
             await().atMost(SECONDS_30).until(() -> client.state() == ConnectionState.CONNECTED);
             client.addConnectionStateListener(change -> told.add("application " + change.state()));
-            ClientHooks.addListener(
-                    ClientHooks.onEventLoop(client),
-                    change -> ClientHooks.runCallback(client, () -> told.add("recipe " + change.state())));
+            RecipeContext.of(RecipeContext.of(client).client())
+                    .addStateListener(
+                            change -> RecipeContext.of(client).callback(() -> told.add("recipe " + change.state())));
             asked.complete(null);
             await().atMost(SECONDS_30).until(() -> told.contains("application SUSPENDED"));
             client.close();
@@ -148,7 +150,8 @@ class OnEventLoopTest {
                 BatonClient client = BatonClient.connect(
                         options(server).withMaxInFlight(1).withOverloadPolicy(OverloadPolicy.AWAIT))) {
             CompletableFuture<Duration> spent = new CompletableFuture<>();
-            CompletableFuture<CompletableFuture<NodeData>> second = ClientHooks.onEventLoop(client)
+            CompletableFuture<CompletableFuture<NodeData>> second = RecipeContext.of(client)
+                    .client()
                     .getDataAsync("/x")
                     .thenApply(node -> {
                         var unused = client.getDataAsync("/y");
@@ -168,9 +171,15 @@ class OnEventLoopTest {
         try (FakeServer server = new FakeServer(patient);
                 BatonClient client = BatonClient.connect(
                         options(server).withMaxInFlight(1).withOverloadPolicy(OverloadPolicy.AWAIT))) {
-            CompletableFuture<NodeData> first = ClientHooks.onEventLoop(client).getDataAsync("/x");
+            CompletableFuture<NodeData> first =
+                    RecipeContext.of(client).client().getDataAsync("/x");
+            // The limit for recipes is never below the default.
+            for (int sent = 1; sent < ClientOptions.DEFAULT.maxInFlight(); sent++) {
+                var unused = RecipeContext.of(client).client().getDataAsync("/x");
+            }
             long start = System.nanoTime();
-            CompletableFuture<NodeData> second = ClientHooks.onEventLoop(client).getDataAsync("/y");
+            CompletableFuture<NodeData> second =
+                    RecipeContext.of(client).client().getDataAsync("/y");
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(SECONDS_30.dividedBy(2));
             assertThatThrownBy(second::join).hasCauseInstanceOf(OverloadedException.class);
             asked.complete(null);

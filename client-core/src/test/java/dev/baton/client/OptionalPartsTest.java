@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
-/** Checks that parts which the client does not need cannot interrupt its work. */
+/** Checks that optional components cannot disrupt the client. */
 @Isolated("It makes the log of all clients fail.")
 @Timeout(60)
 class OptionalPartsTest {

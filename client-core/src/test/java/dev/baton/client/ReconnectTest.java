@@ -116,7 +116,7 @@ class ReconnectTest {
         try (FakeServer fake = new FakeServer(FakeServer::wellBehaved);
                 BatonClient client = BatonClient.connect(
                         ClientOptions.of("zookeeper://pod-0:" + fake.port()).withNameResolver(resolver))) {
-            await().atMost(LIMIT).until(() -> client.diagnostics().toString().contains("cannot be resolved"));
+            await().atMost(LIMIT).until(() -> client.diagnostics().toString().contains("cannot resolve host"));
             known.set(true);
             assertThat(client.getData("/x").data()).hasSize(3);
         }

@@ -71,11 +71,11 @@ class SaslTest {
                         ClientOptions.of(server.address()).withSasl(SaslOptions.digestMd5("ann", "secret")))) {
             assertThatThrownBy(() -> client.getData("/x"))
                     .isInstanceOf(AuthFailedException.class)
-                    .hasMessageContaining("is SASL configured there?");
+                    .hasMessageContaining("check that SASL is configured on the server");
         }
     }
 
-    /** Kerberos can be away for a moment. Its clients must not end for that. */
+    /** Kerberos can be briefly unavailable, which must not be fatal to its clients. */
     @Test
     void aMechanismThatReachesNobodyGetsAnotherConnection() throws InterruptedException {
         AtomicInteger starts = new AtomicInteger();

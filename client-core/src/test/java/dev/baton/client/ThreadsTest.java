@@ -15,14 +15,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
-/** Checks the threads after the end of the last client. A container unloads the application then. */
+/** Checks that no threads remain after the last client closes, which is when a container unloads the application. */
 @Isolated("It waits for the end of all clients.")
 @Timeout(120)
 class ThreadsTest {
-    /** Threads that wait for further work would stay for at least a second. */
+    /** Idle threads waiting for more work would stay for at least a second. */
     private static final long NANOS_MAX = 900_000_000;
 
-    /** A busy machine can delay the end of a thread, but not each time. */
+    /** A busy machine can delay a thread's exit, but not on every attempt. */
     private static final int ATTEMPTS_MAX = 10;
 
     @Test

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Checks the effect of user code that throws an {@link Error} inside the client: no caller waits for ever, and the
- * client continues.
+ * Checks that when user code throws an {@link Error} inside the client, no caller hangs and the client keeps working.
  */
 @Timeout(120)
 class UserErrorsTest {

@@ -1,15 +1,18 @@
 package dev.baton.recipes;
 
+import dev.baton.client.internal.Arguments;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a process can work. A live session does not prove that. While the check fails, the process gives up
- * its locks and leaderships, and its service instance gets no calls. Immutable.
+ * Determines whether a process is able to do its work, which a live session alone does not prove. While the check
+ * fails, the process gives up its locks and leaderships, and its service instance receives no calls. Immutable.
  */
 public final class HealthCheck {
     private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(10);
+    private static final Duration MIN = Duration.ofNanos(1);
     private static final Duration MAX = Duration.ofDays(365);
 
     private final @Nullable BooleanSupplier health;
@@ -17,12 +20,10 @@ public final class HealthCheck {
     private final Duration timeout;
 
     private HealthCheck(@Nullable BooleanSupplier health, Duration interval, Duration timeout) {
-        if (interval.isNegative() || interval.isZero() && health != null || interval.compareTo(MAX) > 0) {
-            throw new IllegalArgumentException("interval is " + interval + "; it must be positive and at most a year");
+        if (health != null) {
+            Arguments.between("interval", interval, MIN, MAX);
         }
-        if (timeout.isNegative() || timeout.isZero() || timeout.compareTo(MAX) > 0) {
-            throw new IllegalArgumentException("timeout is " + timeout + "; it must be positive and at most a year");
-        }
+        Arguments.between("timeout", timeout, MIN, MAX);
 
         this.health = health;
         this.interval = interval;
@@ -30,43 +31,44 @@ public final class HealthCheck {
     }
 
     /**
-     * Calls a function again and again. The check fails if the function returns false, throws, or takes longer than
-     * the timeout.
+     * Returns a check that calls a function periodically. The check fails if the function returns false, throws an
+     * exception or times out.
      *
-     * @param healthy runs on its own thread and can block
-     * @param interval the time between the end of a call and the start of the next one
+     * @param healthy the function, which runs on its own thread and may block
+     * @param interval the delay between the end of one call and the start of the next
      */
     public static HealthCheck polling(BooleanSupplier healthy, Duration interval) {
+        Objects.requireNonNull(healthy, "healthy");
         return new HealthCheck(healthy, interval, TIMEOUT_DEFAULT);
     }
 
     /**
-     * Expects that the application calls {@code passing()} of its service registration at least once in each period of
-     * this length. Locks and elections do not accept this kind of check.
+     * Returns a heartbeat check: the application must call {@code passing()} on its service registration at least once
+     * per {@code ttl}. Locks and elections do not accept this kind of check.
      */
     public static HealthCheck ttl(Duration ttl) {
         return new HealthCheck(null, Duration.ZERO, ttl);
     }
 
     /**
-     * Sets how long one call of the function can take. Default 10 s. Then the client interrupts its thread. Choose a
-     * time that is longer than the pauses of a healthy process.
+     * Sets the timeout for one call of the function, after which the client interrupts its thread. The default is 10
+     * seconds. Choose a timeout longer than the pauses of a healthy process.
      */
     public HealthCheck withTimeout(Duration newTimeout) {
         return new HealthCheck(health, interval, newTimeout);
     }
 
-    /** Returns the function; null if the application reports its health. */
+    /** Returns the polled function, or null if the application reports its own health. */
     public @Nullable BooleanSupplier function() {
         return health;
     }
 
-    /** Returns the time between the end of a call of the function and the start of the next one. */
+    /** Returns the delay between the end of one call of the function and the start of the next. */
     public Duration interval() {
         return interval;
     }
 
-    /** Returns how long a call of the function can take, or how long a report of the application counts. */
+    /** Returns the timeout for one call of the function, or how long a heartbeat from the application remains valid. */
     public Duration timeout() {
         return timeout;
     }

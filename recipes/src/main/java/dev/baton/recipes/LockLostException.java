@@ -7,8 +7,8 @@ import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client does not hold the lock, or cannot prove it. Stop using the data that the lock protects: another client can
- * hold the lock now. Earlier changes stay.
+ * Thrown when the client no longer holds a lock, or cannot prove that it does. Stop using the data that the lock
+ * protects, because another client may hold the lock by now. Changes already made are not rolled back.
  */
 public final class LockLostException extends RecipeException {
     @Serial
@@ -19,12 +19,18 @@ public final class LockLostException extends RecipeException {
         this(context, why, null);
     }
 
-    /** Creates an exception with the failure of a cancelled task. */
+    /** Creates an exception whose cause is the failure of a cancelled task. */
     public LockLostException(ErrorContext context, String why, @Nullable Throwable cause) {
+        this(context, why, Applied.NO, cause);
+    }
+
+    /** Creates an exception for a call whose write may have been applied before the lock was lost. */
+    public LockLostException(ErrorContext context, String why, Applied applied, @Nullable Throwable cause) {
         super(
-                "this client cannot prove that it holds it (" + why + "); stop the work under it, and acquire it again",
+                "this client can no longer prove that it is the holder (" + why
+                        + "); stop the protected work, and acquire it again before you continue",
                 context,
-                Applied.NO,
+                applied,
                 cause);
     }
 

@@ -13,8 +13,8 @@ public enum LockState {
     /** The client holds the lock, as far as the ensemble has reported. */
     HELD,
     /**
-     * The connection is broken, or the session lease is about to end. The client can still hold the lock. It returns to
-     * {@link #HELD} only after it has read its znode again.
+     * The connection is lost, or the session lease is about to expire. The client may still hold the lock, but returns
+     * to {@link #HELD} only after it has re-read its znode.
      */
     SUSPENDED,
     /** The lock is lost, or the client must assume so. */

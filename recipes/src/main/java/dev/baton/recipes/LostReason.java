@@ -1,29 +1,30 @@
 package dev.baton.recipes;
 
-/** The reason why a client has lost a lock that it did not release. */
+/** The reason why a client lost a lock without releasing it. */
 public enum LostReason {
     /**
-     * The session ended: the server reported it, or the session timeout has passed since the last proof of the session.
+     * The session expired: either the server said so, or a full session timeout has passed since the session was last
+     * known to be alive.
      */
     SESSION_LOST,
     /**
-     * The lock's znode was deleted, so the next participant can hold the lock. Another client deleted it, or the server
-     * ended the session and reported the deletion first.
+     * The lock's znode was deleted, so the next participant can acquire the lock. Either another client deleted it, or
+     * the server expired the session and reported the deletion first.
      */
     NODE_DELETED,
     /** Another znode has replaced the lock's znode. */
     NODE_REPLACED,
     /**
-     * The client has no right to read the lock's znode, so it cannot prove that it holds the lock. It deletes the
+     * The client lacks permission to read the lock's znode, so it cannot prove that it holds the lock. It deletes the
      * znode.
      */
     UNVERIFIABLE,
-    /** The client was closed, which ended the session. */
+    /** The client was closed, and its session with it. */
     CLIENT_CLOSED,
-    /** Another client asked for the lock, and the time of {@code withRevocationGrace} has passed. */
+    /** Another client requested revocation, and the grace period set by {@code withRevocationGrace} has elapsed. */
     REVOKED,
-    /** The client has held the lock for the time of {@code withMaxHold}. */
+    /** The client has held the lock for the maximum time set by {@code withMaxHold}. */
     HELD_TOO_LONG,
-    /** The {@link HealthCheck} failed or did not return in time. */
+    /** The {@link HealthCheck} failed or timed out. */
     UNHEALTHY
 }

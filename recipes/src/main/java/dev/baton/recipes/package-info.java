@@ -1,8 +1,8 @@
 /**
- * Types that all recipes with a holder share: {@link dev.baton.recipes.FencedLease} with its states, reasons and
- * exception, and {@link dev.baton.recipes.HealthCheck}.
+ * Types shared by all recipes that have a holder: {@link dev.baton.recipes.FencedLease} with its states, loss reasons
+ * and exception, and {@link dev.baton.recipes.HealthCheck}.
  *
- * <p>The recipes are in the packages below this one, for example {@link dev.baton.recipes.lock.Mutex}.
+ * <p>The recipes themselves, such as {@link dev.baton.recipes.lock.Mutex}, are in the subpackages.
  */
 @NullMarked
 package dev.baton.recipes;

@@ -14,13 +14,15 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Checks the threads of recipes after the end of the last client. A container unloads the application then. */
+/**
+ * Checks that no recipe threads remain after the last client closes, which is when a container unloads the application.
+ */
 @Timeout(120)
 class ThreadsTest {
-    /** Threads that wait for further work would stay for at least a second. */
+    /** Idle threads waiting for more work would stay for at least a second. */
     private static final long NANOS_MAX = 900_000_000;
 
-    /** A busy machine can delay the end of a thread, but not each time. */
+    /** A busy machine can delay a thread's exit, but not on every attempt. */
     private static final int ATTEMPTS_MAX = 10;
 
     @Test

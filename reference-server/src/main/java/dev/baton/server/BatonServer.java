@@ -13,8 +13,8 @@ import dev.baton.server.file.FileStorageOptions;
 import dev.baton.server.internal.FaultHooks;
 import dev.baton.server.net.Endpoint;
 import dev.baton.server.net.ServerEventLoop;
-import dev.baton.server.net.Transport;
 import dev.baton.server.net.admin.AdminCommands;
+import dev.baton.server.net.admin.LeaderMoves;
 import dev.baton.server.net.client.ClientAcceptor;
 import dev.baton.server.net.client.ClientLimits;
 import dev.baton.server.net.client.ClientSecurity;
@@ -29,20 +29,25 @@ import dev.baton.server.options.ServerOptions;
 import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.start.AddressChangeHandler;
 import dev.baton.server.start.CertificateMonitor;
+import dev.baton.server.start.ChartMembership;
 import dev.baton.server.start.ClientAuth;
 import dev.baton.server.start.DirectoryOwner;
 import dev.baton.server.start.DynamicConfigWriter;
 import dev.baton.server.start.LocalServerInfo;
 import dev.baton.server.start.OptionMapper;
 import dev.baton.server.start.OwnHostName;
+import dev.baton.server.start.SecretFiles;
 import dev.baton.server.statemachine.Server;
+import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.statemachine.ServerView.Mode;
 import dev.baton.server.storage.RecoveredState;
+import dev.baton.server.tree.DataTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.FileChannel;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -68,8 +73,9 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>Methods that ask the server wait for its event loop. They throw {@link IllegalStateException} if it does not
- * answer within 30 s, if the server is closed, or if the calling thread is interrupted. The interrupt flag stays set.
+ * <p>Methods that query the server block on its event loop. They throw {@link IllegalStateException} if it does not
+ * respond within 30 s, if the server is closed, or if the calling thread is interrupted, in which case the interrupt
+ * status is preserved.
  */
 public final class BatonServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BatonServer.class);
@@ -77,7 +83,14 @@ public final class BatonServer implements AutoCloseable {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long BIND_RETRY_NANOS = 1_000_000_000;
 
+    /**
+     * The timeout for handing over leadership, which normally takes milliseconds. It is short so that most of the
+     * shutdown timeout remains for the shutdown itself.
+     */
+    private static final long HAND_OVER_SECONDS_MAX = 3;
+
     private final ServerOptions options;
+    private final LocalServerInfo info;
     private final ServerEventLoop eventLoop;
     private final FileStorage storage;
     private final ServerDriver driver;
@@ -90,6 +103,7 @@ public final class BatonServer implements AutoCloseable {
 
     private BatonServer(
             ServerOptions options,
+            LocalServerInfo info,
             ServerEventLoop eventLoop,
             FileStorage storage,
             ServerDriver driver,
@@ -99,6 +113,7 @@ public final class BatonServer implements AutoCloseable {
             ServerEnd ended,
             FaultHooks hooks) {
         this.options = options;
+        this.info = info;
         this.eventLoop = eventLoop;
         this.storage = storage;
         this.driver = driver;
@@ -110,26 +125,25 @@ public final class BatonServer implements AutoCloseable {
     }
 
     /**
-     * Starts a server and returns when it accepts connections. A member of an ensemble serves clients as soon as it has
-     * a leader; this method does not wait for that.
+     * Starts a server and waits until it accepts connections. An ensemble member serves clients only once it has a
+     * leader, which this method does not wait for.
      *
      * @throws InvalidOptionException if the options contradict each other
      * @throws dev.baton.server.storage.StorageException if another server uses the data directory, or if its files are
      *     damaged
-     * @throws UncheckedIOException if the server cannot bind a port or write its directory
+     * @throws UncheckedIOException if the server cannot bind a port or write to its directory
      */
     @CheckReturnValue
     public static BatonServer start(ServerOptions options) {
         long begun = System.nanoTime();
         FaultHooks hooks = FaultHooks.current();
         ServerEnd ended = new ServerEnd();
-        Transport transport = Transport.best(options.get(OptionTable.IO_URING));
-        ServerEventLoop eventLoop = ServerEventLoop.create(ended, transport, hooks);
+        ServerEventLoop eventLoop = ServerEventLoop.create(ended, hooks);
         FileStorage storage = null;
         AdminHttpServer http = null;
         try {
             OptionMapper.check(options);
-            ServerOptions validated = DirectoryOwner.withForcedMembers(options);
+            ServerOptions validated = DirectoryOwner.withForcedMembers(SecretFiles.read(options));
             AdminHttpServer.Settings httpSettings = OptionMapper.http(validated);
             http = httpSettings == null ? null : AdminHttpServer.start(httpSettings, ended);
             DirectoryOwner.requireDirectories(validated);
@@ -138,14 +152,15 @@ public final class BatonServer implements AutoCloseable {
             FileStorageOptions files = OptionMapper.storage(validated);
             storage = new FileStorage(files, completions, (path, modes) -> hooks.onFile(FileChannel.open(path, modes)));
             RecoveredState found = storage.recover();
-            RecoveredState recovered = DirectoryOwner.check(
+            RecoveredState owned = DirectoryOwner.check(
                     validated, storage.awaitsData(found) ? DirectoryOwner.awaitData(validated, found) : found);
+            RecoveredState recovered = ChartMembership.checkStored(validated, owned);
             if (validated.ensembleConfig().isEmpty()) {
                 storage.serveAlone(recovered);
             } else if (!recovered.ensemble().equals(found.ensemble())) {
                 storage.saveEnsemble(recovered.ensemble());
             }
-            ServerOptions checked = DirectoryOwner.withMembersInForce(validated, recovered);
+            ServerOptions checked = DirectoryOwner.withActiveMembers(validated, recovered);
             BatonServer server = start(checked, eventLoop, storage, completions, recovered, http, ended, hooks);
             ended.onFailure(() -> server.end(true));
             LOG.info(
@@ -186,7 +201,9 @@ public final class BatonServer implements AutoCloseable {
         ClientSecurity.Tls tls = security.tls();
         SessionPasswords passwords = OptionMapper.passwords(options);
         AuthPolicy auth = ClientAuth.policy(options, security.providers().keySet());
-        Server server = new Server(OptionMapper.node(options, passwords, auth), recovered);
+        ServerConfig config = OptionMapper.node(options, passwords, auth);
+        Server server = new Server(
+                storage.awaitsData(recovered) ? DirectoryOwner.neverBeginningEmpty(config) : config, recovered);
         AtomicReference<ClientAcceptor> served = new AtomicReference<>();
         ServerDriver driver = new ServerDriver(
                 eventLoop.executor(),
@@ -202,9 +219,22 @@ public final class BatonServer implements AutoCloseable {
                 options.get(OptionTable.FOUR_LETTER_WORDS), eventLoop.executor(), server.view(), info);
         ClientAcceptor acceptor = new ClientAcceptor(eventLoop, driver, limits, commands, security);
         served.set(acceptor);
+        if (http != null) {
+            info.relay().serve(commands, http.executor());
+        }
         if (options.get(OptionTable.AUDIT)) {
             driver.audit(OptionMapper.auditLog(options));
         }
+        driver.onEnsembleChange(change -> {
+            String refusal = ChartMembership.refusal(options, change.active());
+            if (refusal != null) {
+                // Stop before this member joins the ensemble. If it became ready, the rolling update would go on to
+                // restart the other members with the unsafe member list.
+                driver.stop();
+                LOG.error(refusal);
+                ended.fail("unsafe change of the number of members");
+            }
+        });
         OwnHostName.await(OptionMapper.clientEndpoint(options));
         OwnHostName.await(OptionMapper.secureEndpoint(options));
         PeerNetwork peers = peers(options, eventLoop, storage, driver, acceptor);
@@ -223,7 +253,7 @@ public final class BatonServer implements AutoCloseable {
         if (http != null) {
             http.serve(commands, eventLoop.executor());
         }
-        return new BatonServer(options, eventLoop, storage, driver, acceptor, peers, http, ended, hooks);
+        return new BatonServer(options, info, eventLoop, storage, driver, acceptor, peers, http, ended, hooks);
     }
 
     private static void serve(
@@ -282,6 +312,10 @@ public final class BatonServer implements AutoCloseable {
         }
         EnsembleMember self = ensemble.member(options.serverId());
         OwnHostName.awaitAny(OptionMapper.quorumEndpoints(options, self));
+        String unreachable = OwnHostName.loopbackProblem(options);
+        if (unreachable != null) {
+            LOG.warn(unreachable);
+        }
         int attempts = options.get(OptionTable.ELECTION_PORT_BIND_RETRY);
         for (int attempt = 1; ; attempt++) {
             try {
@@ -307,7 +341,7 @@ public final class BatonServer implements AutoCloseable {
         return true;
     }
 
-    /** Waits until a port listens. */
+    /** Waits until a port is bound. */
     private static void bound(CompletableFuture<?> port) throws IOException {
         try {
             port.join();
@@ -316,7 +350,7 @@ public final class BatonServer implements AutoCloseable {
         }
     }
 
-    /** Closes the connections of clients at once, so that they connect to another server. */
+    /** Closes client connections immediately, so that the clients reconnect to another server. */
     private static void halted(Halt halt, @Nullable ClientAcceptor acceptor, ServerEnd ended) {
         if (acceptor != null) {
             acceptor.close();
@@ -347,20 +381,17 @@ public final class BatonServer implements AutoCloseable {
         }
     }
 
-    /** Returns the port for clients without TLS, or 0 if there is none. A reconfiguration can change it. */
+    /** Returns the plaintext client port, or 0 if there is none. A reconfiguration can change it. */
     public int clientPort() {
         return acceptor.address().getPort();
     }
 
-    /** Returns the port for clients with TLS, or 0 if there is none. */
+    /** Returns the TLS client port, or 0 if there is none. */
     public int secureClientPort() {
         return acceptor.secureAddress().getPort();
     }
 
-    /**
-     * Returns the port where operators reach this server over HTTP, or 0 if there is none. {@code AdminOptions} has its
-     * settings.
-     */
+    /** Returns the admin HTTP port, or 0 if there is none. It is configured through {@code AdminOptions}. */
     public int adminPort() {
         return http == null ? 0 : http.port();
     }
@@ -370,7 +401,7 @@ public final class BatonServer implements AutoCloseable {
         return http == null ? 0 : http.metricsPort();
     }
 
-    /** Returns the connect string for clients on this machine. It names the port without TLS if there is one. */
+    /** Returns the connect string for clients on this machine. It uses the plaintext port if there is one. */
     public String connectString() {
         InetSocketAddress address = options.hasPlainPort() ? acceptor.address() : acceptor.secureAddress();
         String host = address.getAddress().isAnyLocalAddress() ? "127.0.0.1" : address.getHostString();
@@ -392,9 +423,9 @@ public final class BatonServer implements AutoCloseable {
     }
 
     /**
-     * Returns a future that completes with the reason when the server ends. Reasons are {@link #close()},
-     * {@link #kill()}, a failed disk, or an error that the server cannot survive. After a failure, the server closes
-     * itself. Dependent stages run on the thread that ends the server, and perhaps without free memory.
+     * Returns a future that completes with the reason when the server terminates: {@link #close()}, {@link #kill()}, a
+     * disk failure or a fatal error. After a failure, the server closes itself. Dependent stages run on the thread that
+     * terminates the server, possibly while the JVM is out of memory.
      */
     @CheckReturnValue
     public CompletableFuture<String> terminated() {
@@ -402,8 +433,8 @@ public final class BatonServer implements AutoCloseable {
     }
 
     /**
-     * Expires a session, as the server does when the session timeout has passed without a request. It returns before
-     * the ensemble has deleted the session's ephemeral znodes.
+     * Expires a session as if its timeout had elapsed. This method returns before the session's ephemeral znodes are
+     * deleted.
      *
      * @return whether the session existed
      */
@@ -423,7 +454,7 @@ public final class BatonServer implements AutoCloseable {
         return await(eventLoop, () -> driver.view().serverStats().lastZxid());
     }
 
-    /** Returns the role and the position of this server. */
+    /** Returns the current role, epoch and last zxid of this server. */
     public ServerStatus status() {
         return await(eventLoop, () -> {
             ServerView.EnsembleStats stats = driver.view().ensemble();
@@ -446,16 +477,17 @@ public final class BatonServer implements AutoCloseable {
     }
 
     /**
-     * Stops the server as a crash of its process does, for tests. Connections break, sessions stay open, and the server
-     * writes nothing more. Every acknowledged write is already on the disk.
+     * Simulates a process crash, for tests. Connections are dropped, sessions stay open, and nothing more is written.
+     * Every acknowledged write is already on disk.
      */
     public void kill() {
         end(true);
     }
 
     /**
-     * Stops the server. It closes the connections, writes all accepted transactions, and keeps the sessions for the
-     * next start.
+     * Shuts the server down gracefully. It closes the connections, writes all accepted transactions, and keeps the
+     * sessions for the next start. With a separate {@code dataLogDir}, it also writes a snapshot. With
+     * {@code moveLeaderOnStop}, a leader first hands over its leadership.
      */
     @Override
     public void close() {
@@ -467,30 +499,48 @@ public final class BatonServer implements AutoCloseable {
             return;
         }
         closed = true;
+        if (!abrupt && options.get(OptionTable.MOVE_LEADER_ON_STOP)) {
+            handOverLeadership();
+        }
         if (http != null) {
             http.close();
         }
-        Future<?> stopped = submit(eventLoop, () -> {
+        Future<Optional<DataTree>> stopped = submit(eventLoop, () -> {
             driver.stop();
-            return closePorts(acceptor, peers);
+            closePorts(acceptor, peers);
+            return Optional.ofNullable(driver.committedTree());
         });
-        // A paused server stops before it reads what has arrived during the pause.
+        // A test may have paused the event loop. Resume it only after the stop task is queued, so that the server stops
+        // without reading the data that arrived during the pause.
         hooks.onEnd();
+        Optional<DataTree> committed = Optional.empty();
         try {
-            resultOf(stopped);
+            committed = resultOf(stopped);
         } catch (IllegalStateException e) {
-            LOG.warn("the event loop did not answer while the server was stopping", e);
+            LOG.warn("the event loop did not respond while the server was stopping", e);
         }
         if (abrupt) {
             storage.kill();
         } else {
-            storage.close();
+            committed.ifPresentOrElse(storage::close, storage::close);
         }
         eventLoop.close();
         ended.closed(abrupt ? "killed" : "closed");
         LOG.info("stopped address={} abrupt={}", listening(), abrupt);
         if (!abrupt) {
             audit(options, AuditLog::stopped);
+        }
+    }
+
+    private void handOverLeadership() {
+        try {
+            CompletableFuture.supplyAsync(() -> LeaderMoves.handOver(driver.view(), info), eventLoop.executor())
+                    .thenCompose(moved -> moved)
+                    .get(HAND_OVER_SECONDS_MAX, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
+            LOG.warn("stopping without a confirmed leadership transfer: {}", e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -515,7 +565,7 @@ public final class BatonServer implements AutoCloseable {
         try {
             return work.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            throw new IllegalStateException("the event loop of the server does not answer", e);
+            throw new IllegalStateException("the server's event loop is not responding", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while waiting for the event loop of the server", e);

@@ -8,9 +8,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 
 /**
- * Reserves a free port of the loopback address for a server that starts later, also several times. The reservation
- * binds a socket that never listens. So the operating system gives the port to no other program, but a server can still
- * bind it.
+ * Reserves a free loopback port for a server that is started later, possibly several times. The reservation binds a
+ * socket that never listens, so the operating system does not assign the port to another program, but a server can
+ * still bind it.
  */
 public final class PortReservation implements AutoCloseable {
     private final Socket socket;
@@ -46,7 +46,7 @@ public final class PortReservation implements AutoCloseable {
         return socket.getLocalPort();
     }
 
-    /** Ends the reservation. */
+    /** Releases the port. */
     @Override
     public void close() {
         try {

@@ -7,34 +7,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends one server after an error that it cannot survive. Each thread of the server reports such an error here. The
- * first reason counts: this class logs it, completes the future of {@link #reason()}, and closes the server.
- * Thread-safe.
+ * Terminates a server after a fatal error, which any of its threads can report here. The first reason wins: this class
+ * logs it, completes the {@link #reason()} future and closes the server. Thread-safe.
  *
- * <p>The memory may be used up when an error arrives. So this class holds some memory in reserve, and no step depends
- * on the success of an earlier one.
+ * <p>The JVM may be out of memory when an error arrives, so this class keeps some memory in reserve, and no step
+ * depends on the success of an earlier one.
  */
 final class ServerEnd implements Consumer<Throwable> {
     private static final Logger LOG = LoggerFactory.getLogger(ServerEnd.class);
     private static final int RESERVE_BYTES = 1 << 20;
-    private static final String UNDESCRIBED = "defect: an error, and no memory to describe it";
+    private static final String UNDESCRIBED = "defect: out of memory while reporting an internal error";
 
     private final CompletableFuture<String> reason = new CompletableFuture<>();
 
-    /** Memory for the case that no other memory is free. No code reads it. */
+    /** Never read. Released on a fatal error, so that there is memory to handle it. */
     @SuppressWarnings("UnusedVariable")
     private volatile byte @Nullable [] reserve = new byte[RESERVE_BYTES];
 
     private volatile @Nullable Runnable release;
 
-    /** Returns a future that completes with the reason. Its dependent stages run on the thread that ends the server. */
+    /**
+     * Returns a future that completes with the reason. Its dependent stages run on the thread that terminates the
+     * server.
+     */
     CompletableFuture<String> reason() {
         return reason;
     }
 
     /**
      * Sets the action that closes the server's ports, threads and files. It runs on a separate thread if the server
-     * ends by itself.
+     * terminates on its own.
      */
     void onFailure(Runnable closing) {
         release = closing;
@@ -43,7 +45,7 @@ final class ServerEnd implements Consumer<Throwable> {
         }
     }
 
-    /** Ends the server because one of its threads met an error that it cannot survive. */
+    /** Terminates the server because one of its threads hit a fatal error. */
     @Override
     public void accept(Throwable cause) {
         reserve = null;
@@ -55,14 +57,14 @@ final class ServerEnd implements Consumer<Throwable> {
                     Thread.currentThread().getName(),
                     cause);
         } catch (RuntimeException | Error alsoFailed) {
-            // The future then at least reports that there was an error.
+            // Logging failed too, but the future must still report the error.
             fail(text);
             return;
         }
         fail(text);
     }
 
-    /** Ends the server for a reason that is already in the log. */
+    /** Terminates the server for a reason that has already been logged. */
     void fail(String text) {
         if (reason.complete(text)) {
             release();

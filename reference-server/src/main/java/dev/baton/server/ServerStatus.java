@@ -1,10 +1,10 @@
 package dev.baton.server;
 
 /**
- * The role and the position of a server at one moment.
+ * A point-in-time view of a server's role and replication progress.
  *
  * @param role role of the server
- * @param leader number of the leader, negative if there is none
+ * @param leader server ID of the leader, negative if there is none
  * @param epoch epoch of the server's history
  * @param lastZxid zxid of the last transaction in the data tree
  * @param digest hash of the data tree; members with the same zxid have the same digest
@@ -14,15 +14,15 @@ public record ServerStatus(Role role, long leader, long epoch, long lastZxid, lo
     public enum Role {
         /** The server is not in an ensemble. */
         STANDALONE,
-        /** The server leads the ensemble. */
+        /** The server is the leader of the ensemble. */
         LEADER,
         /** The server follows the leader and votes. */
         FOLLOWER,
         /** The server follows the leader without a vote. */
         OBSERVER,
-        /** The server has no leader and serves reads to clients that accept that. */
+        /** The server has no leader and serves reads to clients that allow read-only mode. */
         READ_ONLY,
-        /** The server looks for a leader or loads its history, and refuses clients. */
+        /** The server is looking for a leader or synchronizing with it, and rejects clients. */
         NOT_SERVING
     }
 

@@ -1,10 +1,10 @@
 /**
- * The API for a Baton server that runs inside the caller's process.
+ * The API for embedding a Baton server in the caller's process.
  *
  * <ul>
  *   <li>{@link dev.baton.server.BatonServer} is one running server.
  *   <li>{@link dev.baton.server.options.ServerOptions} holds its settings.
- *   <li>{@link dev.baton.server.ensemble.EnsembleConfig} lists the members, if the server is one of an ensemble.
+ *   <li>{@link dev.baton.server.ensemble.EnsembleConfig} lists the members, if the server is part of an ensemble.
  * </ul>
  *
  * <p>This package reads no configuration files and no system properties; {@code dev.baton.server.config} does. Several

@@ -82,7 +82,7 @@ class AuditedServerTest {
                 }
                 AllAnswers.of(server, "Authorization: digest root:hidden");
                 awaitLine(log, "user=root\tip=127.0.0.1\toperation=stat_reset\tresult=success");
-                AllAnswers.of(server, "Accept: any");
+                AllAnswers.of(server, "X-Forwarded-For: 10.1.2.3");
                 awaitLine(log, "ip=127.0.0.1\toperation=stat_reset\tresult=failure");
             }
             assertThat(log.messages().get(log.messages().size() - 1)).endsWith("operation=serverStop\tresult=invoked");
@@ -90,7 +90,7 @@ class AuditedServerTest {
         }
     }
 
-    /** Names of users and paths come from clients. They must not make lines or fields. */
+    /** User names and paths come from clients, so they must not be able to inject lines or fields. */
     @ParameterizedTest
     @ValueSource(strings = {"text", "json"})
     void clientsCannotForgeLinesOrFields(String format) throws IOException {

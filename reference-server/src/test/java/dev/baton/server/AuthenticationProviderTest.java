@@ -40,7 +40,7 @@ class AuthenticationProviderTest {
     @TempDir
     Path dir;
 
-    /** The credentials say what the provider does. */
+    /** The credentials tell the provider how to behave. */
     public static final class Tokens implements AuthenticationProvider {
         @Override
         public String scheme() {
@@ -72,7 +72,7 @@ class AuthenticationProviderTest {
         }
     }
 
-    /** Has the name of a scheme of the server. */
+    /** Uses the name of a built-in scheme. */
     public static final class Impostor implements AuthenticationProvider {
         @Override
         public String scheme() {
@@ -149,10 +149,10 @@ class AuthenticationProviderTest {
 
     @ParameterizedTest
     @CsvSource({
-        "org.example.Missing, has no such class",
+        "org.example.Missing, is not on the server's class path",
         "java.lang.String, does not implement dev.baton.server.options.AuthenticationProvider",
         "dev.baton.server.AuthenticationProviderTest$Impostor, its scheme is 'digest'",
-        "org.apache.zookeeper.server.auth.ProviderRegistry, has no such class"
+        "org.apache.zookeeper.server.auth.MissingProvider, is not on the server's class path"
     })
     void aWrongClassStopsTheStart(String name, String reason) {
         assertThatThrownBy(() -> BatonServer.start(options(name)))
@@ -168,9 +168,9 @@ class AuthenticationProviderTest {
                 .isInstanceOf(InvalidOptionException.class)
                 .hasMessageContaining("Option enforce.auth.schemes: it is empty");
         assertThatThrownBy(() -> BatonServer.start(enforced.with(AuthOptions.ENFORCED_SCHEMES, List.of("token"))))
-                .hasMessageContaining("no client can have an identity of the scheme 'token'")
-                .hasMessageContaining("Allowed: digest, ip, and");
+                .hasMessageContaining("no client can authenticate with the scheme 'token'")
+                .hasMessageContaining("Available schemes: digest, ip, and");
         assertThatThrownBy(() -> BatonServer.start(options().with(AuthOptions.SASL_REQUIRED, true)))
-                .hasMessageContaining("Option sessionRequireClientSASLAuth: no client can have");
+                .hasMessageContaining("Option sessionRequireClientSASLAuth: no client can authenticate");
     }
 }

@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the server over TCP, also after restarts. */
+/** Checks the server over TCP, including across restarts. */
 class BatonServerTest {
     private static final List<Acl> OPEN = List.of(new Acl(Perms.ALL, new AclId("world", "anyone")));
     private static final int EPHEMERAL = 1;

@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Runs members in this JVM with real sockets and files. Each start of a member gets a separate list of members. */
+/** Runs members in this JVM with real sockets and files. Each start of a member can use a different member list. */
 public final class ChangingEnsemble implements AutoCloseable {
     static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Duration TICK = Duration.ofMillis(200);
@@ -108,7 +108,7 @@ public final class ChangingEnsemble implements AutoCloseable {
         running.put(id, BatonServer.start(settings.apply(options(id))));
     }
 
-    /** Makes a standalone server of the data of a member. */
+    /** Starts a standalone server on a member's data. */
     void separate(long id) {
         startAlone(id, options -> options.with(OptionTable.ENSEMBLE_NAME, "separate"));
     }

@@ -51,7 +51,7 @@ final class EnsembleWriters {
                         }
                     }
                 } catch (IOException | RuntimeException e) {
-                    // The member restarts, or there is no leader. The writer tries again.
+                    // The member is restarting, or there is no leader. The writer retries.
                 }
             }
         });
@@ -74,7 +74,7 @@ final class EnsembleWriters {
         }
     }
 
-    /** Returns when the ensemble has acknowledged further writes. */
+    /** Waits until the ensemble has acknowledged more writes. */
     void awaitProgress() {
         int before = acknowledged.size();
         await().atMost(ChangingEnsemble.LIMIT).until(() -> acknowledged.size() >= before + 20);

@@ -19,7 +19,7 @@ class FaultHooksTest {
     @TempDir
     Path dir;
 
-    /** A killed process reads nothing of what has arrived during its pause. */
+    /** A killed process reads nothing that arrived while it was paused. */
     @RepeatedTest(20)
     @Timeout(60)
     void aServerThatIsKilledInAPauseReadsNothingMore() throws IOException {

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Forces a list of members after the loss of a majority. All members must show this list, also those that replay the
- * transactions from before.
+ * Forces a new membership after the loss of a majority. All members must show it, even those that replay earlier
+ * transactions.
  */
 @Timeout(300)
 class ForcedListTest {
@@ -123,7 +123,7 @@ class ForcedListTest {
         awaitAgreement(FORCED);
     }
 
-    /** The numbers of the members are the same, so only the addresses tell the lists apart. */
+    /** The member ids are the same, so only the addresses tell the lists apart. */
     @Test
     void newMachinesCanHaveTheNumbersOfLostOnes() {
         start(reconfigurable(true), 1, 2, 3);

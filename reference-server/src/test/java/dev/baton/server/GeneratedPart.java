@@ -7,8 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Compares a generated part of a reference page with the code. The part is between two comments that name it and its
- * test. With {@code -Dbaton.regenerate=true} the test writes the part instead.
+ * Compares a generated section of a reference page with the code. The section lies between two marker comments that
+ * name it and its test. With {@code -Dbaton.regenerate=true}, the test rewrites the section instead.
  */
 public final class GeneratedPart {
     private static final Path PAGES = Path.of("../docs/reference");
@@ -16,12 +16,12 @@ public final class GeneratedPart {
     private GeneratedPart() {}
 
     /**
-     * Fails if the page contains another text.
+     * Fails if the page's generated section differs from the expected text.
      *
      * @param file name of the page in {@code docs/reference}
-     * @param name name of the part in its comments
+     * @param name name of the section in its marker comments
      * @param test calling test
-     * @param text expected text with its line ends
+     * @param text expected text, including line separators
      */
     public static void holds(String file, String name, Class<?> test, String text) throws IOException {
         String mark =

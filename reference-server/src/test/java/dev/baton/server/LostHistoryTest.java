@@ -103,7 +103,7 @@ class LostHistoryTest {
         assertThat(ensemble.children(3)).containsExactly("kept");
     }
 
-    /** The operator has made a standalone server of the ensemble, and makes a new ensemble of the server. */
+    /** The operator has shrunk the ensemble to a standalone server, and now grows that into a new ensemble. */
     @Test
     void aFormerMemberGrowsToAnEnsembleBeforeTheThirdMemberIsThere() {
         ensemble.stop(1, 2, 3);

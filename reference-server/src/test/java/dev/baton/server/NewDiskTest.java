@@ -1,6 +1,7 @@
 package dev.baton.server;
 
 import static dev.baton.server.ChangingEnsemble.LIMIT;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -8,6 +9,9 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.server.storage.StorageException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
@@ -75,6 +79,27 @@ class NewDiskTest {
         ensemble.start(2, 1, 2, 3);
         ensemble.awaitServing(1, 2, 3);
         assertThat(ensemble.children(3)).containsExactly("kept");
+    }
+
+    /** The disks may just not be mounted. */
+    @Test
+    void membersThatAreAllEmptyBeginNoEnsembleAndSayWhy() throws IOException {
+        ensemble.stop(1, 2);
+        ensemble.deleteData(1);
+        ensemble.deleteData(2);
+        for (long id = 1; id <= 3; id++) {
+            ensemble.start(id, ensemble.list(1, 2, 3), NO_AUTOCREATE);
+        }
+        await().atMost(LIMIT).until(() -> srvr(3).contains("s for data, and there is no time limit"));
+        assertThat(srvr(3)).contains("\nWaiting: has waited ").contains("create the file 'initialize'");
+    }
+
+    private String srvr(long id) throws IOException {
+        try (Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), ensemble.server(id).clientPort())) {
+            socket.getOutputStream().write("srvr".getBytes(UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+        }
     }
 
     @Test

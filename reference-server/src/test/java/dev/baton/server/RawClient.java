@@ -20,7 +20,7 @@ public final class RawClient implements AutoCloseable {
     private static final int READ_MILLIS_MAX = 60_000;
     private static final Duration AWAIT = Duration.ofSeconds(90);
 
-    /** The client sends no pings. So the timeout is the longest one that a server grants by default. */
+    /** The client sends no pings, so it asks for the longest timeout that a server grants by default. */
     private static final int SESSION_MILLIS = 60_000;
 
     private final Socket socket = new Socket();
@@ -45,8 +45,8 @@ public final class RawClient implements AutoCloseable {
     }
 
     /**
-     * Connects and opens a session. Tries again while the server accepts no clients, or if the machine was too busy for
-     * the server's time limit.
+     * Connects and opens a session. Retries while the server is not accepting clients, or if a busy machine made the
+     * handshake time out.
      */
     public static RawClient awaitSession(int port) {
         RawClient[] client = new RawClient[1];

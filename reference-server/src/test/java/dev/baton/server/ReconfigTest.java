@@ -139,7 +139,7 @@ class ReconfigTest {
         assertThat(client.reply().header().err()).isZero();
     }
 
-    /** If the member gets another leader, the connection breaks and the reply is lost. The change still happens. */
+    /** If the member's leader changes, the connection breaks and the reply is lost. The change still happens. */
     private void reconfigure(long through, Reconfig.Request request, long... voters) throws Exception {
         try (RawClient client = connect(through)) {
             becomeSuper(client);
@@ -401,7 +401,7 @@ class ReconfigTest {
         }
     }
 
-    /** The stopped member has a wrong address in its files: its own one, or those of all other members. */
+    /** The stopped member's files have outdated addresses: either its own, or those of all other members. */
     @ParameterizedTest
     @ValueSource(longs = {1, 3})
     @EnabledIfSystemProperty(named = "baton.full", matches = "true")

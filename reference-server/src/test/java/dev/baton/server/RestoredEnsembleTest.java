@@ -7,6 +7,7 @@ import dev.baton.data.Acl;
 import dev.baton.server.backup.Backup;
 import dev.baton.server.backup.History;
 import dev.baton.server.backup.Restore;
+import dev.baton.server.file.NewHistory;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.wire.op.Create;
@@ -69,8 +70,8 @@ class RestoredEnsembleTest {
         Path backup = Backup.save(live.dataDir(2), live.dataDir(2), dir.resolve("backup.zip"), Instant.now())
                 .file();
         try (History history = History.open(backup, null)) {
-            long epoch = Restore.epochAfter(history.range().lastZxid(), Instant.now());
-            Restore.ensemble(history.at(history.zxidAt(before)), servers, dir.resolve("restored"), epoch);
+            NewHistory next = NewHistory.after(history.range().lastZxid(), Instant.now());
+            Restore.ensemble(history.at(history.zxidAt(before)), servers, dir.resolve("restored"), next);
         }
         startRestored();
 

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,6 +103,7 @@ class SecureEnsembleTest {
     /** Restarts each member for each step, while clients write through all members. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("changes")
+    @Tag("extended")
     void aRollingChangeLosesNoWrite(String name, List<UnaryOperator<ServerOptions>> steps) throws InterruptedException {
         for (long id : ALL) {
             start(id, steps.get(0));
@@ -125,7 +127,7 @@ class SecureEnsembleTest {
         }
     }
 
-    /** Member 3 has a certificate that the others do not trust. So member 1 finds no quorum when member 2 stops. */
+    /** The others do not trust member 3's certificate, so member 1 has no quorum when member 2 stops. */
     @Test
     void aMemberWithoutATrustedCertificateHasNoVote() {
         start(1, options -> withSasl(withTls(options, "member.pem", true, false), true, true));

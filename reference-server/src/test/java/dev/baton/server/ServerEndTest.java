@@ -6,7 +6,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Checks how a server ends by itself. */
+/** Checks how a server stops on its own. */
 class ServerEndTest {
     private final ServerEnd end = new ServerEnd();
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -30,7 +30,7 @@ class ServerEndTest {
                 throw new OutOfMemoryError("made by the test");
             }
         });
-        assertThat(end.reason()).isCompletedWithValue("defect: an error, and no memory to describe it");
+        assertThat(end.reason()).isCompletedWithValue("defect: out of memory while reporting an internal error");
     }
 
     @Test

@@ -31,8 +31,8 @@ import org.junit.platform.commons.support.AnnotationSupport;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Implements {@link BatonTest}. The extension has no state: JUnit's store holds clients and servers. At the end of a
- * test or a class the store closes them in reverse order, so each client closes before its server.
+ * Implements {@link BatonTest}. The extension is stateless; JUnit's store holds the clients and servers. After a test
+ * or class, the store closes them in reverse order, so each client closes before its server.
  */
 final class BatonExtension
         implements ExecutionCondition,
@@ -48,8 +48,8 @@ final class BatonExtension
             TestEnsemble.class, TestMember.class, BatonClient.class, EmbeddedBaton.class, EmbeddedEnsemble.class);
 
     /**
-     * Disables a class whose containers cannot start. JUnit then reports each of its tests as skipped, and runs no code
-     * of the class.
+     * Disables a class whose containers cannot start. JUnit then reports its tests as skipped and runs none of its
+     * code.
      */
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
@@ -74,7 +74,7 @@ final class BatonExtension
         return ConditionEvaluationResult.disabled("no container can start: " + reason.get());
     }
 
-    /** Makes the parameters of a constructor belong to the test, not to the class. */
+    /** Scopes constructor parameters to the test rather than the class. */
     @Override
     public ExtensionContextScope getTestInstantiationExtensionContextScope(ExtensionContext root) {
         return ExtensionContextScope.TEST_METHOD;
@@ -85,20 +85,20 @@ final class BatonExtension
         publish(context);
     }
 
-    /** Runs before other extensions need the server. With one instance for the class, this is before beforeAll. */
+    /** Runs before other extensions need the server. With the per-class lifecycle, this is even before beforeAll. */
     @Override
     public void preConstructTestInstance(TestInstanceFactoryContext factory, ExtensionContext context) {
         publish(context);
     }
 
-    /** Starts the servers of the class, and lets {@link RunningServers} return them until the class ends. */
+    /** Starts the class's servers and makes them available through {@link RunningServers} until the class finishes. */
     private static void publish(ExtensionContext context) {
         if (settings(context).scope() != Scope.METHOD) {
             Class<?> testClass = context.getRequiredTestClass();
             var unused = stored(
                     contextWithAnnotation(context).getStore(NAMESPACE),
                     "published " + testClass.getName(),
-                    () -> RunningServers.add(testClass, servers(context).recorded()),
+                    () -> RunningServers.add(testClass, servers(context)),
                     StoredResource.class);
         }
     }
@@ -120,7 +120,7 @@ final class BatonExtension
         servers.healAfterTest();
     }
 
-    /** Returns the class, the method, and the number of a repetition. */
+    /** Returns the class name, the method name and the repetition number. */
     private static String nameOf(ExtensionContext context) {
         String id = context.getUniqueId();
         String repetition = id.matches(".*:#\\d+]") ? id.substring(id.lastIndexOf('#') + 1, id.length() - 1) : "";
@@ -178,7 +178,7 @@ final class BatonExtension
                 : connect(servers.recorded(), parameter, context);
     }
 
-    /** Returns the first member for the first parameter of this type, and so on. */
+    /** Resolves a {@link TestMember} parameter: the n-th parameter of that type receives the n-th member. */
     private static TestMember member(RecordedEnsemble servers, ParameterContext parameter) {
         Class<?>[] types = parameter.getDeclaringExecutable().getParameterTypes();
         long before = Arrays.stream(types, 0, parameter.getIndex())
@@ -195,17 +195,18 @@ final class BatonExtension
         Class<?> type = parameter.getParameter().getType();
         if (!type.isInstance(servers)) {
             TestSettings settings = settings(context);
-            throw new ParameterResolutionException("@BatonTest with members = " + settings.members()
-                    + " and backend = " + settings.backend() + " starts no " + type.getSimpleName() + ": "
-                    + where(parameter) + ". Use the type TestEnsemble.");
+            throw new ParameterResolutionException(
+                    "@BatonTest with members = " + settings.members() + " and backend = " + settings.backend()
+                            + " provides no " + type.getSimpleName() + ": " + where(parameter)
+                            + ". Use the type TestEnsemble.");
         }
         return servers;
     }
 
     private static BatonClient connect(RecordedEnsemble servers, ParameterContext parameter, ExtensionContext context) {
         if (servers.members().stream().noneMatch(TestMember::isRunning)) {
-            throw new ParameterResolutionException("no session for " + where(parameter) + ": " + servers
-                    + " does not run. A test of " + settings(context).annotated()
+            throw new ParameterResolutionException("cannot open a session for " + where(parameter) + ": " + servers
+                    + " is not running. A test of " + settings(context).annotated()
                     + " stopped it. Call restart() in that test, or use scope = METHOD.");
         }
         BatonClient client = BatonClient.connect(ClientOptions.of(servers.connectString())
@@ -215,10 +216,8 @@ final class BatonExtension
         try {
             client.sync("/");
         } catch (BatonException e) {
-            throw new ParameterResolutionException("no session with " + servers + " for " + where(parameter), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new ParameterResolutionException("interrupted while waiting for a session with " + servers, e);
+            throw new ParameterResolutionException(
+                    "cannot open a session with " + servers + " for " + where(parameter), e);
         }
         return client;
     }
@@ -227,7 +226,7 @@ final class BatonExtension
         return "parameter " + parameter.getIndex() + " of " + parameter.getDeclaringExecutable();
     }
 
-    /** Returns the servers of the test, of the class or of the run. The first call starts them. */
+    /** Returns the servers of the test, class or run, starting them on the first call. */
     private static TestServers servers(ExtensionContext context) {
         TestSettings settings = settings(context);
         ExtensionContext owner = settings.scope() == Scope.METHOD ? context : contextWithAnnotation(context);
@@ -240,7 +239,7 @@ final class BatonExtension
                 TestServers.class);
     }
 
-    /** Returns a value of the store. The first call creates it. JUnit 5 has no {@code Store.computeIfAbsent}. */
+    /** Returns a value from the store, creating it on the first call. JUnit 5 has no {@code Store.computeIfAbsent}. */
     @SuppressWarnings("deprecation")
     private static <T extends StoredResource> T stored(Store store, String key, Supplier<T> creator, Class<T> type) {
         return Objects.requireNonNull(store.getOrComputeIfAbsent(key, absent -> creator.get(), type));
@@ -249,7 +248,8 @@ final class BatonExtension
     private static Store storeOfRun(ExtensionContext context) {
         try {
             return context.getStore(StoreScope.LAUNCHER_SESSION, NAMESPACE);
-        } catch (LinkageError e) { // JUnit 5.12
+        } catch (LinkageError e) {
+            // JUnit 5.12 has no store for the launcher session, so use the root context's store.
             return context.getRoot().getStore(NAMESPACE);
         }
     }

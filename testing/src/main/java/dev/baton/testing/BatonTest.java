@@ -10,7 +10,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Starts servers for a test class. It needs JUnit 5.12 or later.
+ * Starts servers for a JUnit Jupiter test class and injects them, along with connected clients. Requires JUnit 5.12 or
+ * later.
  *
  * <pre>{@code
  * @BatonTest
@@ -20,34 +21,33 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }
  * }</pre>
  *
- * <p>Constructors, lifecycle methods and tests can have parameters of these types:
+ * <p>Constructors, lifecycle methods and tests can declare parameters of these types:
  *
  * <ul>
- *   <li>{@link TestEnsemble}: all servers, to inject faults or to expire a session.
- *   <li>{@link TestMember}: one server. The second parameter of this type is the second member, and so on.
- *   <li>{@link dev.baton.client.BatonClient}: a connected client. Each parameter gets a client with a separate session.
- *   <li>{@code @}{@link ConnectString} {@code String}: the connect string of the servers, for any client of the
- *       ZooKeeper protocol.
- *   <li>{@link dev.baton.testing.history.History}: a recorder that checks the results of your application after the test.
- *   <li>{@link EmbeddedBaton} or {@link EmbeddedEnsemble}: the embedded server or ensemble, with its further methods. A
- *       test with such a parameter does not run in containers.
+ *   <li>{@link TestEnsemble}: all servers, for injecting faults or expiring a session.
+ *   <li>{@link TestMember}: one server. The second parameter of this type receives the second member, and so on.
+ *   <li>{@link dev.baton.client.BatonClient}: a connected client. Each parameter gets its own client and session.
+ *   <li>{@code @}{@link ConnectString} {@code String}: the servers' connect string, for use with any ZooKeeper client.
+ *   <li>{@link dev.baton.testing.history.History}: a recorder that checks your application's results after the test.
+ *   <li>{@link EmbeddedBaton} or {@link EmbeddedEnsemble}: the embedded server or ensemble, with its additional
+ *       methods. A test with such a parameter cannot run in containers.
  * </ul>
  *
- * <p>Two properties override the annotation, so that the same tests run embedded on a laptop and in containers in a
- * build: {@code baton.test.backend} and {@code baton.test.server}. They can be system properties, or lines of
- * {@code junit-platform.properties}. Without a Docker engine, JUnit reports tests in containers as skipped. With
- * {@code baton.test.containers.required=true} they fail.
+ * <p>The properties {@code baton.test.backend} and {@code baton.test.server} override the annotation, so that the same
+ * tests can run embedded on a laptop and in containers in CI. Set them as system properties or in
+ * {@code junit-platform.properties}. Without a Docker engine, container tests are skipped; set
+ * {@code baton.test.containers.required=true} to make them fail instead.
  *
- * <p>The extension closes the clients of a test, of {@code @BeforeEach} and of the constructor after the test. It
- * closes the clients of {@code @BeforeAll} after the class. With one test instance for the class, this also applies to
- * the constructor. The servers stop after the clients are closed.
+ * <p>Clients injected into a test, a {@code @BeforeEach} method or the constructor are closed after the test. Clients
+ * injected into {@code @BeforeAll} are closed after the class, as are those of the constructor with the per-class test
+ * instance lifecycle. The servers stop after the clients are closed.
  *
- * <p>After each test the extension ends the faults that the test has injected through {@link TestEnsemble} or
- * {@link TestMember}. Stopped members stay stopped. If the test has failed, the extension writes a folder with the
- * faults, the log of each member and the events of each client. The failure names this folder.
+ * <p>After each test, the extension heals the faults that the test injected through {@link TestEnsemble} or
+ * {@link TestMember}, but does not restart stopped members. If the test failed, the extension writes the faults, each
+ * member's log and each client's events to a directory, and adds its path to the failure.
  *
- * <p>A nested class uses the servers of its outer class unless it has this annotation too. With {@link Scope#CLASS} all
- * tests of the class share one data tree, also if they run in parallel. Give each test its own path, or use
+ * <p>A nested class uses the servers of its outer class unless it is annotated too. With {@link Scope#CLASS}, all tests
+ * of the class share one data tree, even if they run in parallel. Give each test its own path, or use
  * {@link Scope#METHOD}.
  */
 @Documented
@@ -65,21 +65,21 @@ public @interface BatonTest {
     /** Returns where the servers run. The property {@code baton.test.backend} overrides this value. */
     Backend backend() default Backend.EMBEDDED;
 
-    /** Returns which servers run. The property {@code baton.test.server} overrides this value. */
+    /** Returns the kind of servers to run. The property {@code baton.test.server} overrides this value. */
     ServerKind server() default ServerKind.BATON;
 
-    /** Returns the session timeout of the clients that tests receive, in milliseconds, from 100 to 3,600,000. */
+    /** Returns the session timeout of injected clients, in milliseconds, from 100 to 3,600,000. */
     int sessionTimeoutMillis() default 10_000;
 
-    /** Says how long the servers run. */
+    /** The lifetime of the servers. */
     enum Scope {
-        /** Each test has new servers with an empty data tree. */
+        /** Each test gets new servers with an empty data tree. */
         METHOD,
-        /** The same servers run for all tests of the class and of its nested classes. */
+        /** All tests of the class and its nested classes share the same servers. */
         CLASS,
         /**
-         * The same servers run for all classes of the test run that have this scope and want the same number and kind
-         * of servers. They also share the data tree. If the build uses several JVMs, each has separate servers.
+         * All classes in the test run that use this scope and ask for the same number and kind of servers share those
+         * servers and their data tree. If the build forks several JVMs, each has its own servers.
          */
         RUN
     }

@@ -2,17 +2,17 @@ package dev.baton.testing;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.internal.SharedThreads;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Stops a client as a long garbage collection of its process does. It sends and receives nothing, and no callback runs.
- * Other clients in the process of the test continue. The pause ends with {@link #close()}.
+ * Freezes a client to simulate a long garbage collection pause. The client sends and receives nothing, and none of its
+ * callbacks run. Other clients in the same JVM are not affected. Call {@link #close()} to resume it.
  *
  * <pre>{@code
  * try (ClientPause pause = ClientPause.of(first)) {
- *     second.acquire(...); // succeeds after the session timeout of the first client
+ *     second.acquire(...); // succeeds once the first client's session has expired
  * }
  * }</pre>
  */
@@ -21,16 +21,16 @@ public final class ClientPause implements AutoCloseable {
 
     private ClientPause() {}
 
-    /** Gives each further client its own thread, so that a pause stops no other client. */
+    /** Gives every client created from now on its own thread, so that pausing one does not affect the others. */
     static void prepare() {
         SharedThreads.separate();
     }
 
     /**
-     * Stops a client and returns when it has stopped.
+     * Pauses a client and returns once it is frozen.
      *
-     * @param client a client that was created after the first embedded server, or in a {@link BatonTest}. Older clients
-     *     can share a thread with others, which then stop too.
+     * @param client a client created in a {@link BatonTest} or after the first embedded server was started. A client
+     *     created earlier may share its thread with others, which are then paused too.
      */
     @CheckReturnValue
     public static ClientPause of(BatonClient client) {
@@ -40,8 +40,9 @@ public final class ClientPause implements AutoCloseable {
             stopped.countDown();
             pause.await(pause.end);
         };
-        ClientHooks.runCallback(client, block);
-        ClientHooks.runOnEventLoop(client, block);
+        RecipeContext context = RecipeContext.of(client);
+        context.callback(block);
+        context.execute(block);
         pause.await(stopped);
         return pause;
     }
@@ -55,7 +56,7 @@ public final class ClientPause implements AutoCloseable {
         }
     }
 
-    /** Lets the client continue. */
+    /** Resumes the client. */
     @Override
     public void close() {
         end.countDown();

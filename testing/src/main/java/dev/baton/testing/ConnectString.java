@@ -6,7 +6,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Marks a {@code String} parameter of a {@link BatonTest} that receives the connect string of the server. */
+/** Marks a {@code String} parameter in a {@link BatonTest} that receives the servers' connect string. */
 @Documented
 @Target(ElementType.PARAMETER)
 @Retention(RetentionPolicy.RUNTIME)

@@ -7,13 +7,13 @@ import java.util.Optional;
  * {@link java.util.ServiceLoader}, because Testcontainers is an optional dependency.
  */
 public interface ContainerProvider {
-    /** Returns why no container can start here, for example because there is no Docker engine. Empty if one can. */
+    /** Returns why containers cannot be started here, such as a missing Docker engine, or empty if they can. */
     Optional<String> unavailableReason();
 
     /**
-     * Starts an ensemble and returns when all members serve clients.
+     * Starts an ensemble and waits until all members are serving clients.
      *
-     * @param members number of members, from 1 to 9
+     * @param members the number of members, from 1 to 9
      */
     TestEnsemble start(int members, ServerKind server);
 }

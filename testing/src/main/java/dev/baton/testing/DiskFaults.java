@@ -3,23 +3,23 @@ package dev.baton.testing;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 
-/** Simulates a disk of one server that is full or hangs. Reads continue. Thread-safe. */
+/** Simulates a full or hanging disk for one server. Reads are not affected. Thread-safe. */
 final class DiskFaults {
     private boolean full;
     private boolean hangs;
     private boolean serverRuns;
 
-    /** Lets each further write fail. */
+    /** Makes all subsequent writes fail. */
     synchronized void fill() {
         full = true;
     }
 
-    /** Blocks each further write and sync. */
+    /** Blocks all subsequent writes and syncs. */
     synchronized void hang() {
         hangs = true;
     }
 
-    /** Ends both faults. Blocked writes continue. */
+    /** Clears both faults and releases blocked writes. */
     synchronized void heal() {
         full = false;
         hangs = false;
@@ -27,14 +27,14 @@ final class DiskFaults {
     }
 
     /**
-     * Reports whether the server runs. Writes on a hanging disk block only while it runs, and fail otherwise. So a test
-     * can stop the server.
+     * Records whether the server is running. Writes to a hanging disk block only while it is, and fail otherwise, so
+     * that a test can still stop the server.
      *
-     * @throws IllegalStateException if a server starts on a hanging disk, because it would block the test
+     * @throws IllegalStateException if a server is started on a hanging disk, which would block the test
      */
     synchronized void serverRuns(boolean runs) {
         if (runs && hangs) {
-            throw new IllegalStateException("The disk hangs. Heal it before the server starts.");
+            throw new IllegalStateException("The disk is hung. Heal it before you start the server.");
         }
         serverRuns = runs;
         notifyAll();
@@ -50,13 +50,13 @@ final class DiskFaults {
     synchronized void beforeSync() throws IOException {
         while (hangs) {
             if (!serverRuns) {
-                throw new IOException("The disk hangs. Heal it before the server starts.");
+                throw new IOException("The disk is hung. Heal it before you start the server.");
             }
             try {
                 wait();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new InterruptedIOException("interrupted while the disk hangs");
+                throw new InterruptedIOException("interrupted while the disk was hung");
             }
         }
     }

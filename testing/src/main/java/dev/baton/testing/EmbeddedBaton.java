@@ -4,6 +4,7 @@ import dev.baton.server.BatonServer;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -11,8 +12,8 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * A Baton server in this process, for tests. It listens on a free port of the loopback address and keeps its data in a
- * temporary directory. Thread-safe.
+ * An embedded Baton server for tests. It listens on a free loopback port and keeps its data in a temporary directory.
+ * This class is thread-safe.
  *
  * <pre>{@code
  * try (EmbeddedBaton server = EmbeddedBaton.start();
@@ -21,20 +22,23 @@ import java.util.function.UnaryOperator;
  * }
  * }</pre>
  *
- * <p>Only its options differ from those of a production server:
+ * <p>It is the production server, not a mock, and differs only in its options:
  *
  * <ul>
  *   <li>It grants session timeouts from 100 ms to one hour.
  *   <li>It answers all four-letter words.
  *   <li>It does not limit the number of connections.
- *   <li>It does not sync writes to the disk. Data survives {@link #kill()}, but not a power failure.
+ *   <li>It does not sync writes to disk. Data survives {@link #kill()}, but not a power failure.
  * </ul>
+ *
+ * <p>It issues larger fencing tokens than any earlier test server, so tests can share a fenced database. This does not
+ * apply if you choose its directories yourself.
  */
 public final class EmbeddedBaton extends EmbeddedMember implements TestEnsemble {
     private static final Duration TICK = Duration.ofMillis(50);
     private static final Duration SESSION_TIMEOUT_MIN = Duration.ofMillis(100);
 
-    /** Longer than clients ask for by default. Otherwise each of them would log a warning. */
+    /** Longer than the clients' default session timeout. Otherwise every client would log a warning. */
     static final Duration SESSION_TIMEOUT_MAX = Duration.ofHours(1);
 
     private final Path home;
@@ -52,21 +56,21 @@ public final class EmbeddedBaton extends EmbeddedMember implements TestEnsemble 
     }
 
     /**
-     * Starts a server and returns when it serves clients.
+     * Starts a server and waits until it is serving clients.
      *
-     * @throws UncheckedIOException if the server cannot bind its port or write its directory
+     * @throws UncheckedIOException if the server cannot bind its port or write to its directory
      */
     public static EmbeddedBaton start() {
         return start(UnaryOperator.identity());
     }
 
     /**
-     * Starts a server with changed options and returns when it serves clients.
+     * Starts a server with custom options and waits until it is serving clients.
      *
-     * @param change receives the options described above and returns the options for the start. {@link #close()} does
-     *     not delete a data directory that it sets.
+     * @param change receives the default test options and returns the options to use. If it sets a data directory,
+     *     {@link #close()} does not delete that directory.
      * @throws dev.baton.server.options.InvalidOptionException if the options contradict each other
-     * @throws UncheckedIOException if the server cannot bind its port or write its directory
+     * @throws UncheckedIOException if the server cannot bind its port or write to its directory
      */
     public static EmbeddedBaton start(UnaryOperator<ServerOptions> change) {
         EmbeddedLog.keep();
@@ -74,6 +78,9 @@ public final class EmbeddedBaton extends EmbeddedMember implements TestEnsemble 
         Path home = TemporaryDirectory.create("baton-embedded-");
         try {
             ServerOptions options = change.apply(defaults(home.resolve("data")));
+            if (options.dataDir().startsWith(home) && Files.notExists(options.dataDir())) {
+                GrowingTokens.initialize(List.of(options));
+            }
             ServerFaults faults = new ServerFaults(1, Map.of());
             return new EmbeddedBaton(home, options, faults, faults.start(options));
         } catch (RuntimeException | Error e) {
@@ -115,19 +122,19 @@ public final class EmbeddedBaton extends EmbeddedMember implements TestEnsemble 
         return faults;
     }
 
-    /** Throws an exception, because there are no other members. */
+    /** Always throws {@code FaultNotSupportedException}, because there are no other members. */
     @Override
     public void dropMessagesTo(TestMember other) {
         throw withoutMembers("dropMessagesTo");
     }
 
-    /** Throws an exception, because there are no other members. */
+    /** Always throws {@code FaultNotSupportedException}, because there are no other members. */
     @Override
     public void delayMessages(Duration delay) {
         throw withoutMembers("delayMessages");
     }
 
-    /** Throws an exception, because there are no other members. */
+    /** Always throws {@code FaultNotSupportedException}, because there are no other members. */
     @Override
     public void isolateFromMembers() {
         throw withoutMembers("isolateFromMembers");
@@ -142,7 +149,7 @@ public final class EmbeddedBaton extends EmbeddedMember implements TestEnsemble 
         return this;
     }
 
-    /** Does nothing: a started server serves. */
+    /** Does nothing, because a standalone server is serving as soon as it has started. */
     @Override
     public void awaitServing() {}
 
@@ -151,7 +158,7 @@ public final class EmbeddedBaton extends EmbeddedMember implements TestEnsemble 
         return server.clientPort();
     }
 
-    /** Returns the options of the server, with its actual port. */
+    /** Returns the server's options, including its actual port. */
     @Override
     public ServerOptions options() {
         return options;
@@ -163,10 +170,10 @@ public final class EmbeddedBaton extends EmbeddedMember implements TestEnsemble 
     }
 
     /**
-     * Expires a session, as the server does when the session timeout has passed without a request.
+     * Expires a session, as if its session timeout had elapsed.
      *
      * @return whether the session existed
-     * @throws IllegalStateException if the server does not run
+     * @throws IllegalStateException if the server is not running
      */
     @Override
     public synchronized boolean expireSession(long sessionId) {
@@ -176,7 +183,7 @@ public final class EmbeddedBaton extends EmbeddedMember implements TestEnsemble 
     /**
      * Returns the number of live sessions.
      *
-     * @throws IllegalStateException if the server does not run
+     * @throws IllegalStateException if the server is not running
      */
     public synchronized int sessionCount() {
         return running().sessionCount();
@@ -217,7 +224,7 @@ public final class EmbeddedBaton extends EmbeddedMember implements TestEnsemble 
 
     private BatonServer running() {
         if (!running) {
-            throw new IllegalStateException(this + " does not run");
+            throw new IllegalStateException(this + " is not running");
         }
         return server;
     }

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * An ensemble of Baton servers in this process, for tests. One member leads. The ensemble serves clients while a
- * majority of its members runs. Thread-safe.
+ * An embedded ensemble of Baton servers for tests. It elects a leader and serves clients as long as a majority of its
+ * members is running. This class is thread-safe.
  *
  * <pre>{@code
  * try (EmbeddedEnsemble servers = EmbeddedEnsemble.start(3);
@@ -33,26 +33,26 @@ public final class EmbeddedEnsemble implements TestEnsemble {
     }
 
     /**
-     * Starts voting members, numbered from 1, and returns when all of them serve clients.
+     * Starts voting members, numbered from 1, and waits until all of them are serving clients.
      *
-     * @param memberCount number of members, from 1 to 9
-     * @throws IllegalStateException if they do not serve clients within one minute
+     * @param memberCount the number of members, from 1 to 9
+     * @throws IllegalStateException if they are not serving within one minute
      */
     public static EmbeddedEnsemble start(int memberCount) {
         return start(memberCount, options -> options);
     }
 
     /**
-     * Starts voting members with changed options and returns when all of them serve clients.
+     * Starts voting members with custom options and waits until all of them are serving clients.
      *
-     * @param memberCount number of members, from 1 to 9
-     * @param change changes the options of each member. The ensemble sets directories, ports and members itself.
-     * @throws IllegalStateException if they do not serve clients within one minute
+     * @param memberCount the number of members, from 1 to 9
+     * @param change customizes each member's options. The ensemble sets the directories, ports and member list itself.
+     * @throws IllegalStateException if they are not serving within one minute
      */
     public static EmbeddedEnsemble start(int memberCount, UnaryOperator<ServerOptions> change) {
         if (memberCount < 1 || memberCount > MEMBERS_MAX) {
             throw new IllegalArgumentException(
-                    "memberCount " + memberCount + " is not allowed. Allowed: 1 to " + MEMBERS_MAX);
+                    "memberCount is " + memberCount + "; it must be between 1 and " + MEMBERS_MAX);
         }
         EmbeddedLog.keep();
         ClientPause.prepare();
@@ -76,16 +76,17 @@ public final class EmbeddedEnsemble implements TestEnsemble {
     /**
      * Returns the current leader.
      *
-     * @throws IllegalStateException if there is no leader now
+     * @throws IllegalStateException if there is currently no leader
      */
     @Override
     public TestMember leader() {
-        long id = ensemble.leader().orElseThrow(() -> new IllegalStateException("the ensemble has no leader now"));
+        long id =
+                ensemble.leader().orElseThrow(() -> new IllegalStateException("the ensemble currently has no leader"));
         return member(Math.toIntExact(id));
     }
 
     /**
-     * Waits until all running members serve clients under the same leader.
+     * Waits until all running members are serving clients under the same leader.
      *
      * @throws IllegalStateException if that takes longer than one minute, or if the thread is interrupted
      */
@@ -101,7 +102,8 @@ public final class EmbeddedEnsemble implements TestEnsemble {
 
     @Override
     public boolean expireSession(long sessionId) {
-        long leader = ensemble.leader().orElseThrow(() -> new IllegalStateException("the ensemble has no leader now"));
+        long leader =
+                ensemble.leader().orElseThrow(() -> new IllegalStateException("the ensemble currently has no leader"));
         return ensemble.member(leader).expireSession(sessionId);
     }
 

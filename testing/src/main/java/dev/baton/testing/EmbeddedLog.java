@@ -2,20 +2,22 @@ package dev.baton.testing;
 
 import java.util.List;
 
-/** Returns the log of embedded servers. They log through SLF4J, as the test does, so this needs Logback. */
+/**
+ * Captures the log output of embedded servers. They log through SLF4J like the test itself, so this requires Logback.
+ */
 final class EmbeddedLog {
     private static final String NOT_KEPT =
-            "The log of an embedded server is part of the log of the test. The test kit separates it if the test uses"
-                    + " Logback.\n";
+            "An embedded server logs to the test's own log. The test kit can separate the two only if the"
+                    + " test uses Logback.\n";
 
     private EmbeddedLog() {}
 
-    /** Begins to keep the log of all embedded servers. Later calls have no effect. */
+    /** Starts capturing the log output of all embedded servers. Idempotent. */
     static void keep() {
         try {
             LogbackLines.keep();
         } catch (NoClassDefFoundError e) {
-            // The test uses another library for its log.
+            // The test uses a different logging backend.
             return;
         }
     }

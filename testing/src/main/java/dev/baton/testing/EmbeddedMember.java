@@ -3,9 +3,9 @@ package dev.baton.testing;
 import dev.baton.server.options.ServerOptions;
 import java.time.Duration;
 
-/** The faults of a server in this process. */
+/** Implements fault injection for an embedded server. */
 abstract class EmbeddedMember implements TestMember {
-    /** Returns the object that causes the faults of this server. */
+    /** Returns this server's fault injector. */
     abstract ServerFaults faults();
 
     /** Returns the options with which the server starts. */
@@ -60,7 +60,7 @@ abstract class EmbeddedMember implements TestMember {
 
     private void requireStopped() {
         if (isRunning()) {
-            throw new IllegalStateException(this + " runs. Stop it before you change its files.");
+            throw new IllegalStateException(this + " is running. Stop it before you change its files.");
         }
     }
 

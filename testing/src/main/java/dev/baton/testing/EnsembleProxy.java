@@ -23,18 +23,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forwards all connections of an ensemble in containers, and injects faults into them. This program runs in a separate
- * container, so faults need no tool in the containers of the members. It can also fill or damage the disks of the
- * members, because the container mounts them.
+ * Forwards all connections of a containerized ensemble and injects faults into them. This program runs in its own
+ * container, so the members' containers need no extra tools. It also mounts the members' disks, which lets it fill or
+ * corrupt them.
  *
- * <p>Each member has three ports here: for clients, for learners and for elections. A connection from a member is
- * recognized by its address. The control port accepts one command for each connection, for example {@code drop 1 2}.
+ * <p>The proxy has three ports per member: for clients, learners and elections. It recognizes a connection from a
+ * member by its source address. The control port accepts one command per connection, for example {@code drop 1 2}.
  */
 public final class EnsembleProxy {
     /** The port that accepts commands. */
     public static final int CONTROL_PORT = 4000;
 
-    /** The answer to a command that succeeded. Any other answer is the reason of a failure. */
+    /** The response to a successful command. Any other response describes a failure. */
     public static final String DONE = "done";
 
     private static final Logger LOG = LoggerFactory.getLogger(EnsembleProxy.class);
@@ -56,7 +56,7 @@ public final class EnsembleProxy {
             this.base = base;
         }
 
-        /** Returns the port of this program for connections to a member. */
+        /** Returns the proxy port that forwards to the given member. */
         public int of(int member) {
             return base + member;
         }
@@ -67,7 +67,7 @@ public final class EnsembleProxy {
         }
     }
 
-    /** A connection direction. Clients have the number 0. */
+    /** A direction of traffic between two members. The id 0 stands for clients. */
     private record Way(int from, int to) {}
 
     private final int memberCount;
@@ -80,20 +80,20 @@ public final class EnsembleProxy {
     }
 
     /**
-     * Returns the host name of a member's container. Only this program uses it.
+     * Returns the host name of a member's container. Only the proxy connects to it.
      *
-     * @param member number of the member, from 1
+     * @param member the member's id, starting at 1
      */
     public static String hostOf(int member) {
         return "member-" + member;
     }
 
-    /** Returns the directory where this program sees the disk of a member. */
+    /** Returns the directory where a member's disk is mounted in the proxy's container. */
     public static String diskOf(int member) {
         return "/disks/" + member;
     }
 
-    /** Runs until the process ends. The only argument is the number of members. */
+    /** Runs the proxy until the process exits. The only argument is the number of members. */
     public static void main(String[] args) throws IOException {
         EnsembleProxy proxy = new EnsembleProxy(Integer.parseInt(args[0]));
         for (int member = 1; member <= proxy.memberCount; member++) {
@@ -117,7 +117,7 @@ public final class EnsembleProxy {
                     from = listener.accept();
                     forward(from, port, to);
                 } catch (IOException e) {
-                    LOG.info("no connection to={} port={} cause={}", to, port, e.toString());
+                    LOG.info("cannot forward a connection to={} port={} cause={}", to, port, e.toString());
                     ProxyLink.abort(from);
                 }
             }
@@ -128,7 +128,7 @@ public final class EnsembleProxy {
         Way way = new Way(port == Port.CLIENTS ? CLIENT : memberAt(from.getInetAddress()), to);
         ProxyFaults present = faults(way);
         if (present.refusing()) {
-            throw new IOException("a fault separates them");
+            throw new IOException("the link is blocked by an injected fault");
         }
         Socket target = connect(port, to);
         ProxyLink link = new ProxyLink(accepted.incrementAndGet(), from, target, present, null, links::remove);
@@ -143,9 +143,9 @@ public final class EnsembleProxy {
     }
 
     /**
-     * Connects to a member. A follower can learn of a new leader before that leader listens for learners. Apache's
-     * follower repeats a refused connection for half a second, but not one that breaks after it was accepted. This
-     * program has already accepted it, so this method repeats instead.
+     * Connects to a member, with retries. A follower can learn of a new leader before that leader is listening for
+     * learners. Apache's follower retries a refused connection for half a second, but not one that was accepted and
+     * then closed. The proxy has already accepted it, so it has to retry on the follower's behalf.
      */
     private static Socket connect(Port port, int to) throws IOException {
         long deadline = System.nanoTime() + LEADER_STARTS_NANOS;
@@ -171,7 +171,7 @@ public final class EnsembleProxy {
                     return member;
                 }
             } catch (UnknownHostException e) {
-                LOG.debug("the container does not run member={}", member);
+                LOG.debug("the container is not running member={}", member);
             }
         }
         throw new IOException("no member has the address " + address.getHostAddress());
@@ -189,7 +189,7 @@ public final class EnsembleProxy {
             String answer = command == null ? "" : run(command);
             caller.getOutputStream().write((answer + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            LOG.info("no command cause={}", e.toString());
+            LOG.info("cannot handle a command cause={}", e.toString());
         }
     }
 
@@ -217,7 +217,7 @@ public final class EnsembleProxy {
         }
     }
 
-    /** Returns the answer of a member to {@code srvr}. The faults do not affect it. */
+    /** Returns a member's response to {@code srvr}, bypassing any injected faults. */
     private static String srvr(int member) throws IOException {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(hostOf(member), Port.CLIENTS.target(member)), ANSWER_MILLIS_MAX);
@@ -251,7 +251,7 @@ public final class EnsembleProxy {
         }
     }
 
-    /** Ends all faults of a member. Connections that lost bytes end, because their streams have gaps. */
+    /** Clears all of a member's faults. Connections that lost bytes are closed, because their streams have gaps. */
     private void heal(int member) throws IOException {
         links.forEach((link, way) -> {
             if ((way.from() == member || way.to() == member) && faults(way).refusing()) {

@@ -9,21 +9,21 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Writes what a person needs to understand a failed test into one folder: the failure, the injected faults, the log of
- * each member and the events of each client.
+ * Writes everything needed to diagnose a failed test to one directory: the failure, the injected faults, each member's
+ * log and each client's events.
  */
 final class Evidence {
     private static final String FOLDER = "baton-test-evidence";
 
     private Evidence() {}
 
-    /** Returns the folder of the build for all evidence. */
+    /** Returns the directory in the build output that holds all evidence. */
     static Path root() {
         boolean gradle = Files.isDirectory(Path.of("build")) && !Files.isDirectory(Path.of("target"));
         return Path.of(gradle ? "build" : "target", FOLDER);
     }
 
-    /** The note with the path of the folder. JUnit prints it with the failure, and it needs no stack trace. */
+    /** Carries the directory's path. JUnit prints it along with the failure, so it needs no stack trace. */
     static final class Note extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -38,10 +38,10 @@ final class Evidence {
     }
 
     /**
-     * Writes the evidence and adds a note with the path of the folder to the failure.
+     * Writes the evidence and attaches a note with the directory's path to the failure.
      *
-     * @param folder a folder for this test alone, which need not exist
-     * @param title name of the test in reports. It contains the seed of a generated test.
+     * @param folder a directory for this test only, which does not have to exist
+     * @param title the test's display name, which includes the seed of a generated test
      */
     static void write(Path folder, String title, Throwable failure, TestServers servers, Map<String, String> clients) {
         Map<String, String> files = new TreeMap<>();
@@ -56,8 +56,8 @@ final class Evidence {
             for (Map.Entry<String, String> file : files.entrySet()) {
                 Files.writeString(folder.resolve(file.getKey()), file.getValue());
             }
-            failure.addSuppressed(new Note("The faults, the logs of the servers and the events of the clients are in "
-                    + folder.toAbsolutePath()));
+            failure.addSuppressed(
+                    new Note("The injected faults, server logs and client events are in " + folder.toAbsolutePath()));
         } catch (IOException e) {
             failure.addSuppressed(e);
         }
@@ -67,7 +67,7 @@ final class Evidence {
         try {
             return member.log();
         } catch (RuntimeException e) {
-            return "There is no log: " + e + "\n";
+            return "The log is not available: " + e + "\n";
         }
     }
 

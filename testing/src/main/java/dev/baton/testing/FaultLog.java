@@ -20,13 +20,13 @@ final class FaultLog {
         add(event);
     }
 
-    /** Records the end of all faults. */
+    /** Records that all faults have been healed. */
     synchronized void healed() {
         faulty = false;
         add("heal");
     }
 
-    /** Adds an event that is no lasting fault. */
+    /** Adds an event that needs no healing. */
     synchronized void add(String event) {
         if (entries.size() == ENTRIES_MAX) {
             entries.removeFirst();

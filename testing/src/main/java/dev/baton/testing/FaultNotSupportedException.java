@@ -7,15 +7,15 @@ public final class FaultNotSupportedException extends UnsupportedOperationExcept
     /**
      * Creates the exception.
      *
-     * @param fault name of the method that injects the fault, for example {@code hangDisk}
-     * @param servers kind of servers, for example {@code embedded servers}
+     * @param fault the name of the method that injects the fault, for example {@code hangDisk}
+     * @param servers the kind of servers, for example {@code embedded servers}
      * @param remedy what the test can use instead
      */
     public FaultNotSupportedException(String fault, String servers, String remedy) {
-        super("the fault '" + fault + "' is not possible with " + servers + ". " + remedy);
+        super("the fault '" + fault + "' is not supported with " + servers + ". " + remedy);
     }
 
     static FaultNotSupportedException of(String fault, TestMember member) {
-        return new FaultNotSupportedException(fault, String.valueOf(member), "Use another back end for this test.");
+        return new FaultNotSupportedException(fault, String.valueOf(member), "Use a different backend for this test.");
     }
 }

@@ -1,6 +1,7 @@
 package dev.baton.testing;
 
 import com.google.errorprone.annotations.CheckReturnValue;
+import dev.baton.client.internal.Durations;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -16,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A TCP proxy between clients and one server that causes network faults. Its address does not change when the server
- * restarts. Thread-safe.
+ * A TCP proxy that injects network faults between clients and one server. Its address stays the same when the server
+ * restarts. This class is thread-safe.
  *
  * <pre>{@code
  * try (FaultProxy proxy = FaultProxy.to(server);
@@ -28,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>A fault affects existing and later connections until {@link #heal()}, unless its method says otherwise. The proxy
- * uses four daemon threads for each connection, so it does not suit load tests.
+ * <p>Unless noted otherwise, a fault affects both existing and new connections until {@link #heal()} is called. The
+ * proxy uses four daemon threads per connection, so it is not suitable for load tests.
  */
 public final class FaultProxy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FaultProxy.class);
@@ -61,7 +62,7 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /**
-     * Starts a proxy for a server. The evidence of a failed {@link BatonTest} contains its faults.
+     * Starts a proxy for a server. If a {@link BatonTest} fails, its report includes this proxy's faults.
      *
      * @throws UncheckedIOException if there is no free port
      */
@@ -74,8 +75,8 @@ public final class FaultProxy implements AutoCloseable {
     /**
      * Starts a proxy for a server.
      *
-     * @param server {@code host:port}
-     * @throws IllegalArgumentException if {@code server} has another form
+     * @param server the server's address as {@code host:port}
+     * @throws IllegalArgumentException if {@code server} is malformed
      * @throws UncheckedIOException if there is no free port
      */
     @CheckReturnValue
@@ -84,11 +85,11 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /**
-     * Starts a proxy for a server that also records the traffic.
+     * Starts a proxy for a server and records its traffic.
      *
-     * @param server {@code host:port}
+     * @param server the server's address as {@code host:port}
      * @param recorder receives every byte that the proxy forwards
-     * @throws IllegalArgumentException if {@code server} has another form
+     * @throws IllegalArgumentException if {@code server} is malformed
      * @throws UncheckedIOException if there is no free port
      */
     @CheckReturnValue
@@ -99,7 +100,7 @@ public final class FaultProxy implements AutoCloseable {
     private static FaultProxy start(String server, @Nullable TrafficRecorder recorder, FaultLog log) {
         int colon = server.lastIndexOf(':');
         if (colon <= 0 || !server.substring(colon + 1).matches("\\d{1,5}")) {
-            throw new IllegalArgumentException("server '" + server + "' is not allowed. Allowed: host:port");
+            throw new IllegalArgumentException("invalid server '" + server + "': expected host:port");
         }
         String host = server.substring(0, colon).replace("[", "").replace("]", "");
         try {
@@ -122,26 +123,26 @@ public final class FaultProxy implements AutoCloseable {
         return "127.0.0.1:" + port();
     }
 
-    /** Returns the number of connections that the proxy has accepted, including those that it closed at once. */
+    /** Returns the number of connections that the proxy has accepted, including those that it closed immediately. */
     public int acceptedCount() {
         return accepted.get();
     }
 
-    /** Returns the number of current connections. */
+    /** Returns the number of open connections. */
     public int connectionCount() {
         return links.size();
     }
 
-    /** Breaks all current connections with a TCP reset. New connections are possible. */
+    /** Closes all open connections with a TCP reset. New connections are still accepted. */
     public void cut() {
         note("cut");
         links.forEach(ProxyLink::reset);
     }
 
     /**
-     * Breaks one connection after a number of further bytes. The proxy counts the bytes of all connections in this
-     * direction from now on. It forwards exactly this number and then resets the connection that carries the next byte.
-     * This happens once.
+     * Resets one connection after a given number of bytes. From now on, the proxy counts the bytes of all connections
+     * in this direction. It forwards exactly {@code byteCount} bytes and then resets the connection that carries the
+     * next one. The fault fires only once.
      */
     public void cutAfterBytes(Direction direction, long byteCount) {
         note("cutAfterBytes " + direction + " " + byteCount);
@@ -149,36 +150,37 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /**
-     * Loses the reply of one write: the server executes the write, and then the connection breaks. So the client cannot
-     * know the outcome. This happens once. Put the proxy between the server and a single client, and use no TLS.
+     * Drops the reply to one write: the server executes the write, and the connection is then reset, so the client
+     * cannot know the outcome. The fault fires only once. It requires a proxy with a single client and no TLS.
      *
-     * @param write number of the write, counted from now; 1 is the next one
-     * @throws IllegalArgumentException if the number is not positive
+     * @param write which write to affect, counting from now; 1 is the next one. The transactions that renew the
+     *     client's session lease are not counted
+     * @throws IllegalArgumentException if {@code write} is not positive
      */
     public void loseReply(int write) {
         if (write < 1) {
-            throw new IllegalArgumentException("write " + write + " is not allowed. Allowed: 1 and more");
+            throw new IllegalArgumentException("write is " + write + "; it must be at least 1");
         }
         note("loseReply " + write);
         faults.loseReply(write);
     }
 
-    /** Closes new connections at once. Existing connections continue. */
+    /** Closes new connections immediately. Existing connections are not affected. */
     public void refuse() {
         note("refuse");
         faults.refuse(true);
     }
 
     /**
-     * Discards all bytes in one direction, and also the end of connections. Both sides see a silent connection.
-     * {@link #heal()} does not restore the discarded bytes.
+     * Silently discards everything sent in one direction, including the closing of a connection, so that neither side
+     * sees an error. {@link #heal()} does not restore the discarded bytes.
      */
     public void blackHole(Direction direction) {
         note("blackHole " + direction);
         faults.blackHole(direction, true);
     }
 
-    /** Discards all bytes in both directions, as {@link #blackHole(Direction)} does. */
+    /** Applies {@link #blackHole(Direction)} to both directions. */
     public void blackHole() {
         for (Direction direction : Direction.values()) {
             blackHole(direction);
@@ -191,7 +193,7 @@ public final class FaultProxy implements AutoCloseable {
         faults.hold(direction, true);
     }
 
-    /** Holds back all bytes in both directions, as {@link #hold(Direction)} does. */
+    /** Applies {@link #hold(Direction)} to both directions. */
     public void hold() {
         for (Direction direction : Direction.values()) {
             hold(direction);
@@ -199,26 +201,27 @@ public final class FaultProxy implements AutoCloseable {
     }
 
     /**
-     * Delays all bytes in one direction. Their order and the throughput do not change.
+     * Adds latency in one direction, without affecting order or throughput.
      *
-     * @param delay from zero to 10 minutes
-     * @throws IllegalArgumentException if the delay is outside this range
+     * @param delay the added latency, from zero to 10 minutes
+     * @throws IllegalArgumentException if the delay is out of range
      */
     public void delay(Direction direction, Duration delay) {
         if (delay.isNegative() || delay.compareTo(Duration.ofMinutes(10)) > 0) {
-            throw new IllegalArgumentException("delay " + delay + " is not allowed. Allowed: 0 to 10 minutes");
+            throw new IllegalArgumentException(
+                    "delay is " + Durations.format(delay) + "; it must be between 0s and 10min");
         }
         note("delay " + direction + " " + delay.toMillis() + " ms");
         faults.delay(direction, delay.toNanos());
     }
 
-    /** Ends all faults. The proxy delivers the bytes that it held back. */
+    /** Clears all faults and delivers any bytes that were held back. */
     public void heal() {
         note("heal");
         faults.heal();
     }
 
-    /** Breaks all connections and stops the proxy. */
+    /** Resets all connections and stops the proxy. */
     @Override
     public void close() {
         closed = true;
@@ -255,7 +258,7 @@ public final class FaultProxy implements AutoCloseable {
         ProxyLink link = new ProxyLink(number, client, target, faults, recorder, links::remove);
         links.add(link);
         if (closed || faults.refusing()) {
-            // A cut after the accept missed this connection.
+            // The proxy was closed or began refusing after the accept, before this connection was registered.
             link.reset();
             return;
         }

@@ -8,7 +8,7 @@ import java.nio.channels.FileLock;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
 
-/** A file that asks {@link DiskFaults} before each write and each sync. */
+/** A file channel that consults {@link DiskFaults} before each write and sync. */
 final class FaultyFile extends FileChannel {
     private final FileChannel real;
     private final DiskFaults disk;

@@ -10,8 +10,8 @@ import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Delays or discards the bytes of one connection between members, in both directions. The member that opened the
- * connection has this handler, and it applies the faults of both members. Neither member receives an error.
+ * Delays or discards the bytes of one connection between members, in both directions. The handler is installed on the
+ * side that opened the connection and applies the faults of both members. Neither member sees an error.
  */
 final class FaultyLink extends ChannelDuplexHandler {
     private final Channel channel;
@@ -57,8 +57,8 @@ final class FaultyLink extends ChannelDuplexHandler {
     }
 
     /**
-     * Closes the connection if it has lost bytes and the cut has ended. The members then open a new one. Any thread can
-     * call this method.
+     * Closes the connection if it has lost bytes and the partition has healed, so that the members open a new one. May
+     * be called from any thread.
      */
     void closeIfHealed() {
         if (outgoing.isHealed() || incoming.isHealed()) {
@@ -66,7 +66,7 @@ final class FaultyLink extends ChannelDuplexHandler {
         }
     }
 
-    /** The bytes of one direction. */
+    /** One direction of the connection. */
     private final class Flow {
         private final ServerFaults from;
         private final ServerFaults to;
@@ -78,11 +78,15 @@ final class FaultyLink extends ChannelDuplexHandler {
             this.to = to;
         }
 
-        /** Returns whether the next bytes are lost. After the first loss all are, since TCP delivers no gaps. */
+        /**
+         * Returns whether to discard the next bytes. After the first loss all are discarded, as TCP streams have no
+         * gaps.
+         */
         boolean loses() {
             if (!hasLost && !from.reaches(to)) {
                 hasLost = true;
-                // Another thread can have ended the cut before it could see the loss.
+                // Another thread may have healed the partition before hasLost was set, and so left this connection
+                // open. Check again.
                 closeIfHealed();
             }
             return hasLost;

@@ -1,6 +1,7 @@
 package dev.baton.testing;
 
 import com.google.errorprone.annotations.CheckReturnValue;
+import dev.baton.client.internal.Durations;
 import dev.baton.server.BatonServer;
 import dev.baton.server.PortReservation;
 import dev.baton.server.ServerStatus;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -26,12 +28,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * An ensemble of production servers in this process, for tests and demonstrations. Each member has a separate event
- * loop, temporary directory and ports on the loopback address. A test can stop, kill, pause, isolate and restart
- * members. Thread-safe.
+ * An ensemble of production servers in this JVM, for tests and demos. Each member has its own event loop, temporary
+ * directory and loopback ports. A test can stop, kill, pause, isolate and restart members. The ensemble issues larger
+ * fencing tokens than any earlier test server. This class is thread-safe.
  *
  * <pre>{@code
  * try (InProcessEnsemble ensemble = InProcessEnsemble.start(3)) {
@@ -49,7 +52,7 @@ public final class InProcessEnsemble implements AutoCloseable {
     private static final int PREALLOC_KIB = 1024;
     private static final String HOST = "127.0.0.1";
 
-    /** The ids of sessions have one byte for the member, and 255 has another meaning there. */
+    /** A session id has one byte for the member id, and the value 255 is reserved. */
     private static final int MEMBERS_MAX = 254;
 
     /** The direction in which an isolated member loses messages. */
@@ -74,9 +77,9 @@ public final class InProcessEnsemble implements AutoCloseable {
     }
 
     /**
-     * Starts voting members, numbered from 1, and returns when all of them serve clients.
+     * Starts voting members, numbered from 1, and waits until all of them are serving clients.
      *
-     * @throws IllegalStateException if they do not serve clients within one minute
+     * @throws IllegalStateException if they are not serving within one minute
      */
     @CheckReturnValue
     public static InProcessEnsemble start(int members) {
@@ -84,16 +87,32 @@ public final class InProcessEnsemble implements AutoCloseable {
     }
 
     /**
-     * Starts voting members and observers and returns when all of them serve clients. Numbers begin with 1, and the
-     * observers have the last ones.
+     * Starts voting members and observers, and waits until all of them are serving clients. Members are numbered from
+     * 1, with the observers last.
      *
-     * @param settings changes the options of each member. The ensemble sets directories, ports and members itself.
-     * @throws IllegalStateException if they do not serve clients within one minute
+     * @param settings customizes each member's options. The ensemble sets the directories, ports and member list
+     *     itself.
+     * @throws IllegalStateException if they are not serving within one minute
      */
     @CheckReturnValue
     public static InProcessEnsemble start(int voters, int observers, UnaryOperator<ServerOptions> settings) {
-        InProcessEnsemble ensemble = prepare(voters, observers, settings);
+        return start(prepare(voters, observers, settings), GrowingTokens::initialize);
+    }
+
+    /**
+     * Starts an ensemble like {@link #start(int, int, UnaryOperator)}, but on empty directories, as a new production
+     * ensemble would. Its fencing tokens start in the first epoch, so they can be smaller than those of earlier test
+     * servers.
+     */
+    @CheckReturnValue
+    public static InProcessEnsemble startEmpty(int voters, int observers, UnaryOperator<ServerOptions> settings) {
+        return start(prepare(voters, observers, settings), members -> {});
+    }
+
+    private static InProcessEnsemble start(InProcessEnsemble ensemble, Consumer<Collection<ServerOptions>> initialize) {
         try {
+            initialize.accept(ensemble.options.values());
+            ensemble.options.values().forEach(member -> GrowingTokens.follow(member.dataDir()));
             for (long id : ensemble.options.keySet()) {
                 ensemble.restart(id);
             }
@@ -107,9 +126,8 @@ public final class InProcessEnsemble implements AutoCloseable {
 
     private static InProcessEnsemble prepare(int voters, int observers, UnaryOperator<ServerOptions> settings) {
         if (voters < 1 || observers < 0 || voters + observers > MEMBERS_MAX) {
-            throw new IllegalArgumentException(voters + " voters and " + observers
-                    + " observers are not allowed. Allowed: at least one voter, and at most " + MEMBERS_MAX
-                    + " members");
+            throw new IllegalArgumentException("invalid ensemble of " + voters + " voters and " + observers
+                    + " observers: expected at least one voter and at most " + MEMBERS_MAX + " members");
         }
         List<PortReservation> ports = new ArrayList<>();
         List<EnsembleMember> members = new ArrayList<>();
@@ -155,7 +173,7 @@ public final class InProcessEnsemble implements AutoCloseable {
                 .with(OptionTable.SESSION_SECRET, secret);
     }
 
-    /** Returns the numbers of all members in ascending order, also of members that do not run. */
+    /** Returns the ids of all members, including stopped ones, in ascending order. */
     public List<Long> ids() {
         return List.copyOf(options.keySet());
     }
@@ -165,12 +183,12 @@ public final class InProcessEnsemble implements AutoCloseable {
         return String.join(",", ids().stream().map(this::connectString).toList());
     }
 
-    /** Returns the connect string for clients that use only one member. */
+    /** Returns a connect string that contains only the given member. */
     public String connectString(long id) {
         return HOST + ":" + options(id).get(OptionTable.CLIENT_PORT);
     }
 
-    /** Returns the options of a member, also if it does not run. */
+    /** Returns a member's options, whether or not it is running. */
     public ServerOptions options(long id) {
         ServerOptions found = options.get(id);
         if (found == null) {
@@ -180,35 +198,32 @@ public final class InProcessEnsemble implements AutoCloseable {
     }
 
     /**
-     * Returns the server of a member.
+     * Returns a member's server.
      *
-     * @throws IllegalStateException if the member does not run
+     * @throws IllegalStateException if the member is not running
      */
     @CheckReturnValue
     public synchronized BatonServer member(long id) {
         BatonServer server = running.get(options(id).serverId());
         if (server == null) {
-            throw new IllegalStateException("member " + id + " does not run");
+            throw new IllegalStateException("member " + id + " is not running");
         }
         return server;
     }
 
-    /**
-     * Returns the object that causes the faults of a member. Faults of the network and of the disk also apply after a
-     * restart.
-     */
+    /** Returns a member's fault injector. Network and disk faults persist across restarts. */
     ServerFaults faults(long id) {
         options(id);
         return Objects.requireNonNull(faults.get(id));
     }
 
-    /** Returns whether a member runs. A paused member runs. A server also ends when its disk fails. */
+    /** Returns whether a member is running. A paused member counts as running; a server whose disk fails shuts down. */
     public synchronized boolean isRunning(long id) {
         BatonServer server = running.get(id);
         return server != null && !server.terminated().isDone();
     }
 
-    /** Returns the status of each member that runs and is not paused. */
+    /** Returns the status of every member that is running and not paused. */
     public SortedMap<Long, ServerStatus> statuses() {
         SortedMap<Long, BatonServer> asked = new TreeMap<>();
         synchronized (this) {
@@ -221,8 +236,8 @@ public final class InProcessEnsemble implements AutoCloseable {
     }
 
     /**
-     * Returns the number of the leader. After a network fault two members can believe that they lead; this method
-     * returns the one with the later epoch.
+     * Returns the leader's id. After a network fault, two members may both believe that they are the leader; this
+     * method returns the one with the later epoch.
      */
     public OptionalLong leader() {
         return statuses().entrySet().stream()
@@ -233,14 +248,14 @@ public final class InProcessEnsemble implements AutoCloseable {
     }
 
     /**
-     * Waits until a leader serves clients together with a majority, and with all members that run, are not paused, and
-     * can exchange messages with it.
+     * Waits until a leader is serving clients together with a majority that includes every running, unpaused member
+     * that can exchange messages with it.
      *
-     * @return number of the leader
-     * @throws IllegalStateException if that takes longer than the timeout, or if the thread is interrupted
+     * @return the leader's id
+     * @throws IllegalStateException if the timeout elapses, or if the thread is interrupted
      */
     public long awaitServing(Duration timeout) {
-        await("the members do not serve clients under one leader", timeout, this::servesTogether);
+        await("the members are not serving clients under one leader", timeout, this::servesTogether);
         return leader().orElseThrow();
     }
 
@@ -265,9 +280,9 @@ public final class InProcessEnsemble implements AutoCloseable {
     }
 
     /**
-     * Waits until all members that run and are not paused have the same data tree. Clients must not write meanwhile.
+     * Waits until all running, unpaused members have the same data tree. Clients must not write in the meantime.
      *
-     * @throws IllegalStateException if that takes longer than the timeout, or if the thread is interrupted
+     * @throws IllegalStateException if the timeout elapses, or if the thread is interrupted
      */
     public void awaitEqual(Duration timeout) {
         await(
@@ -286,7 +301,8 @@ public final class InProcessEnsemble implements AutoCloseable {
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadline > 0) {
                 throw new IllegalStateException(
-                        problem + " after " + timeout, new TimeoutException(String.valueOf(statuses())));
+                        problem + " after " + Durations.format(timeout),
+                        new TimeoutException(String.valueOf(statuses())));
             }
             if (Thread.currentThread().isInterrupted()) {
                 throw new IllegalStateException("interrupted while waiting: " + problem);
@@ -295,7 +311,7 @@ public final class InProcessEnsemble implements AutoCloseable {
         }
     }
 
-    /** Stops a member as a crash of its process does. A stopped member stays stopped. */
+    /** Kills a member, simulating a process crash. Has no effect on a stopped member. */
     public synchronized void kill(long id) {
         BatonServer server = running.remove(options(id).serverId());
         if (server != null) {
@@ -303,7 +319,7 @@ public final class InProcessEnsemble implements AutoCloseable {
         }
     }
 
-    /** Stops a member in order. A stopped member stays stopped. */
+    /** Shuts a member down gracefully. Has no effect on a stopped member. */
     public synchronized void stop(long id) {
         BatonServer server = running.remove(options(id).serverId());
         if (server != null) {
@@ -312,8 +328,8 @@ public final class InProcessEnsemble implements AutoCloseable {
     }
 
     /**
-     * Starts a member with its data, and stops it first if it runs. This method does not wait until the member serves
-     * clients.
+     * Starts a member with its existing data, stopping it first if it is running. Does not wait until the member is
+     * serving clients.
      */
     public synchronized void restart(long id) {
         stop(id);
@@ -323,31 +339,32 @@ public final class InProcessEnsemble implements AutoCloseable {
     /**
      * Deletes the data of a stopped member.
      *
-     * @throws IllegalStateException if the member runs
+     * @throws IllegalStateException if the member is running
      */
     public synchronized void deleteData(long id) {
         if (running.containsKey(id)) {
-            throw new IllegalStateException("member " + id + " runs. Stop it before you delete its data.");
+            throw new IllegalStateException("member " + id + " is running. Stop it before you delete its data.");
         }
+        GrowingTokens.noteEpoch(options(id).dataDir());
         delete(options(id).dataDir());
     }
 
     /**
-     * Blocks the event loop of a member, as a long pause of its process does. Its connections stay open, but it answers
-     * nothing.
+     * Blocks a member's event loop, simulating a long process pause. Its connections stay open, but it does not
+     * respond.
      */
     public void pause(long id) {
         faults(id).pause();
     }
 
-    /** Ends {@link #pause}. */
+    /** Resumes a member after {@link #pause}. */
     public void resume(long id) {
         faults(id).resume();
     }
 
     /**
-     * Discards the messages between a member and the other members, in one or both directions. Clients still reach the
-     * member.
+     * Partitions a member from the other members by dropping their messages, in one or both directions. Clients can
+     * still reach it.
      */
     public void isolate(long id, Direction cut) {
         for (long other : options.keySet()) {
@@ -358,13 +375,14 @@ public final class InProcessEnsemble implements AutoCloseable {
     }
 
     /**
-     * Discards the messages between a member and the other members in both directions. Clients still reach the member.
+     * Partitions a member from the other members by dropping their messages in both directions. Clients can still reach
+     * it.
      */
     public void isolate(long id) {
         isolate(id, Direction.BOTH);
     }
 
-    /** Ends the faults of all members. Stopped members stay stopped. */
+    /** Clears the faults of all members. Stopped members are not restarted. */
     public void heal() {
         faults.values().forEach(ServerFaults::heal);
     }
@@ -382,6 +400,7 @@ public final class InProcessEnsemble implements AutoCloseable {
         }
         running.clear();
         ports.forEach(PortReservation::close);
+        options.values().forEach(member -> GrowingTokens.forget(member.dataDir()));
         delete(dir);
         if (failed != null) {
             throw failed;

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the last log lines of all embedded servers with the names of their threads. Thread-safe. */
+/** Keeps the most recent log lines of all embedded servers, along with their thread names. Thread-safe. */
 final class LogbackLines extends AppenderBase<ILoggingEvent> implements LoggerContextListener {
     private static final String SERVERS = "dev.baton.server";
     private static final int LINES_MAX = 20_000;
@@ -63,7 +63,7 @@ final class LogbackLines extends AppenderBase<ILoggingEvent> implements LoggerCo
         }
     }
 
-    /** Makes this listener survive the configuration by Spring Boot, which removes all appenders. */
+    /** Keeps this listener registered when Spring Boot reconfigures logging, which removes all appenders. */
     @Override
     public boolean isResetResistant() {
         return true;

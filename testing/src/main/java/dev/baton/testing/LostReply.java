@@ -6,15 +6,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds the reply that {@link FaultProxy#loseReply} must not forward. It reads the first fields of each frame: the
- * length, the xid and, in a request, the code of the operation. Thread-safe.
+ * Finds the reply that {@link FaultProxy#loseReply} must drop. It parses the start of each frame: the length, the xid
+ * and, for a request, the opcode and the first field of the body. Thread-safe.
  */
 final class LostReply {
     /** The operations that change the data tree: create, delete, setData, setACL, multi, and variants of create. */
     private static final Set<Integer> WRITES = Set.of(1, 2, 5, 7, 14, 15, 19, 20, 21);
 
+    private static final int MULTI = 14;
+    private static final int CHECK = 13;
+
+    /** The length of the transaction with which Baton's client renews its lease. It is too short for two operations. */
+    private static final int QUORUM_CHECK_BYTES = 51;
+
     private static final int REPLY_FIELDS = 2;
-    private static final int REQUEST_FIELDS = 3;
+    private static final int REQUEST_FIELDS = 4;
 
     private final Map<StreamKey, FrameStart> streams = new HashMap<>();
     private int writesLeft;
@@ -24,7 +30,7 @@ final class LostReply {
 
     private record StreamKey(int connection, Direction direction) {}
 
-    /** Selects the reply of a write, counted from 1. */
+    /** Selects which write loses its reply, counting from 1. */
     synchronized void arm(int write) {
         writesLeft = write;
         armed = true;
@@ -35,7 +41,7 @@ final class LostReply {
         armed = false;
     }
 
-    /** Returns how many of these bytes the proxy forwards. If it is fewer, the proxy must break the connection. */
+    /** Returns how many of these bytes to forward. If that is not all of them, the proxy must reset the connection. */
     synchronized int passing(int connection, Direction direction, byte[] bytes) {
         FrameStart frame = streams.computeIfAbsent(
                 new StreamKey(connection, direction),
@@ -56,7 +62,10 @@ final class LostReply {
     }
 
     private void request(int connection, FrameStart frame) {
-        if (lostConnection == 0 && WRITES.contains(frame.field(2)) && --writesLeft == 0) {
+        // Do not count lease renewals, which the client sends at times that a test cannot predict.
+        boolean quorumCheck =
+                frame.field(0) == QUORUM_CHECK_BYTES && frame.field(2) == MULTI && frame.field(3) == CHECK;
+        if (lostConnection == 0 && WRITES.contains(frame.field(2)) && !quorumCheck && --writesLeft == 0) {
             lostConnection = connection;
             lostXid = frame.field(1);
         }

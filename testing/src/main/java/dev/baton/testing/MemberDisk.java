@@ -22,7 +22,7 @@ final class MemberDisk {
 
     /** Writes a file until no space is left. */
     void fill() throws IOException {
-        // Small blocks at the end use the space that is too small for a large one.
+        // Finish with smaller and smaller blocks, to use up the space that a large one does not fit into.
         for (int size = BLOCK_BYTES; size > 0; size /= 2) {
             byte[] block = new byte[size];
             try (OutputStream out =
@@ -38,7 +38,7 @@ final class MemberDisk {
         }
     }
 
-    /** Deletes the file of {@link #fill}. */
+    /** Deletes the file written by {@link #fill}. */
     void free() throws IOException {
         Files.deleteIfExists(filler);
     }

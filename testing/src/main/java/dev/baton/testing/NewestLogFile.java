@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Damages the newest log file of a stopped server. */
+/** Corrupts the newest transaction log file of a stopped server. */
 final class NewestLogFile {
     private static final String PREFIX = "log.";
     private static final int HEX = 16;
@@ -18,7 +18,7 @@ final class NewestLogFile {
     /**
      * Inverts some bytes in the middle of the newest log file.
      *
-     * @param dataDir data directory of the server
+     * @param dataDir the server's data directory
      * @throws IllegalStateException if there is no log file
      */
     static void corrupt(Path dataDir) {
@@ -47,7 +47,7 @@ final class NewestLogFile {
         return Long.parseUnsignedLong(file.getFileName().toString().substring(PREFIX.length()), HEX);
     }
 
-    /** Returns the length without the zeros that a server writes in advance. */
+    /** Returns the length without the zeros that the server preallocates. */
     private static int usedBytes(byte[] content) {
         int end = content.length;
         while (end > 0 && content[end - 1] == 0) {

@@ -8,25 +8,24 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Proxies between the members of an ensemble, for one-way network faults. The members are processes on this machine.
- * Each pair of members has a {@link FaultProxy} for the election and one for the quorum connection. Thread-safe.
+ * Proxies that inject one-way network faults between ensemble members running as processes on this machine. Each pair
+ * of members has one {@link FaultProxy} for elections and one for the quorum connection. This class is thread-safe.
  *
- * <p>Members are numbered from 1. Configure each member with its real ports for itself, and with {@link #quorumPort}
- * and {@link #electionPort} for the other members.
+ * <p>Members are numbered from 1. In each member's configuration, use its real ports for its own entry, and
+ * {@link #quorumPort} and {@link #electionPort} for the other members.
  *
- * <p>A server of Apache ZooKeeper asks a member with a larger number to connect back, and names its real port. This
- * connection would bypass the proxies. To prevent it, give such a server an unused port for each member with a larger
- * number.
+ * <p>An Apache ZooKeeper server asks members with a higher id to connect back to its real port, which would bypass the
+ * proxies. To prevent that, configure such a server with an unused port for each member with a higher id.
  *
- * <p>Members of Baton tell each other the host in their own entry. To prevent a way around the proxies, give each of
- * them the host {@code 0.0.0.0} in its own entry.
+ * <p>Baton members advertise the host in their own entry to each other. To keep them from bypassing the proxies, set
+ * that host to {@code 0.0.0.0}.
  */
 public final class PeerFaultProxies implements AutoCloseable {
     /**
-     * The ports on which a member accepts other members.
+     * The ports on which a member accepts connections from other members.
      *
-     * @param quorum port for learners
-     * @param election port for votes
+     * @param quorum the port for learners
+     * @param election the port for votes
      */
     public record MemberPorts(int quorum, int election) {}
 
@@ -63,23 +62,23 @@ public final class PeerFaultProxies implements AutoCloseable {
         }
     }
 
-    /** Starts proxies between all members. The members need not run yet. */
+    /** Starts proxies between all members. The members do not have to be running yet. */
     @CheckReturnValue
     public static PeerFaultProxies between(List<MemberPorts> members) {
         return new PeerFaultProxies(List.copyOf(members));
     }
 
-    /** Returns the port that stands for the quorum port of {@code to} in the configuration of {@code from}. */
+    /** Returns the port to use as the quorum port of {@code to} in the configuration of {@code from}. */
     public int quorumPort(int from, int to) {
         return link(from, to).quorum().port();
     }
 
-    /** Returns the port that stands for the election port of {@code to} in the configuration of {@code from}. */
+    /** Returns the port to use as the election port of {@code to} in the configuration of {@code from}. */
     public int electionPort(int from, int to) {
         return link(from, to).election().port();
     }
 
-    /** Holds back everything that one member sends to another. The opposite direction continues. */
+    /** Holds back everything that one member sends to another. The opposite direction is not affected. */
     public void hold(int from, int to) {
         link(from, to).hold(Direction.TO_SERVER);
         link(to, from).hold(Direction.TO_CLIENT);
@@ -101,7 +100,7 @@ public final class PeerFaultProxies implements AutoCloseable {
         holdInbound(member);
     }
 
-    /** Ends all faults. The proxies deliver the messages that they held back, in order. */
+    /** Clears all faults and delivers the messages that were held back, in order. */
     public void heal() {
         links.values().forEach(link -> {
             link.quorum().heal();
@@ -112,8 +111,8 @@ public final class PeerFaultProxies implements AutoCloseable {
     private Link link(int from, int to) {
         Link link = links.get(new Way(from, to));
         if (link == null) {
-            throw new IllegalArgumentException(
-                    "link " + from + " to " + to + " is not allowed. Allowed: different numbers from 1 to " + size);
+            throw new IllegalArgumentException("invalid link from " + from + " to " + to
+                    + ": expected two different member ids between 1 and " + size);
         }
         return link;
     }
@@ -128,7 +127,7 @@ public final class PeerFaultProxies implements AutoCloseable {
         return others;
     }
 
-    /** Breaks all connections and stops the proxies. */
+    /** Resets all connections and stops the proxies. */
     @Override
     public void close() {
         links.values().forEach(link -> {

@@ -72,10 +72,7 @@ final class ProxyFaults {
         return ask(() -> System.nanoTime() + delayNanos.getOrDefault(direction, 0L));
     }
 
-    /**
-     * Returns how many of some bytes the proxy forwards. If it is fewer than {@code count}, the caller must break the
-     * connection.
-     */
+    /** Returns how many of these bytes to forward. If that is not all of them, the caller must reset the connection. */
     int passing(int connection, Direction direction, byte[] bytes) {
         return Math.min(passing(direction, bytes.length), lostReply.passing(connection, direction, bytes));
     }
@@ -95,15 +92,12 @@ final class ProxyFaults {
         });
     }
 
-    /**
-     * Waits until the proxy may forward a chunk, or until the connection has ended. It checks the connection every 100
-     * ms.
-     */
+    /** Waits until a chunk may be forwarded or the connection is closed, which it checks every 100 ms. */
     void awaitDelivery(Direction direction, long dueNanos, BooleanSupplier gone) throws InterruptedException {
         lock.lockInterruptibly();
         try {
             while (!gone.getAsBoolean()) {
-                // After heal() there is no delay, also for chunks that are already queued.
+                // heal() also removes the delay from chunks that are already queued.
                 long left = delayNanos.getOrDefault(direction, 0L) == 0 ? 0 : dueNanos - System.nanoTime();
                 if (!held.contains(direction) && left <= 0) {
                     return;

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection through the proxy. Each direction has a thread that reads, a bounded queue and a thread that writes.
- * The queue lets a delay apply to each chunk separately, so the throughput stays the same.
+ * One connection through the proxy. Each direction has a reader thread, a bounded queue and a writer thread. The queue
+ * lets each chunk be delayed independently, so a delay does not reduce throughput.
  */
 final class ProxyLink {
     private static final Logger LOG = LoggerFactory.getLogger(ProxyLink.class);
@@ -23,7 +23,7 @@ final class ProxyLink {
     private static final int PIECES_MAX = 256;
     private static final int DIRECTIONS = 2;
 
-    /** How often a waiting thread checks whether the connection has ended. */
+    /** How often a waiting thread checks whether the connection has been closed. */
     private static final int LOOK_MILLIS = 100;
 
     private final int number;
@@ -50,7 +50,7 @@ final class ProxyLink {
         this.whenGone = whenGone;
     }
 
-    /** A chunk of bytes with its delivery time. An empty chunk is the end of the stream. */
+    /** A chunk of bytes with its delivery time. An empty chunk marks the end of the stream. */
     private record Piece(byte[] bytes, long dueNanos) {}
 
     void start() {
@@ -69,7 +69,14 @@ final class ProxyLink {
         byte[] buffer = new byte[BUFFER_BYTES];
         int count;
         do {
-            count = from.getInputStream().read(buffer);
+            try {
+                count = from.getInputStream().read(buffer);
+            } catch (IOException e) {
+                if (faults.swallows(direction)) {
+                    return; // a black hole hides a reset, just as it hides a normal close
+                }
+                throw e;
+            }
             if (!faults.swallows(direction)) {
                 byte[] bytes = Arrays.copyOf(buffer, Math.max(0, count));
                 enqueue(queue, new Piece(bytes, faults.dueNanos(direction)));
@@ -113,7 +120,7 @@ final class ProxyLink {
         }
     }
 
-    /** Ends one direction. The other direction continues until it ends too. */
+    /** Half-closes the connection. The other direction stays open until it is closed too. */
     private void endOf(Socket to) throws IOException {
         if (openDirections.decrementAndGet() == 0) {
             gone = true;
@@ -133,7 +140,7 @@ final class ProxyLink {
         whenGone.accept(this);
     }
 
-    /** Resets the connection of a socket. */
+    /** Closes a socket with a TCP reset. */
     static void abort(Socket socket) {
         try {
             if (!socket.isClosed()) {
@@ -153,7 +160,7 @@ final class ProxyLink {
         try {
             work.run();
         } catch (IOException e) {
-            LOG.debug("connection ended number={} cause={}", number, e.toString());
+            LOG.debug("connection closed number={} cause={}", number, e.toString());
             reset();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -7,7 +7,7 @@ import java.net.BindException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Starts a server again on its former port. */
+/** Restarts a server on its previous port. */
 final class Restart {
     private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -15,8 +15,8 @@ final class Restart {
     private Restart() {}
 
     /**
-     * Starts a server on its former port. An outgoing connection can occupy the port for a short time, so this method
-     * tries again for 3 s.
+     * Starts a server on its previous port. An outgoing connection can briefly occupy that port, so this method retries
+     * for 3 s.
      */
     static BatonServer onSamePort(ServerOptions options, ServerFaults faults) {
         long deadline = System.nanoTime() + WAIT_NANOS_MAX;
@@ -34,7 +34,7 @@ final class Restart {
 
     private static boolean isPortTaken(Throwable error) {
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-            // Netty's native transport throws another exception type for this error.
+            // Netty's native transport reports this error with a different exception type.
             if (cause instanceof BindException
                     || String.valueOf(cause.getMessage()).contains("Address already in use")) {
                 return true;

@@ -5,24 +5,35 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The servers of the {@link BatonTest} classes that run now. Test frameworks that cannot resolve parameters of JUnit
- * find a server here.
+ * A registry of the servers of the currently running {@link BatonTest} classes, for test frameworks that cannot use
+ * JUnit's parameter resolution.
  */
 public final class RunningServers {
-    private static final Map<Class<?>, TestEnsemble> OF_CLASSES = new ConcurrentHashMap<>();
+    private static final Map<Class<?>, TestServers> OF_CLASSES = new ConcurrentHashMap<>();
 
     private RunningServers() {}
 
     /**
-     * Returns the server that all tests of a class share. The result is empty if the class does not run now, or if each
-     * of its tests has a separate server.
+     * Returns the servers that all tests of a class share, or empty if the class is not currently running or each of
+     * its tests has its own servers.
      */
     public static Optional<TestEnsemble> of(Class<?> testClass) {
-        return Optional.ofNullable(OF_CLASSES.get(testClass));
+        return Optional.ofNullable(OF_CLASSES.get(testClass)).map(TestServers::recorded);
     }
 
-    /** Adds a server until the result is closed. */
-    static StoredResource add(Class<?> testClass, TestEnsemble servers) {
+    /**
+     * Registers an action to run just before a class's servers stop, for example to close a cached application context.
+     * With {@link BatonTest.Scope#RUN}, that is at the end of the test run. Does nothing if {@link #of} is empty.
+     */
+    public static void beforeStop(Class<?> testClass, Runnable action) {
+        TestServers servers = OF_CLASSES.get(testClass);
+        if (servers != null) {
+            servers.beforeStop().add(action);
+        }
+    }
+
+    /** Registers servers until the returned resource is closed. */
+    static StoredResource add(Class<?> testClass, TestServers servers) {
         OF_CLASSES.put(testClass, servers);
         return () -> OF_CLASSES.remove(testClass, servers);
     }

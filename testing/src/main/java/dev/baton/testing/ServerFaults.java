@@ -25,8 +25,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Causes faults of one server in this process. Faults of the network and of the disk also apply after a restart, until
- * {@link #heal()}. Thread-safe. The event loops of the servers never take the lock of this object.
+ * Injects faults into one embedded server. Network and disk faults persist across restarts until {@link #heal()} is
+ * called. Thread-safe. The servers' event loops never take this object's lock.
  */
 final class ServerFaults extends FaultHooks {
     private final long id;
@@ -40,15 +40,15 @@ final class ServerFaults extends FaultHooks {
     private volatile long delayNanos;
     private volatile boolean isolatedFromClients;
 
-    /** The event loop of the server, or null while it does not run. */
+    /** The server's event loop, or null while the server is not running. */
     private @Nullable Executor eventLoop;
 
     private @Nullable CountDownLatch paused;
 
     /**
-     * @param id number of the server
-     * @param membersByPort the faults of all members by their election ports and quorum ports; empty for a standalone
-     *     server
+     * @param id the server's id
+     * @param membersByPort the fault injectors of all members, keyed by election port and quorum port; empty for a
+     *     standalone server
      */
     ServerFaults(long id, Map<Integer, ServerFaults> membersByPort) {
         this.id = id;
@@ -61,14 +61,14 @@ final class ServerFaults extends FaultHooks {
     }
 
     /**
-     * Blocks the event loop until {@link #resume()} or the end of the server, as a long pause of its process does.
-     * Connections stay open, but the server answers nothing. When this method returns, the event loop is blocked.
+     * Blocks the event loop until {@link #resume()} is called or the server stops, simulating a long process pause.
+     * Connections stay open, but the server does not respond. Returns once the event loop is blocked.
      *
-     * @throws IllegalStateException if the server does not run
+     * @throws IllegalStateException if the server is not running
      */
     synchronized void pause() {
         if (eventLoop == null) {
-            throw new IllegalStateException("the server does not run, so it cannot pause");
+            throw new IllegalStateException("cannot pause a server that is not running");
         }
         if (paused == null) {
             CountDownLatch begin = new CountDownLatch(1);
@@ -90,7 +90,7 @@ final class ServerFaults extends FaultHooks {
         }
     }
 
-    /** Ends {@link #pause()}. */
+    /** Resumes the server after {@link #pause()}. */
     synchronized void resume() {
         if (paused != null) {
             paused.countDown();
@@ -103,10 +103,10 @@ final class ServerFaults extends FaultHooks {
     }
 
     /**
-     * Discards messages between this server and another member. Meanwhile no new connection between them succeeds.
+     * Drops messages between this server and another member. New connections between them fail, too.
      *
-     * @param to whether messages to the member are lost
-     * @param from whether messages from the member are lost
+     * @param to whether to drop messages to the member
+     * @param from whether to drop messages from the member
      */
     void cut(long member, boolean to, boolean from) {
         if (to) {
@@ -117,7 +117,7 @@ final class ServerFaults extends FaultHooks {
         }
     }
 
-    /** Returns whether the messages of this server arrive at another member now. */
+    /** Returns whether this server's messages currently reach another member. */
     boolean reaches(ServerFaults other) {
         return !notTo.contains(other.id) && !other.notFrom.contains(id);
     }
@@ -136,7 +136,7 @@ final class ServerFaults extends FaultHooks {
         return delayNanos;
     }
 
-    /** Closes all connections of clients, and each new one at once. A paused server closes them when it continues. */
+    /** Closes all client connections, and closes new ones immediately. A paused server closes them when it resumes. */
     synchronized void isolateFromClients() {
         isolatedFromClients = true;
         if (eventLoop != null) {
@@ -152,7 +152,7 @@ final class ServerFaults extends FaultHooks {
         return disk;
     }
 
-    /** Ends all faults, also {@link #pause()}. */
+    /** Clears all faults, including {@link #pause()}. */
     void heal() {
         resume();
         disk.heal();
@@ -164,8 +164,8 @@ final class ServerFaults extends FaultHooks {
     }
 
     /**
-     * Returns the name of the server's main thread, one for each start. In a log with the servers of several members, it
-     * shows which of them has written a line.
+     * Returns the name of the server's main thread for each time it was started. In a log shared by several members,
+     * the name shows which of them wrote a line.
      */
     synchronized List<String> threadNames() {
         return List.copyOf(threadNames);
@@ -201,7 +201,7 @@ final class ServerFaults extends FaultHooks {
         return membersByPort.get(((InetSocketAddress) address).getPort());
     }
 
-    /** Keeps the connections of clients that a port accepts, or closes them while the server is isolated. */
+    /** Tracks accepted client connections, or closes them while the server is isolated. */
     private final class Accepting extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
@@ -219,7 +219,7 @@ final class ServerFaults extends FaultHooks {
         }
     }
 
-    /** Finds the member that this server calls by the port, and adds a {@link FaultyLink} to the connection. */
+    /** Identifies the target of an outgoing connection by its port, and adds a {@link FaultyLink} to the connection. */
     private final class Connecting extends ChannelOutboundHandlerAdapter {
         @Override
         public void connect(ChannelHandlerContext ctx, SocketAddress remote, SocketAddress local, ChannelPromise made) {

@@ -1,11 +1,11 @@
 package dev.baton.testing;
 
-/** Says which servers a {@link BatonTest} starts. */
+/** The kind of servers that a {@link BatonTest} starts. */
 public enum ServerKind {
     /** Baton's server. */
     BATON,
-    /** The server of Apache ZooKeeper. It runs only in containers. */
+    /** The Apache ZooKeeper server. Available only in containers. */
     ZOOKEEPER,
-    /** Members of both kinds in one ensemble, as during a migration. They run only in containers. */
+    /** Both kinds in one ensemble, as during a migration. Available only in containers. */
     MIXED
 }

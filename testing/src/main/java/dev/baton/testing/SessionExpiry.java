@@ -18,15 +18,15 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Expires sessions on servers that offer no method for it, for example in a container. It resumes the session on a
- * second connection and closes it there. The client that owned the session then finds that it has expired.
+ * Expires sessions on servers that have no API for it, such as those in containers. It resumes the session on a second
+ * connection and closes it there, so the owning client finds its session expired.
  */
 public final class SessionExpiry {
     private static final int PASSWORD_BYTES = 16;
     private static final long APACHE_SALT = 0xB3415C00L;
     private static final int CLOSE_SESSION = -11;
 
-    /** Position of the error code in a reply, after the xid and the zxid. */
+    /** The offset of the error code in a reply, after the xid and the zxid. */
     private static final int REPLY_ERROR_AT = Integer.BYTES + Long.BYTES;
 
     private static final int TIMEOUT_MILLIS = 10_000;
@@ -36,8 +36,8 @@ public final class SessionExpiry {
     private SessionExpiry() {}
 
     /**
-     * Returns the password of a session on Apache ZooKeeper, and in an ensemble of Baton's servers without the option
-     * {@code sessionSecret}. It depends only on the id.
+     * Returns a session's password on Apache ZooKeeper, or in a Baton ensemble without the {@code sessionSecret}
+     * option. The password depends only on the session id.
      */
     @CheckReturnValue
     public static byte[] password(long sessionId) {
@@ -46,7 +46,7 @@ public final class SessionExpiry {
         return password;
     }
 
-    /** Returns the password of a session on Baton's servers with this value of the option {@code sessionSecret}. */
+    /** Returns a session's password on Baton servers with the given {@code sessionSecret}. */
     @CheckReturnValue
     public static byte[] password(long sessionId, String sessionSecret) {
         try {
@@ -55,19 +55,19 @@ public final class SessionExpiry {
             byte[] id = ByteBuffer.allocate(Long.BYTES).putLong(sessionId).array();
             return Arrays.copyOf(mac.doFinal(id), PASSWORD_BYTES);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has HmacSHA256", e);
+            throw new IllegalStateException("HmacSHA256 is not available in this JDK", e);
         }
     }
 
     /**
      * Expires a session.
      *
-     * @param connectString {@code host:port} of one or more members, separated by commas. The method uses the first
-     *     member that serves clients.
-     * @param password see {@link #password(long)}
-     * @return whether the session existed. The result is also false if the password is wrong, because servers do not
-     *     distinguish the two cases.
-     * @throws IllegalStateException if no member serves clients within 30 s
+     * @param connectString the {@code host:port} of one or more members, separated by commas. The first member that is
+     *     serving clients is used.
+     * @param password the session's password; see {@link #password(long)}
+     * @return whether the session existed. Also false if the password is wrong, because servers do not distinguish the
+     *     two cases.
+     * @throws IllegalStateException if no member is serving clients within 30 s
      */
     public static boolean expire(String connectString, long sessionId, byte[] password) {
         long deadline = System.nanoTime() + LIMIT_NANOS;
@@ -85,8 +85,8 @@ public final class SessionExpiry {
                     close(socket, in);
                     return true;
                 } catch (IOException e) {
-                    // The member may not run, or the client may have resumed its session meanwhile. In the second case
-                    // the session can end although no reply arrives.
+                    // The member may be down, or the client may have taken its session back in the meantime. In the
+                    // latter case, the session may be closed even though no reply arrives.
                     last = e;
                 }
             }
@@ -94,7 +94,7 @@ public final class SessionExpiry {
         }
         throw new IllegalStateException(
                 "cannot expire session 0x" + Long.toHexString(sessionId) + ": no member of " + connectString
-                        + " answers",
+                        + " responded",
                 last);
     }
 
@@ -124,13 +124,13 @@ public final class SessionExpiry {
     private static byte[] connectRequest(long sessionId, byte[] password) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
-        out.writeInt(0); // version of the protocol
+        out.writeInt(0); // protocol version
         out.writeLong(0); // last zxid seen
         out.writeInt(TIMEOUT_MILLIS);
         out.writeLong(sessionId);
         out.writeInt(password.length);
         out.write(password);
-        out.writeBoolean(false); // a server without a quorum is of no use
+        out.writeBoolean(false); // do not accept a read-only server
         return framed(bytes);
     }
 
@@ -151,7 +151,7 @@ public final class SessionExpiry {
 
     /** Returns whether the reply to the connect request confirms the session. */
     private static boolean isResumed(ByteBuffer reply, long sessionId) {
-        reply.getInt(); // version of the protocol
+        reply.getInt(); // protocol version
         int timeoutMillis = reply.getInt();
         return timeoutMillis > 0 && reply.getLong() == sessionId;
     }

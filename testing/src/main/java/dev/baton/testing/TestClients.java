@@ -4,11 +4,11 @@ import dev.baton.client.BatonClient;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** The clients that one test, or one class, has received as parameters. JUnit's store closes them. Thread-safe. */
+/** The clients that were injected into one test or class. JUnit's store closes them. Thread-safe. */
 final class TestClients implements StoredResource {
     private final Map<String, BatonClient> clients = new ConcurrentSkipListMap<>();
 
-    /** Adds a client with a name for its file in the evidence. */
+    /** Adds a client. The name is used for its file in the failure report. */
     synchronized void add(String name, BatonClient client) {
         String unique = name;
         for (int i = 2; clients.putIfAbsent(unique, client) != null; i++) {
@@ -16,7 +16,7 @@ final class TestClients implements StoredResource {
         }
     }
 
-    /** Returns the events of each client by its name. */
+    /** Returns each client's events, keyed by client name. */
     Map<String, String> diagnostics() {
         Map<String, String> texts = new ConcurrentSkipListMap<>();
         clients.forEach((name, client) -> texts.put(name, client.diagnostics().toString()));

@@ -5,43 +5,42 @@ import java.util.List;
 
 /** One or more servers that a test uses as one service. */
 public interface TestEnsemble extends AutoCloseable {
-    /** Returns the connect string for clients: {@code host:port} of each member. It never changes. */
+    /** Returns the connect string, which lists the {@code host:port} of every member and never changes. */
     String connectString();
 
-    /** Returns all members in the order of their numbers, also members that do not run. */
+    /** Returns all members, including stopped ones, ordered by id. */
     List<? extends TestMember> members();
 
     /**
-     * Returns the member with a number.
+     * Returns the member with the given id.
      *
-     * @throws IllegalArgumentException if there is none; the message lists the numbers that exist
+     * @throws IllegalArgumentException if there is no such member; the message lists the valid ids
      */
     default TestMember member(int id) {
         return members().stream()
                 .filter(member -> member.id() == id)
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no member " + id + "; there are "
+                .orElseThrow(() -> new IllegalArgumentException("there is no member " + id + "; expected one of "
                         + members().stream().map(TestMember::id).toList()));
     }
 
     /**
-     * Returns the current leader. A single server leads itself.
+     * Returns the current leader. A standalone server is its own leader.
      *
-     * @throws IllegalStateException if there is no leader now
+     * @throws IllegalStateException if there is currently no leader
      */
     TestMember leader();
 
     /**
-     * Waits until a majority serves clients under one leader, with all members that run, are not paused, and can
-     * exchange messages with it.
+     * Waits until a majority is serving clients under one leader, including every running, unpaused member that can
+     * exchange messages with that leader.
      *
      * @throws IllegalStateException if that takes longer than one minute, or if the thread is interrupted
      */
     void awaitServing();
 
     /**
-     * Expires a session, as the servers do when the session timeout has passed without a request. Any client of the
-     * ZooKeeper protocol can have opened it.
+     * Expires a session, as if its session timeout had elapsed. The session can belong to any ZooKeeper client.
      *
      * @return whether the session existed
      */
@@ -56,10 +55,10 @@ public interface TestEnsemble extends AutoCloseable {
         return expireSession(client.sessionId());
     }
 
-    /** Ends the faults of all members. Stopped members stay stopped. */
+    /** Clears the faults of all members. Stopped members are not restarted. */
     void heal();
 
-    /** Stops all servers and deletes their data. Later calls have no effect. */
+    /** Stops all servers and deletes their data. Idempotent. */
     @Override
     void close();
 }

@@ -23,9 +23,9 @@ record TestSettings(
     private static final int SESSION_MILLIS_MAX = 3_600_000;
 
     /**
-     * Returns the checked values.
+     * Reads and validates the settings.
      *
-     * @param properties returns the value of a property: from the launcher, the system or junit-platform.properties
+     * @param properties looks up a property in the launcher, the system properties or junit-platform.properties
      */
     static TestSettings of(BatonTest test, Class<?> annotated, Function<String, Optional<String>> properties) {
         TestSettings settings = new TestSettings(
@@ -50,13 +50,13 @@ record TestSettings(
         return Arrays.stream(type.getEnumConstants())
                 .filter(constant -> constant.name().equals(value.toUpperCase(Locale.ROOT)))
                 .findFirst()
-                .orElseThrow(() -> new ExtensionConfigurationException("property " + name + " = '" + value
-                        + "' is not allowed. Allowed: " + Arrays.toString(type.getEnumConstants())));
+                .orElseThrow(() -> new ExtensionConfigurationException("invalid property " + name + " = '" + value
+                        + "': expected one of " + Arrays.toString(type.getEnumConstants())));
     }
 
     private void check(String name, int value, int min, int max) {
         if (value < min || value > max) {
-            throw wrong(name + " = " + value + " is not allowed. Allowed: " + min + " to " + max + ".");
+            throw wrong(name + " is " + value + "; it must be between " + min + " and " + max + ".");
         }
     }
 

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Records the traffic of a {@link FaultProxy} as frames of the protocol. It records only bytes that the proxy has
- * forwarded. It keeps all frames in memory until {@link #clear()}. Thread-safe.
+ * Records the traffic through a {@link FaultProxy} as protocol frames. Only bytes that the proxy has forwarded are
+ * recorded. All frames are kept in memory until {@link #clear()} is called. This class is thread-safe.
  */
 public final class TrafficRecorder {
     private static final int LENGTH_BYTES = 4;
@@ -26,11 +26,11 @@ public final class TrafficRecorder {
     private record StreamKey(int connection, Direction direction) {}
 
     /**
-     * One frame, without its length field of four bytes.
+     * One frame, without its four-byte length prefix.
      *
-     * @param connection number of the connection, from 1, in the order in which the proxy accepted them
-     * @param direction direction of the frame
-     * @param body content of the frame
+     * @param connection the number of the connection, starting at 1, in the order in which the proxy accepted them
+     * @param direction the direction of the frame
+     * @param body the content of the frame
      */
     @SuppressWarnings("ArrayRecordComponent")
     public record Frame(int connection, Direction direction, byte[] body) {
@@ -40,7 +40,7 @@ public final class TrafficRecorder {
         }
     }
 
-    /** Returns all recorded frames in the order in which they became complete. */
+    /** Returns all recorded frames in the order in which they were completed. */
     public synchronized List<Frame> frames() {
         return List.copyOf(frames);
     }
@@ -58,7 +58,7 @@ public final class TrafficRecorder {
         return byteCounts.getOrDefault(direction, 0L);
     }
 
-    /** Deletes the recorded frames. A frame that is not complete yet stays. */
+    /** Discards the recorded frames, but keeps a partially received one. */
     public synchronized void clear() {
         frames.clear();
     }

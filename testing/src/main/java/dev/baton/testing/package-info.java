@@ -1,23 +1,24 @@
 /**
- * Servers and faults for the tests of programs that use Baton or another client of the ZooKeeper protocol.
+ * Test servers and fault injection for applications that use Baton or any other ZooKeeper client.
  *
  * <ul>
- *   <li>{@link dev.baton.testing.BatonTest} starts a server for a JUnit Jupiter test class and passes it to the tests,
- *       with clients.
- *   <li>{@link dev.baton.testing.EmbeddedBaton} is one server in the test's process, and
- *       {@link dev.baton.testing.EmbeddedEnsemble} is an ensemble.
- *   <li>{@link dev.baton.testing.InProcessEnsemble} also has observers, and shows the status of each member.
- *   <li>{@code dev.baton.testing.containers} has servers in containers, also Apache ZooKeeper.
- *   <li>{@code dev.baton.testing.history} finds errors in the results of your application.
- *   <li>{@link dev.baton.testing.FaultProxy} disturbs the connections between clients and a server.
- *   <li>{@link dev.baton.testing.ClientPause} stops one client, as a long garbage collection does.
- *   <li>{@link dev.baton.testing.TrafficRecorder} records the frames that pass a proxy.
+ *   <li>{@link dev.baton.testing.BatonTest} starts servers for a JUnit Jupiter test class and injects them, along with
+ *       clients.
+ *   <li>{@link dev.baton.testing.EmbeddedBaton} runs one server in the test's JVM, and
+ *       {@link dev.baton.testing.EmbeddedEnsemble} runs an ensemble.
+ *   <li>{@link dev.baton.testing.InProcessEnsemble} also supports observers and exposes each member's status.
+ *   <li>{@code dev.baton.testing.containers} runs Baton and Apache ZooKeeper servers in containers.
+ *   <li>{@code dev.baton.testing.history} checks your application's results for consistency errors.
+ *   <li>{@link dev.baton.testing.FaultProxy} injects network faults between clients and a server.
+ *   <li>{@link dev.baton.testing.ClientPause} freezes one client, like a long garbage collection pause.
+ *   <li>{@link dev.baton.testing.TrafficRecorder} records the frames that pass through a proxy.
  * </ul>
  *
- * <p>All servers implement {@link dev.baton.testing.TestEnsemble}. A test that uses only this interface runs on each of
- * them.
+ * <p>Both embedded and containerized servers are available as a {@link dev.baton.testing.TestEnsemble}, so a test that
+ * uses only that interface runs on any of them.
  *
- * <p>Every public type of this package is API. Only {@code BatonTest} needs JUnit, which is an optional dependency.
+ * <p>Every public type in this package is part of the API. Only {@code BatonTest} needs JUnit, which is an optional
+ * dependency.
  */
 @NullMarked
 package dev.baton.testing;

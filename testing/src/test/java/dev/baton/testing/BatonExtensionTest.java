@@ -126,7 +126,7 @@ class BatonExtensionTest {
         results.testEvents().assertStatistics(stats -> stats.succeeded(1).failed(1));
         assertThat(messages(results))
                 .singleElement(Assertions.STRING)
-                .contains("does not run. A test of " + ExtensionFixtures.LeftDown.class.getName() + " stopped it.")
+                .contains("is not running. A test of " + ExtensionFixtures.LeftDown.class.getName() + " stopped it.")
                 .contains("Call restart() in that test, or use scope = METHOD");
     }
 
@@ -136,16 +136,16 @@ class BatonExtensionTest {
         results.testEvents().assertStatistics(stats -> stats.succeeded(1).failed(1));
         assertThat(messages(results))
                 .singleElement(Assertions.STRING)
-                .contains("members = 3 and backend = EMBEDDED starts no EmbeddedBaton: parameter 0 of")
+                .contains("members = 3 and backend = EMBEDDED provides no EmbeddedBaton: parameter 0 of")
                 .contains("Use the type TestEnsemble.");
         assertThat(messages(run(ExtensionFixtures.OfOne.class)))
                 .hasSize(2)
-                .anyMatch(text -> text.contains("members = 1 and backend = EMBEDDED starts no EmbeddedEnsemble"))
+                .anyMatch(text -> text.contains("members = 1 and backend = EMBEDDED provides no EmbeddedEnsemble"))
                 .anyMatch(text -> text.contains("there is no member 2 for parameter 1 of")
                         && text.contains("Increase members in @BatonTest."));
         assertThat(messages(run(ExtensionFixtures.TooMany.class)))
                 .singleElement(Assertions.STRING)
-                .contains("members = 10 is not allowed. Allowed: 1 to 9.");
+                .contains("members is 10; it must be between 1 and 9.");
     }
 
     @Test
@@ -196,7 +196,7 @@ class BatonExtensionTest {
                 .execute();
         assertThat(messages(results))
                 .singleElement(Assertions.STRING)
-                .endsWith("property baton.test.backend = 'podman' is not allowed. Allowed: [EMBEDDED, CONTAINERS]");
+                .endsWith("invalid property baton.test.backend = 'podman': expected one of [EMBEDDED, CONTAINERS]");
     }
 
     @Test
@@ -225,7 +225,7 @@ class BatonExtensionTest {
         assertThat(messages(run(ExtensionFixtures.TooShort.class)))
                 .singleElement(Assertions.STRING)
                 .contains("@BatonTest on " + ExtensionFixtures.TooShort.class.getName())
-                .contains("sessionTimeoutMillis = 5 is not allowed. Allowed: 100 to 3600000.");
+                .contains("sessionTimeoutMillis is 5; it must be between 100 and 3600000.");
     }
 
     private static EngineExecutionResults run(Class<?> fixture) {

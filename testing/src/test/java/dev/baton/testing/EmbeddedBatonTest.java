@@ -44,7 +44,7 @@ class EmbeddedBatonTest {
     }
 
     @Test
-    void deletesItsDirectoryOnClose() throws InterruptedException {
+    void deletesItsDirectoryOnClose() {
         Path dir;
         try (EmbeddedBaton server = EmbeddedBaton.start();
                 BatonClient client = BatonClient.connect(server.connectString())) {
@@ -62,7 +62,7 @@ class EmbeddedBatonTest {
     }
 
     @Test
-    void keepsAddressDataAndSessionsAfterARestart() throws InterruptedException {
+    void keepsAddressDataAndSessionsAfterARestart() {
         try (EmbeddedBaton server = EmbeddedBaton.start();
                 BatonClient client = connect(server)) {
             String address = server.connectString();
@@ -82,7 +82,7 @@ class EmbeddedBatonTest {
     }
 
     @Test
-    void keepsAcknowledgedWritesAfterAKill() throws InterruptedException {
+    void keepsAcknowledgedWritesAfterAKill() {
         try (EmbeddedBaton server = EmbeddedBaton.start();
                 BatonClient client = connect(server)) {
             for (int round = 0; round < 3; round++) {
@@ -90,7 +90,7 @@ class EmbeddedBatonTest {
                 server.kill();
                 assertThat(server.isRunning()).isFalse();
                 server.restart();
-                // The client repeats a read, but no write, if it notices only now that the connection is broken.
+                // If the client notices the broken connection only now, it retries a read, but would not retry a write.
                 assertThat(client.exists("/round-" + round)).isPresent();
             }
             assertThat(client.getChildren("/").names()).contains("round-0", "round-1", "round-2");
@@ -98,7 +98,7 @@ class EmbeddedBatonTest {
     }
 
     @Test
-    void restartsARunningServer() throws InterruptedException {
+    void restartsARunningServer() {
         try (EmbeddedBaton server = EmbeddedBaton.start();
                 BatonClient client = connect(server)) {
             client.create("/a", DATA);
@@ -108,7 +108,7 @@ class EmbeddedBatonTest {
     }
 
     @Test
-    void expiresSessions() throws InterruptedException {
+    void expiresSessions() {
         List<ConnectionStateChange> changes = new CopyOnWriteArrayList<>();
         try (EmbeddedBaton server = EmbeddedBaton.start();
                 BatonClient victim = connect(server);
@@ -131,7 +131,7 @@ class EmbeddedBatonTest {
     }
 
     @Test
-    void grantsShortSessions() throws InterruptedException {
+    void grantsShortSessions() {
         try (EmbeddedBaton server = EmbeddedBaton.start();
                 BatonClient client = BatonClient.connect(
                         ClientOptions.of(server.connectString()).withSessionTimeout(Duration.ofMillis(300)))) {
@@ -162,7 +162,7 @@ class EmbeddedBatonTest {
         server.stop();
         assertThatThrownBy(server::sessionCount)
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageMatching("EmbeddedBaton\\[127\\.0\\.0\\.1:\\d+] does not run");
+                .hasMessageMatching("EmbeddedBaton\\[127\\.0\\.0\\.1:\\d+] is not running");
         server.close();
         server.close();
         assertThatThrownBy(server::restart)
@@ -185,7 +185,7 @@ class EmbeddedBatonTest {
     }
 
     @Test
-    void severalServersShareNoState() throws InterruptedException {
+    void severalServersShareNoState() {
         try (EmbeddedBaton one = EmbeddedBaton.start();
                 EmbeddedBaton two = EmbeddedBaton.start();
                 BatonClient client = connect(one);
@@ -196,7 +196,7 @@ class EmbeddedBatonTest {
     }
 
     @Test
-    void hasTheFaultsOfASingleServer() throws InterruptedException {
+    void hasTheFaultsOfASingleServer() {
         try (EmbeddedBaton server = EmbeddedBaton.start();
                 BatonClient client = connect(server)) {
             client.create("/a", DATA);
@@ -226,7 +226,7 @@ class EmbeddedBatonTest {
         try (EmbeddedBaton server = EmbeddedBaton.start()) {
             assertThatThrownBy(server::isolateFromMembers)
                     .isInstanceOf(FaultNotSupportedException.class)
-                    .hasMessage("the fault 'isolateFromMembers' is not possible with a single server."
+                    .hasMessage("the fault 'isolateFromMembers' is not supported with a single server."
                             + " Start an ensemble with members = 3.");
             assertThatThrownBy(() -> server.replaceImage("baton:2"))
                     .isInstanceOf(FaultNotSupportedException.class)
@@ -235,7 +235,7 @@ class EmbeddedBatonTest {
     }
 
     @Test
-    void keepsTheLogOfEachServer() throws InterruptedException {
+    void keepsTheLogOfEachServer() {
         try (ServerLogLevel debug = new ServerLogLevel(Level.DEBUG);
                 EmbeddedBaton server = EmbeddedBaton.start();
                 EmbeddedBaton other = EmbeddedBaton.start();
@@ -248,7 +248,7 @@ class EmbeddedBatonTest {
     }
 
     @Test
-    void logsNoOrdinarySessionAtInfo() throws InterruptedException {
+    void logsNoOrdinarySessionAtInfo() {
         try (ServerLogLevel info = new ServerLogLevel(Level.INFO);
                 EmbeddedBaton server = EmbeddedBaton.start()) {
             try (BatonClient client = connect(server)) {
@@ -265,7 +265,7 @@ class EmbeddedBatonTest {
             assertThat(ensemble.member(1).connectString()).isEqualTo(ensemble.connectString());
             assertThatThrownBy(() -> ensemble.member(2))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessage("no member 2; there are [1]");
+                    .hasMessage("there is no member 2; expected one of [1]");
         }
     }
 

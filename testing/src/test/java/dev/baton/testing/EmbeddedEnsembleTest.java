@@ -21,7 +21,7 @@ class EmbeddedEnsembleTest {
     static final UnaryOperator<ServerOptions> PATIENT = options -> options.with(OptionTable.SYNC_LIMIT, 20);
 
     @Test
-    void servesWithoutItsLeaderAndAcceptsItAgain() throws InterruptedException {
+    void servesWithoutItsLeaderAndAcceptsItAgain() {
         try (EmbeddedEnsemble servers = EmbeddedEnsemble.start(3, PATIENT);
                 BatonClient client = BatonClient.connect(ClientOptions.of(servers.connectString())
                         .withSessionTimeout(LIMIT)
@@ -57,6 +57,6 @@ class EmbeddedEnsembleTest {
     void rejectsAWrongNumberOfMembers() {
         assertThatThrownBy(() -> EmbeddedEnsemble.start(0))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("memberCount 0 is not allowed. Allowed: 1 to 9");
+                .hasMessage("memberCount is 0; it must be between 1 and 9");
     }
 }

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Measures how fast embedded servers start, and what remains after them. The test prints the times. Its limits are far
- * above them, because other programs can use the machine too.
+ * Measures how fast embedded servers start, and what they leave behind. The test prints the times. Its limits are
+ * generous, because other programs may be using the machine too.
  */
 @Isolated
 @Timeout(300)

@@ -79,19 +79,19 @@ final class ExtensionFixtures {
     @BatonTest(scope = BatonTest.Scope.METHOD)
     static class PerMethod {
         @BeforeEach
-        void remember(EmbeddedBaton server, BatonClient client) throws InterruptedException {
+        void remember(EmbeddedBaton server, BatonClient client) {
             Log.add(server, client);
             client.create("/node", null);
         }
 
         @Test
-        void one(EmbeddedBaton server, BatonClient client) throws InterruptedException {
+        void one(EmbeddedBaton server, BatonClient client) {
             assertThat(Log.servers().get(Log.servers().size() - 1)).isSameAs(server);
             assertThat(client.exists("/node")).isPresent();
         }
 
         @Test
-        void two(BatonClient client) throws InterruptedException {
+        void two(BatonClient client) {
             assertThat(client.exists("/node")).isPresent();
         }
     }
@@ -128,8 +128,7 @@ final class ExtensionFixtures {
         }
 
         @Test
-        void test(TestEnsemble ensemble, TestMember member, BatonClient blocking, @ConnectString String servers)
-                throws InterruptedException {
+        void test(TestEnsemble ensemble, TestMember member, BatonClient blocking, @ConnectString String servers) {
             assertThat(ensemble.connectString()).isEqualTo(address).isEqualTo(servers);
             assertThat(member.connectString()).isEqualTo(address);
             assertThat(blocking.exists("/")).isPresent();
@@ -201,7 +200,7 @@ final class ExtensionFixtures {
     static class Parameterized {
         @ParameterizedTest
         @ValueSource(strings = {"/a", "/b"})
-        void test(String path, EmbeddedBaton server, BatonClient client) throws InterruptedException {
+        void test(String path, EmbeddedBaton server, BatonClient client) {
             Log.add(server, client);
             client.create(path, null);
         }
@@ -210,7 +209,7 @@ final class ExtensionFixtures {
     @BatonTest
     static class Parallel {
         @RepeatedTest(8)
-        void test(EmbeddedBaton server, BatonClient one, BatonClient two) throws InterruptedException {
+        void test(EmbeddedBaton server, BatonClient one, BatonClient two) {
             Log.add(server, one, two);
             one.create("/n-" + one.sessionId(), null);
             two.sync("/");
@@ -221,7 +220,7 @@ final class ExtensionFixtures {
     @BatonTest(scope = BatonTest.Scope.METHOD)
     static class ParallelOwn {
         @RepeatedTest(8)
-        void test(EmbeddedBaton server, BatonClient one, BatonClient two) throws InterruptedException {
+        void test(EmbeddedBaton server, BatonClient one, BatonClient two) {
             Log.add(server, one, two);
             one.create("/always-the-first", null);
             assertThat(server.sessionCount()).isEqualTo(2);
@@ -272,8 +271,7 @@ final class ExtensionFixtures {
     static class OfThree {
         @Test
         void agrees(
-                EmbeddedEnsemble servers, TestEnsemble same, BatonClient client, TestMember first, TestMember second)
-                throws InterruptedException {
+                EmbeddedEnsemble servers, TestEnsemble same, BatonClient client, TestMember first, TestMember second) {
             assertThat(same.connectString()).isEqualTo(servers.connectString());
             assertThat(first.id()).isEqualTo(1);
             assertThat(second.id()).isEqualTo(2);
@@ -316,7 +314,7 @@ final class ExtensionFixtures {
     static class LeavesFaults {
         @Test
         @Order(1)
-        void pausesAndFails(TestEnsemble servers, BatonClient observer) throws InterruptedException {
+        void pausesAndFails(TestEnsemble servers, BatonClient observer) {
             observer.create("/before-the-fault", null);
             servers.member(2).pause();
             servers.member(3).delayMessages(Duration.ofMillis(7));
@@ -328,7 +326,7 @@ final class ExtensionFixtures {
 
         @Test
         @Order(2)
-        void findsHealthyServers(TestEnsemble servers) throws InterruptedException {
+        void findsHealthyServers(TestEnsemble servers) {
             try (BatonClient client = BatonClient.connect(servers.member(2).connectString())) {
                 client.sync("/");
             }

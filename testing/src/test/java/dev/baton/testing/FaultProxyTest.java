@@ -143,8 +143,8 @@ class FaultProxyTest {
     }
 
     /**
-     * Sends four bytes into a black hole, until none of them arrives after its end. On a busy machine, the proxy can
-     * read them too late to discard them, but not each time.
+     * Sends four bytes into a black hole, retrying until none of them arrives after it is lifted. On a busy machine,
+     * the proxy can read them too late to discard them, but not on every attempt.
      *
      * @param passing how many of the bytes reach the server
      */
@@ -240,7 +240,7 @@ class FaultProxyTest {
         }
         assertThatThrownBy(() -> FaultProxy.to("nowhere"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("server 'nowhere' is not allowed. Allowed: host:port");
+                .hasMessage("invalid server 'nowhere': expected host:port");
     }
 
     @Test

@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.cache.StreamIterator;
 import dev.baton.client.cache.TreeCache;
 import dev.baton.client.cache.WatchStream;
 import dev.baton.client.event.ConnectionState;
-import dev.baton.client.internal.ClientHooks;
 import dev.baton.client.stream.Freshness;
 import dev.baton.client.stream.Freshness.Level;
 import dev.baton.client.stream.StreamItem;
@@ -48,14 +48,14 @@ class FreshnessTest {
     private final AtomicBoolean stopped = new AtomicBoolean();
 
     @BeforeEach
-    void open() throws InterruptedException {
+    void open() {
         server = EmbeddedBaton.start();
         proxy = FaultProxy.to(server);
         reading =
                 BatonClient.connect(ClientOptions.of(proxy.connectString()).withSessionTimeout(Duration.ofSeconds(40)));
         writing = BatonClient.connect(server.connectString());
         // This listener runs before the copies learn of the resumed session. From here on all replies to them are held.
-        ClientHooks.addListener(reading, change -> {
+        RecipeContext.of(reading).addStateListener(change -> {
             if (holding.get() && change.state() == ConnectionState.CONNECTED) {
                 proxy.hold(Direction.TO_CLIENT);
             }

@@ -26,6 +26,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -44,7 +45,7 @@ class InProcessEnsembleTest {
         ensemble.close();
     }
 
-    private BatonClient connect(long id) throws InterruptedException {
+    private BatonClient connect(long id) {
         return BatonClient.connect(ClientOptions.of(ensemble.connectString(id)).withOperationTimeout(LIMIT));
     }
 
@@ -145,7 +146,7 @@ class InProcessEnsembleTest {
     }
 
     /**
-     * A leader that started from a snapshot has no earlier transactions. So a member without data receives the
+     * A leader that started from a snapshot has no earlier transactions, so a member without data receives the
      * snapshot.
      */
     @Test
@@ -172,6 +173,7 @@ class InProcessEnsembleTest {
     }
 
     @Test
+    @Tag("extended")
     void replacesAPausedLeaderWhichFollowsAfterwards() {
         startImpatient();
         long paused = leader();
@@ -186,6 +188,7 @@ class InProcessEnsembleTest {
     }
 
     @Test
+    @Tag("extended")
     void replacesALeaderWhoseMessagesAreLost() {
         startImpatient();
         long cut = leader();
@@ -203,6 +206,7 @@ class InProcessEnsembleTest {
     }
 
     @Test
+    @Tag("extended")
     void aMinorityRefusesClientsUntilItIsAMajority() throws IOException {
         List<Long> killed = followers();
         long left = leader();

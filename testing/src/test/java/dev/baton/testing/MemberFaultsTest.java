@@ -16,12 +16,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Checks that each fault of a member has its effect, and that it ends. The test uses no feature of a single back end. */
+/** Checks that each member fault takes effect and can be healed. The test uses nothing specific to one back end. */
 @BatonTest(members = 3)
 @Timeout(240)
+@Tag("extended")
 class MemberFaultsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Duration MOMENT = Duration.ofMillis(700);
@@ -50,7 +52,7 @@ class MemberFaultsTest {
         third = others.get(1);
     }
 
-    /** Returns the leader, also if the members have to elect one first. */
+    /** Returns the leader, waiting for an election if necessary. */
     private TestMember currentLeader() {
         return await().atMost(LIMIT)
                 .pollDelay(Duration.ZERO)
@@ -71,7 +73,7 @@ class MemberFaultsTest {
     }
 
     /** Returns a client that uses only one member. */
-    private BatonClient through(TestMember member) throws InterruptedException {
+    private BatonClient through(TestMember member) {
         BatonClient client = BatonClient.connect(ClientOptions.of(member.connectString())
                 .withOperationTimeout(LIMIT)
                 .withSessionTimeout(LIMIT));
@@ -80,12 +82,12 @@ class MemberFaultsTest {
         return client;
     }
 
-    /** Checks that a request does not succeed. It can fail if a pause of a busy machine ends its connection. */
+    /** Checks that a request does not succeed. It may fail if a stall on a busy machine closes its connection. */
     private static void staysOpen(CompletableFuture<?> request) {
         await().during(MOMENT).atMost(LIMIT).until(() -> !request.isDone() || request.isCompletedExceptionally());
     }
 
-    /** Creates a znode, also if the members elect another leader meanwhile. */
+    /** Creates a znode, even if the members elect a new leader meanwhile. */
     private static void create(BatonClient client, String path) {
         await().atMost(LIMIT)
                 .pollDelay(Duration.ZERO)
@@ -110,7 +112,7 @@ class MemberFaultsTest {
     }
 
     @Test
-    void aPausedLeaderAnswersNothingAndIsReplaced() throws InterruptedException {
+    void aPausedLeaderAnswersNothingAndIsReplaced() {
         BatonClient client = through(leader);
         leader.pause();
         CompletableFuture<?> read = client.existsAsync("/");
@@ -125,7 +127,7 @@ class MemberFaultsTest {
     }
 
     @Test
-    void aMemberWithoutTheOthersServesNoWrites() throws InterruptedException {
+    void aMemberWithoutTheOthersServesNoWrites() {
         BatonClient client = through(leader);
         BatonClient other = through(third);
         leader.isolateFromMembers();
@@ -141,7 +143,7 @@ class MemberFaultsTest {
     }
 
     @Test
-    void aMemberWithoutClientsStillVotes() throws InterruptedException {
+    void aMemberWithoutClientsStillVotes() {
         BatonClient client = through(follower);
         BatonClient other = through(leader);
         follower.isolateFromClients();
@@ -154,7 +156,7 @@ class MemberFaultsTest {
     }
 
     @Test
-    void aFollowerThatHearsNothingLeavesTheLeader() throws InterruptedException {
+    void aFollowerThatHearsNothingLeavesTheLeader() {
         leaderStays(() -> {
             BatonClient client = through(follower);
             BatonClient other = through(third);
@@ -188,7 +190,7 @@ class MemberFaultsTest {
     }
 
     @Test
-    void aFullDiskEndsOneServerAndNotTheService() throws InterruptedException {
+    void aFullDiskEndsOneServerAndNotTheService() {
         BatonClient client = through(leader);
         follower.fillDisk();
         create(client, "/more-than-the-disk-takes");
@@ -216,17 +218,17 @@ class MemberFaultsTest {
     }
 
     @Test
-    void aServerWithAHangingDiskStopsAndDoesNotStartAgain() throws InterruptedException {
+    void aServerWithAHangingDiskStopsAndDoesNotStartAgain() {
         BatonClient client = through(leader);
         follower.hangDisk();
         create(client, "/that-the-follower-cannot-store");
         follower.kill();
         assertThat(follower.isRunning()).isFalse();
-        assertThatThrownBy(follower::restart).hasMessageContaining("The disk hangs. Heal it");
+        assertThatThrownBy(follower::restart).hasMessageContaining("The disk is hung. Heal it");
     }
 
     @Test
-    void aServerWithADamagedLogStartsOnlyWithoutItsData() throws InterruptedException {
+    void aServerWithADamagedLogStartsOnlyWithoutItsData() {
         BatonClient client = through(leader);
         for (int i = 0; i < 20; i++) {
             create(client, "/entry-" + i);

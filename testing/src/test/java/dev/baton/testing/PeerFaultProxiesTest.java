@@ -49,7 +49,7 @@ class PeerFaultProxiesTest {
                 PeerFaultProxies links = PeerFaultProxies.between(List.of(ports(one), ports(one)))) {
             assertThatThrownBy(() -> links.quorumPort(2, 2))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessage("link 2 to 2 is not allowed. Allowed: different numbers from 1 to 2");
+                    .hasMessage("invalid link from 2 to 2: expected two different member ids between 1 and 2");
         }
     }
 

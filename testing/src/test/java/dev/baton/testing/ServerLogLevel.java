@@ -5,7 +5,7 @@ import ch.qos.logback.classic.Logger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Lets the servers log at a level that a build can have turned off. */
+/** Enables a server log level that the build may have turned off. */
 final class ServerLogLevel implements AutoCloseable {
     private final Logger servers = (Logger) LoggerFactory.getLogger("dev.baton.server");
     private final @Nullable Level before = servers.getLevel();

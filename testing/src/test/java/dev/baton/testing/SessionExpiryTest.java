@@ -22,7 +22,7 @@ class SessionExpiryTest {
     private static final String SECRET = "a secret of these tests";
 
     @Test
-    void expiresASessionOfAnEnsembleWithoutASecret() throws InterruptedException {
+    void expiresASessionOfAnEnsembleWithoutASecret() {
         try (EmbeddedEnsemble servers = EmbeddedEnsemble.start(
                 3, options -> EmbeddedEnsembleTest.PATIENT.apply(options).with(OptionTable.SESSION_SECRET, ""))) {
             for (TestMember member : servers.members()) {
@@ -32,14 +32,14 @@ class SessionExpiryTest {
     }
 
     @Test
-    void expiresASessionOfAServerWithASecret() throws InterruptedException {
+    void expiresASessionOfAServerWithASecret() {
         try (EmbeddedBaton server = EmbeddedBaton.start(options -> options.with(OptionTable.SESSION_SECRET, SECRET))) {
             expires(server, server.connectString(), SECRET);
         }
     }
 
     @Test
-    void reportsAWrongPassword() throws InterruptedException {
+    void reportsAWrongPassword() {
         try (EmbeddedBaton server = EmbeddedBaton.start();
                 BatonClient client = BatonClient.connect(server.connectString())) {
             client.create("/e", null, CreateOptions.of(CreateMode.EPHEMERAL));
@@ -49,8 +49,7 @@ class SessionExpiryTest {
         }
     }
 
-    private static void expires(TestEnsemble servers, String through, @Nullable String secret)
-            throws InterruptedException {
+    private static void expires(TestEnsemble servers, String through, @Nullable String secret) {
         Queue<ConnectionState> states = new ConcurrentLinkedQueue<>();
         try (BatonClient victim = BatonClient.connect(servers.connectString());
                 BatonClient other = BatonClient.connect(servers.connectString())) {

@@ -6,21 +6,21 @@ import dev.baton.wire.io.WireWriter;
 import java.util.List;
 
 /**
- * An entry of an ACL: it gives permissions to an identity.
+ * An access control list (ACL) entry, which grants permissions to an identity.
  *
- * @param perms bits of {@link Perms}; unknown bits are kept
+ * @param perms a bit mask of {@link Perms}; unknown bits are preserved
  */
 public record Acl(int perms, AclId id) implements WireRecord {
-    /** The size of the smallest encoding. */
+    /** The minimum encoded size in bytes. */
     public static final int MIN_BYTES = 4 + AclId.MIN_BYTES;
 
-    /** Gives every client all permissions. */
+    /** Grants all permissions to everyone. */
     public static final List<Acl> OPEN = List.of(new Acl(Perms.ALL, AclId.ANYONE));
 
-    /** Gives every client the permission to read. */
+    /** Grants read permission to everyone. */
     public static final List<Acl> READ_ONLY = List.of(new Acl(Perms.READ, AclId.ANYONE));
 
-    /** Gives all permissions to clients with the credentials of the creator. */
+    /** Grants all permissions to clients that have the creator's credentials. */
     public static final List<Acl> CREATOR_ALL = List.of(new Acl(Perms.ALL, AclId.AUTH));
 
     /** Decodes an entry. */

@@ -4,12 +4,12 @@ import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireRecord;
 import dev.baton.wire.io.WireWriter;
 
-/** An identity in an {@link Acl}: an authentication scheme, and an id in the format of this scheme. */
+/** An identity in an {@link Acl}: an authentication scheme and a scheme-specific id. */
 public record AclId(String scheme, String id) implements WireRecord {
-    /** The size of the smallest encoding. */
+    /** The minimum encoded size in bytes. */
     public static final int MIN_BYTES = 8;
 
-    /** Stands for every client. */
+    /** Matches every client. */
     public static final AclId ANYONE = new AclId("world", "anyone");
 
     /** Stands for all authenticated identities of the client that creates the znode. */
@@ -19,8 +19,8 @@ public record AclId(String scheme, String id) implements WireRecord {
     private static final AclId NO_CLIENT = new AclId("", "");
 
     /**
-     * Decodes an identity. The scheme {@code auth} needs no id, and some clients send null. Any other identity without a
-     * scheme or an id matches no client.
+     * Decodes an identity. The {@code auth} scheme needs no id, and some clients send null for it. Any other identity
+     * that lacks a scheme or an id matches no client.
      */
     public static AclId read(WireReader in) {
         String scheme = in.readNullableString();

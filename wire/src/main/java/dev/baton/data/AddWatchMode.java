@@ -2,13 +2,11 @@ package dev.baton.data;
 
 import org.jspecify.annotations.Nullable;
 
-/** The type of a watch that stays after an event. */
+/** The mode of a persistent watch, which stays registered after it fires. */
 public enum AddWatchMode {
-    /**
-     * The watch reports changes of the znode's data, its creation and deletion, and changes of its list of children.
-     */
+    /** Reports the znode's creation and deletion, and changes to its data and its list of children. */
     PERSISTENT(0),
-    /** The watch reports creations, deletions and changes of data of the znode and all its descendants. */
+    /** Reports creations, deletions and data changes of the znode and all its descendants. */
     PERSISTENT_RECURSIVE(1);
 
     private final int code;
@@ -17,12 +15,12 @@ public enum AddWatchMode {
         this.code = code;
     }
 
-    /** Returns the number in the protocol. */
+    /** Returns the numeric code used on the wire. */
     public int code() {
         return code;
     }
 
-    /** Returns the constant for a number in the protocol, or null if the number is unknown. */
+    /** Returns the constant for a wire code, or null if the code is unknown. */
     public static @Nullable AddWatchMode of(int code) {
         return switch (code) {
             case 0 -> PERSISTENT;

@@ -6,7 +6,7 @@ import dev.baton.wire.io.WireWriter;
 
 /** An identity that the server has authenticated on a connection. */
 public record ClientInfo(String authScheme, String user) implements WireRecord {
-    /** The size of the smallest encoding. */
+    /** The minimum encoded size in bytes. */
     public static final int MIN_BYTES = 8;
 
     /** Decodes an identity. */

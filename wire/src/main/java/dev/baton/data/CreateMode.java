@@ -2,24 +2,24 @@ package dev.baton.data;
 
 import org.jspecify.annotations.Nullable;
 
-/** The type of a znode. */
+/** The kind of znode to create. */
 public enum CreateMode {
     /** The znode exists until a client deletes it. */
     PERSISTENT(0, false, false, false, false),
-    /** The server deletes the znode when the session of its creator ends. The znode cannot have children. */
+    /** The server deletes the znode when its creator's session is closed or expires. The znode cannot have children. */
     EPHEMERAL(1, true, false, false, false),
     /**
-     * As {@link #PERSISTENT}; the server also appends a number of ten digits to the name, which grows with each child
-     * of the parent.
+     * Like {@link #PERSISTENT}, but the server appends a ten-digit sequence number to the name. The number increases
+     * with each child created under the parent.
      */
     PERSISTENT_SEQUENTIAL(2, false, true, false, false),
-    /** As {@link #EPHEMERAL}; the server also appends a number, as for {@link #PERSISTENT_SEQUENTIAL}. */
+    /** Like {@link #EPHEMERAL}, with a sequence number as in {@link #PERSISTENT_SEQUENTIAL}. */
     EPHEMERAL_SEQUENTIAL(3, true, true, false, false),
     /** The server deletes the znode some time after its last child was deleted. */
     CONTAINER(4, false, false, true, false),
-    /** The server deletes the znode when it has no children and has not changed for its time to live. */
+    /** The server deletes the znode once it has no children and has not been modified for its time to live (TTL). */
     PERSISTENT_WITH_TTL(5, false, false, false, true),
-    /** As {@link #PERSISTENT_WITH_TTL}; the server also appends a number, as for {@link #PERSISTENT_SEQUENTIAL}. */
+    /** Like {@link #PERSISTENT_WITH_TTL}, with a sequence number as in {@link #PERSISTENT_SEQUENTIAL}. */
     PERSISTENT_SEQUENTIAL_WITH_TTL(6, false, true, false, true);
 
     private static final CreateMode[] BY_FLAG = values();
@@ -38,17 +38,17 @@ public enum CreateMode {
         this.ttl = ttl;
     }
 
-    /** Returns the number in the protocol. */
+    /** Returns the numeric code used on the wire. */
     public int flag() {
         return flag;
     }
 
-    /** Returns whether the znode ends with the session of its creator. */
+    /** Returns whether the znode is deleted along with its creator's session. */
     public boolean isEphemeral() {
         return ephemeral;
     }
 
-    /** Returns whether the server appends a number to the name. */
+    /** Returns whether the server appends a sequence number to the name. */
     public boolean isSequential() {
         return sequential;
     }
@@ -58,12 +58,12 @@ public enum CreateMode {
         return container;
     }
 
-    /** Returns whether the znode needs a time to live. */
+    /** Returns whether this mode requires a time to live. */
     public boolean isTtl() {
         return ttl;
     }
 
-    /** Returns the constant for a number in the protocol, or null if the number is unknown. */
+    /** Returns the constant for a wire code, or null if the code is unknown. */
     public static @Nullable CreateMode ofFlag(int flag) {
         return flag >= 0 && flag < BY_FLAG.length ? BY_FLAG[flag] : null;
     }

@@ -3,25 +3,25 @@ package dev.baton.data;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The result of a request in the header of a reply. Servers never send the codes marked "client". */
+/** The result code in a reply header. Servers never send the codes marked "client-side". */
 public enum ErrorCode {
     OK(0),
     SYSTEM_ERROR(-1),
-    /** In a failed transaction: the server did not execute this operation, since another one failed. */
+    /** In a failed transaction, marks an operation that was not executed because an earlier one failed. */
     RUNTIME_INCONSISTENCY(-2),
     DATA_INCONSISTENCY(-3),
-    /** Client: the connection broke. */
+    /** Client-side: the connection was lost. */
     CONNECTION_LOSS(-4),
     /** The server could not decode the request. */
     MARSHALLING_ERROR(-5),
     UNIMPLEMENTED(-6),
-    /** Client: the reply did not arrive in time. */
+    /** Client-side: the reply did not arrive in time. */
     OPERATION_TIMEOUT(-7),
     BAD_ARGUMENTS(-8),
     UNKNOWN_SESSION(-12),
     NEW_CONFIG_NO_QUORUM(-13),
     RECONFIG_IN_PROGRESS(-14),
-    /** The boundary between errors of the system and errors of requests. Servers never send it. */
+    /** The boundary between system errors and API errors. Servers never send it. */
     API_ERROR(-100),
     NO_NODE(-101),
     NO_AUTH(-102),
@@ -37,7 +37,7 @@ public enum ErrorCode {
     NOT_READ_ONLY(-119),
     EPHEMERAL_ON_LOCAL_SESSION(-120),
     NO_WATCHER(-121),
-    /** Client: the request timed out. */
+    /** Client-side: the request timed out. */
     REQUEST_TIMEOUT(-122),
     RECONFIG_DISABLED(-123),
     SESSION_CLOSED_REQUIRE_SASL_AUTH(-124),
@@ -58,12 +58,12 @@ public enum ErrorCode {
         this.code = code;
     }
 
-    /** Returns the number in the protocol. */
+    /** Returns the numeric code used on the wire. */
     public int code() {
         return code;
     }
 
-    /** Returns the constant for a number in the protocol, and {@link #SYSTEM_ERROR} for an unknown number. */
+    /** Returns the constant for a wire code, or {@link #SYSTEM_ERROR} if the code is unknown. */
     public static ErrorCode of(int code) {
         return BY_CODE.getOrDefault(code, SYSTEM_ERROR);
     }

@@ -1,6 +1,6 @@
 package dev.baton.data;
 
-/** The state of the connection in a watch event. Servers send only {@link #SYNC_CONNECTED}. */
+/** The connection state in a watch event. Servers send only {@link #SYNC_CONNECTED}. */
 public enum KeeperState {
     DISCONNECTED(0),
     SYNC_CONNECTED(3),
@@ -16,7 +16,7 @@ public enum KeeperState {
         this.code = code;
     }
 
-    /** Returns the number in the protocol. */
+    /** Returns the numeric code used on the wire. */
     public int code() {
         return code;
     }

@@ -1,7 +1,8 @@
 package dev.baton.data;
 
 /**
- * The permission bits of an {@link Acl}. CREATE and DELETE apply to the children: the server checks them at the parent.
+ * The permission bits of an {@link Acl}. CREATE and DELETE govern a znode's children, so the server checks them on the
+ * parent.
  */
 public final class Perms {
     /** Permits reading the data and the list of children. */

@@ -7,17 +7,17 @@ import dev.baton.wire.io.WireWriter;
 /**
  * The metadata of a znode.
  *
- * @param czxid the transaction that created the znode
- * @param mzxid the transaction that last changed the data
- * @param ctime the time of the creation, in milliseconds since 1970, by the leader's clock
- * @param mtime the time of the last change of the data, in the same unit
- * @param version the version of the data: the number of its changes; it can overflow to negative numbers
- * @param cversion the number of creations and deletions of children
- * @param aversion the version of the ACL: the number of its changes
- * @param ephemeralOwner the session that owns an ephemeral znode; 0 for other znodes
- * @param dataLength the size of the data in bytes; 0 for null
+ * @param czxid the zxid of the transaction that created the znode
+ * @param mzxid the zxid of the transaction that last modified the data
+ * @param ctime the creation time in milliseconds since 1970, according to the leader's clock
+ * @param mtime the time of the last data change, in the same unit
+ * @param version the data version, which counts the changes to the data and can overflow to negative values
+ * @param cversion the number of times a child has been created or deleted
+ * @param aversion the ACL version, which counts the changes to the ACL
+ * @param ephemeralOwner the id of the session that owns an ephemeral znode, or 0 for other znodes
+ * @param dataLength the size of the data in bytes, or 0 if the data is null
  * @param numChildren the number of children
- * @param pzxid the transaction that last created or deleted a child
+ * @param pzxid the zxid of the transaction that last created or deleted a child
  */
 public record Stat(
         long czxid,
@@ -32,7 +32,7 @@ public record Stat(
         int numChildren,
         long pzxid)
         implements WireRecord {
-    /** The size of the encoding. */
+    /** The encoded size in bytes. */
     public static final int BYTES = 68;
 
     /** Decodes a stat. */

@@ -1,8 +1,8 @@
 package dev.baton.data;
 
-/** The type of a watch event. Servers never send the types marked "client". */
+/** The type of a watch event. Servers never send the types marked "client-side". */
 public enum WatchEventType {
-    /** Client: the state of the connection changed. */
+    /** Client-side: the connection state changed. */
     NONE(-1),
     /** The znode was created. */
     NODE_CREATED(1),
@@ -12,11 +12,11 @@ public enum WatchEventType {
     NODE_DATA_CHANGED(3),
     /** A child of the znode was created or deleted. */
     NODE_CHILDREN_CHANGED(4),
-    /** Client: the client removed its watch on the data. */
+    /** Client-side: a data watch was removed. */
     DATA_WATCH_REMOVED(5),
-    /** Client: the client removed its watch on the children. */
+    /** Client-side: a child watch was removed. */
     CHILD_WATCH_REMOVED(6),
-    /** Client: the client removed its persistent watch. */
+    /** Client-side: a persistent watch was removed. */
     PERSISTENT_WATCH_REMOVED(7);
 
     private final int code;
@@ -25,15 +25,15 @@ public enum WatchEventType {
         this.code = code;
     }
 
-    /** Returns the number in the protocol. */
+    /** Returns the numeric code used on the wire. */
     public int code() {
         return code;
     }
 
     /**
-     * Returns the constant for a number in the protocol.
+     * Returns the constant for a wire code.
      *
-     * @throws dev.baton.wire.io.MalformedRecordException if the number is unknown
+     * @throws dev.baton.wire.io.MalformedRecordException if the code is unknown
      */
     public static WatchEventType of(int code) {
         for (WatchEventType type : values()) {

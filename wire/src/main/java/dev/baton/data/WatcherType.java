@@ -4,15 +4,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The type of watches to check or remove. */
 public enum WatcherType {
-    /** Watches that {@code getChildren} has left. */
+    /** Watches set by {@code getChildren}. */
     CHILDREN(1),
-    /** Watches that {@code getData} and {@code exists} have left. */
+    /** Watches set by {@code getData} and {@code exists}. */
     DATA(2),
     /** Watches of all types. */
     ANY(3),
-    /** Watches of {@link AddWatchMode#PERSISTENT}. */
+    /** Watches added with {@link AddWatchMode#PERSISTENT}. */
     PERSISTENT(4),
-    /** Watches of {@link AddWatchMode#PERSISTENT_RECURSIVE}. */
+    /** Watches added with {@link AddWatchMode#PERSISTENT_RECURSIVE}. */
     PERSISTENT_RECURSIVE(5);
 
     private final int code;
@@ -21,12 +21,12 @@ public enum WatcherType {
         this.code = code;
     }
 
-    /** Returns the number in the protocol. */
+    /** Returns the numeric code used on the wire. */
     public int code() {
         return code;
     }
 
-    /** Returns the constant for a number in the protocol, or null if the number is unknown. */
+    /** Returns the constant for a wire code, or null if the code is unknown. */
     public static @Nullable WatcherType of(int code) {
         for (WatcherType type : values()) {
             if (type.code == code) {

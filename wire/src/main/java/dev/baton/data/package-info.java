@@ -1,4 +1,4 @@
-/** Values of the protocol that the client's API shows: stats, ACLs, error codes, and types of znodes and watches. */
+/** Protocol types that appear in the client API: stats, ACLs, error codes, create modes and watch types. */
 @NullMarked
 package dev.baton.data;
 

@@ -14,10 +14,12 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 
 /**
- * Converts values to JSON and back, with Jackson. Thread-safe. Do not change the settings of the mapper afterwards.
+ * A thread-safe JSON codec based on Jackson 2; for Jackson 3, use {@link Jackson3Codec}. Do not reconfigure the mapper
+ * after creating the codec.
  *
  * @param <T> the type of the value
  */
+@SuppressWarnings("exports") // an application that uses this class requires Jackson itself
 public final class JacksonCodec<T> implements DataCodec<T> {
     private final ObjectWriter writer;
     private final ObjectReader reader;
@@ -34,29 +36,31 @@ public final class JacksonCodec<T> implements DataCodec<T> {
         return new JacksonCodec<>(mapper, mapper.constructType(type));
     }
 
-    /** Creates a codec for a type with arguments: {@code of(mapper, new TypeReference<List<Order>>() {})}. */
+    /** Creates a codec for a generic type: {@code of(mapper, new TypeReference<List<Order>>() {})}. */
     public static <T> JacksonCodec<T> of(ObjectMapper mapper, TypeReference<T> type) {
         return new JacksonCodec<>(mapper, mapper.constructType(type.getType()));
     }
 
     /**
-     * Returns the JSON of a value.
+     * Serializes a value to JSON.
      *
-     * @throws IllegalArgumentException if Jackson cannot write the value
+     * @throws IllegalArgumentException if Jackson cannot serialize the value
      */
     @Override
     public byte[] encode(T value) {
         try {
             return writer.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("cannot be written as " + type + ": " + e.getOriginalMessage(), e);
+            throw new IllegalArgumentException(
+                    "cannot serialize the value as " + type + ": " + e.getOriginalMessage(), e);
         }
     }
 
     /**
-     * Returns the value of JSON.
+     * Deserializes a value from JSON.
      *
-     * @throws UncheckedIOException if the bytes have another format; the message names the member, but contains no data
+     * @throws UncheckedIOException if the bytes cannot be deserialized; the message names the property but contains no
+     *     data
      */
     @Override
     public T decode(byte[] bytes) {
@@ -66,32 +70,32 @@ public final class JacksonCodec<T> implements DataCodec<T> {
         } catch (IOException e) {
             // Jackson's message may quote the data.
             throw new UncheckedIOException(
-                    bytes.length + " bytes that are no JSON of " + type + placeOf(e),
+                    "cannot parse " + bytes.length + " bytes as JSON for " + type + placeOf(e),
                     new IOException(e.getClass().getName()));
         }
         if (value == null) {
-            throw new UncheckedIOException(new IOException("JSON null where a value of " + type + " is expected"));
+            throw new UncheckedIOException(new IOException("expected a value of " + type + ", but found JSON null"));
         }
         return value;
     }
 
     /**
-     * Returns where the error is, by the names of the type's own members. Unknown members and keys of maps are data, so
-     * they are left out.
+     * Returns the location of the error, using only the type's own property names. Unknown properties and map keys are
+     * data, so they are omitted.
      */
     private static String placeOf(IOException error) {
         if (!(error instanceof JsonMappingException mapping)) {
             return "";
         }
         if (error instanceof UnrecognizedPropertyException unknown) {
-            return ", which has only " + unknown.getKnownPropertyIds();
+            return ": unknown property, expected one of " + unknown.getKnownPropertyIds();
         }
         StringBuilder place = new StringBuilder();
         for (JsonMappingException.Reference step : mapping.getPath()) {
             boolean named = step.getFieldName() != null && !(step.getFrom() instanceof Map);
             place.append(place.isEmpty() ? "" : ".").append(named ? step.getFieldName() : "*");
         }
-        return place.isEmpty() ? "" : ", because of " + place;
+        return place.isEmpty() ? "" : ": invalid value at " + place;
     }
 
     @Override

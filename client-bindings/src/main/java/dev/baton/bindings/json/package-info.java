@@ -1,4 +1,4 @@
-/** JSON for the data of znodes, with Jackson. The application must bring jackson-databind. */
+/** JSON codecs for znode data, based on Jackson 2 or 3. The application must provide jackson-databind. */
 @NullMarked
 package dev.baton.bindings.json;
 

@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Metrics of the connection and the session of one client. All have the tag {@code client}. Thread-safe.
+ * Connection and session metrics for one client, all tagged with {@code client}. This class is thread-safe.
  *
  * <ul>
  *   <li>{@code baton.client.connected}: 1 while the client has a session on a server, otherwise 0.
- *   <li>{@code baton.client.session.timeout}: session timeout that the server has granted.
- *   <li>{@code baton.client.session.proven}: remaining session lease, or 0 if the session can have expired.
- *   <li>{@code baton.client.state.changes}: number of state changes, with the new state in the tag {@code state}.
+ *   <li>{@code baton.client.session.timeout}: the negotiated session timeout.
+ *   <li>{@code baton.client.session.proven}: the remaining session lease, or 0 if the session may have expired.
+ *   <li>{@code baton.client.state.changes}: the number of state changes, with the new state in the {@code state} tag.
  * </ul>
  */
 public final class ConnectionMetrics implements MeterBinder {
@@ -27,9 +27,9 @@ public final class ConnectionMetrics implements MeterBinder {
     private final Tags tags;
 
     /**
-     * Creates the metrics, which {@link #bindTo} registers.
+     * Creates the metrics. Call {@link #bindTo} to register them.
      *
-     * @param name the value of the tag {@code client}
+     * @param name the value of the {@code client} tag
      */
     public ConnectionMetrics(BatonClient client, String name) {
         this.client = client;

@@ -13,16 +13,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Metrics of one participant of a leader election. Add it as a listener to the latch or selector before its start. All
- * metrics have the tag {@code election}. This class is thread-safe.
+ * Metrics for one participant in a leader election. Add an instance as a listener before you start the latch or
+ * selector. All metrics are tagged with {@code election}. This class is thread-safe.
  *
  * <ul>
  *   <li>{@code baton.leader.leading}: 1 while this participant can prove that it is the leader, otherwise 0. The sum
- *       over all participants is 1, except during a change of the leader. If it is 0 for longer, there is no leader.
- *   <li>{@code baton.leader.ended}: the number of leaderships that have ended. The tag {@code reason} has the name of
- *       a {@link EndReason}.
- *   <li>{@code baton.leader.refused}: how often the ensemble refused the participation. Such a participant cannot
- *       become leader.
+ *       over all participants is 1, except during a leader change. If it stays at 0, there is no leader.
+ *   <li>{@code baton.leader.ended}: the number of leaderships that have ended. The {@code reason} tag is the name of an
+ *       {@link EndReason}.
+ *   <li>{@code baton.leader.refused}: how often the ensemble has refused to let this participant join the election. A
+ *       refused participant cannot become the leader.
  * </ul>
  */
 public final class LeaderMetrics implements LeaderListener {
@@ -35,7 +35,7 @@ public final class LeaderMetrics implements LeaderListener {
     /**
      * Registers the metrics.
      *
-     * @param election the value of the tag {@code election}; use another value for each participant of this process
+     * @param election the value of the {@code election} tag; use a different value for each participant in this process
      */
     public LeaderMetrics(MeterRegistry registry, String election) {
         Tags tags = Tags.of("election", election);
@@ -53,7 +53,7 @@ public final class LeaderMetrics implements LeaderListener {
                             .register(registry));
         }
         refused = Counter.builder("baton.leader.refused")
-                .description("Refusals of this participant by the ensemble")
+                .description("Times the ensemble rejected this participant")
                 .tags(tags)
                 .register(registry);
     }

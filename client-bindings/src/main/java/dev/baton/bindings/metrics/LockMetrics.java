@@ -13,15 +13,16 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Metrics of locks, for {@code LockOptions.withListener}. All have the tag {@code lock}: the name of one lock, or of
- * all locks for one purpose. Do not use paths, since there may be too many. Thread-safe.
+ * Lock metrics, for {@code LockOptions.withListener}. All are tagged with {@code lock}, which names one lock or a group
+ * of locks with the same purpose. Do not use paths as names, because their cardinality may be too high. This class is
+ * thread-safe.
  *
  * <ul>
- *   <li>{@code baton.lock.wait}: the time from the call to the acquisition or the failure. The tag {@code outcome} is
- *       {@code ok} or the name of a {@link GaveUpReason}.
- *   <li>{@code baton.lock.hold}: the time from the acquisition to the release or the loss.
- *   <li>{@code baton.lock.lost}: the number of lost locks. The tag {@code reason} has the name of a {@link LostReason}.
- *       The counters exist from the beginning, so that an alarm sees the first loss.
+ *   <li>{@code baton.lock.wait}: the time from the call until the lock is acquired or the attempt fails. The
+ *       {@code outcome} tag is {@code ok} or the name of a {@link GaveUpReason}.
+ *   <li>{@code baton.lock.hold}: the time from acquiring the lock until it is released or lost.
+ *   <li>{@code baton.lock.lost}: the number of lost locks. The {@code reason} tag is the name of a {@link LostReason}.
+ *       The counters are registered up front, so that an alert catches the first loss.
  * </ul>
  */
 public final class LockMetrics implements LockListener {
@@ -33,7 +34,7 @@ public final class LockMetrics implements LockListener {
     /**
      * Registers the metrics. Instances with the same tag share them.
      *
-     * @param lock the value of the tag {@code lock}
+     * @param lock the value of the {@code lock} tag
      */
     public LockMetrics(MeterRegistry registry, String lock) {
         Tags tags = Tags.of("lock", lock);

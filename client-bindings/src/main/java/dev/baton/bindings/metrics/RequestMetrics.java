@@ -13,9 +13,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the time of each request of a client, for {@code ClientOptions.withRequestListener}. The timer
- * {@code baton.client.requests} has the tags {@code client}, {@code operation} and {@code outcome}: {@code ok}, or the
- * name of the exception without its ending. Thread-safe.
+ * Records the latency of a client's requests, for {@code ClientOptions.withRequestListener}. The timer
+ * {@code baton.client.requests} has the tags {@code client}, {@code operation} and {@code outcome}. The outcome is
+ * {@code ok} or the exception's class name without the {@code Exception} suffix; a plain {@code ServerErrorException}
+ * keeps its full name. This class is thread-safe.
  */
 public final class RequestMetrics implements RequestListener {
     /** The name of the timer. */
@@ -30,9 +31,9 @@ public final class RequestMetrics implements RequestListener {
     private record Key(String operation, String outcome) {}
 
     /**
-     * Creates a listener that records the times in a registry.
+     * Creates a listener that records latencies in a registry.
      *
-     * @param client the value of the tag {@code client}
+     * @param client the value of the {@code client} tag
      */
     public RequestMetrics(MeterRegistry registry, String client) {
         this.registry = registry;
@@ -45,7 +46,7 @@ public final class RequestMetrics implements RequestListener {
         timers.computeIfAbsent(new Key(operation, outcome), this::timer).record(elapsedNanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Returns the value of the tag {@code outcome}: the name of the exception without its ending. */
+    /** Returns the value of the {@code outcome} tag, as described in the class documentation. */
     static String outcomeOf(@Nullable BatonException error) {
         if (error == null) {
             return OK;
@@ -56,7 +57,7 @@ public final class RequestMetrics implements RequestListener {
 
     private Timer timer(Key key) {
         return Timer.builder(REQUESTS)
-                .description("Requests of the client, by how they ended")
+                .description("Client requests, by outcome")
                 .tags(List.of(
                         Tag.of("client", client),
                         Tag.of("operation", key.operation()),

@@ -7,12 +7,12 @@ import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates an observation of each request of a client, for {@code ClientOptions.withRequestListener}. Tracing makes a
- * span from it.
+ * Creates a Micrometer observation for each of a client's requests, for {@code ClientOptions.withRequestListener}. With
+ * tracing enabled, each observation becomes a span.
  *
- * <p>The observation {@code baton.client.request} begins on the caller's thread, as a child of the current observation.
- * It ends before the caller's future completes. It has the keys {@code operation} and {@code outcome}, and {@code path}
- * on request. Thread-safe.
+ * <p>The observation {@code baton.client.request} starts on the caller's thread, as a child of the current observation,
+ * and stops before the caller's future completes. It has the keys {@code operation} and {@code outcome}, and optionally
+ * {@code path}. This class is thread-safe.
  */
 public final class RequestObservations implements RequestListener {
     /** The name of the observations. */
@@ -24,7 +24,7 @@ public final class RequestObservations implements RequestListener {
     /**
      * Creates a listener that records observations in a registry.
      *
-     * @param withPath whether the observations have the path, as a key of high cardinality
+     * @param withPath whether to add the path as a high-cardinality key
      */
     public RequestObservations(ObservationRegistry registry, boolean withPath) {
         this.registry = registry;
@@ -33,7 +33,7 @@ public final class RequestObservations implements RequestListener {
 
     @Override
     public void onEnd(String operation, @Nullable String path, long elapsedNanos, @Nullable BatonException error) {
-        // the object that onStart returned receives the end
+        // the callback returned by onStart stops the observation
     }
 
     @Override

@@ -1,14 +1,14 @@
 /**
- * Metrics and traces with Micrometer.
+ * Metrics and tracing with Micrometer.
  *
  * <ul>
  *   <li>{@link dev.baton.bindings.metrics.RequestMetrics} and {@link dev.baton.bindings.metrics.RequestObservations}
- *       measure and trace the requests of a client.
+ *       measure and trace a client's requests.
  *   <li>{@link dev.baton.bindings.metrics.LockMetrics} and {@link dev.baton.bindings.metrics.LeaderMetrics} measure
  *       locks and leader elections.
  * </ul>
  *
- * <p>The application must bring micrometer-core, and for locks and elections also the recipes.
+ * <p>The application must provide micrometer-core and, for lock and election metrics, the recipes.
  */
 @NullMarked
 package dev.baton.bindings.metrics;

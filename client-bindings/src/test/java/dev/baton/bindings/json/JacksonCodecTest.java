@@ -11,15 +11,40 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
+/** The codecs for both versions of Jackson behave alike. */
+@ParameterizedClass
+@ValueSource(ints = {2, 3})
 class JacksonCodecTest {
-    private final ObjectMapper mapper = new ObjectMapper();
+    private static final ObjectMapper MAPPER_2 = new ObjectMapper();
+
+    /** Has the two defaults of Jackson 2 that matter here. */
+    private static final JsonMapper MAPPER_3 = JsonMapper.builder()
+            .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+            .build();
+
+    @Parameter
+    int version;
+
+    private <T> DataCodec<T> codec(Class<T> type) {
+        return version == 2 ? JacksonCodec.of(MAPPER_2, type) : Jackson3Codec.of(MAPPER_3, type);
+    }
+
+    private <T> DataCodec<T> codec(TypeReference<T> type2, tools.jackson.core.type.TypeReference<T> type3) {
+        return version == 2 ? JacksonCodec.of(MAPPER_2, type2) : Jackson3Codec.of(MAPPER_3, type3);
+    }
 
     record Order(String id, int amount) {}
 
     @Test
     void valuesComeBack() {
-        DataCodec<Order> codec = JacksonCodec.of(mapper, Order.class);
+        DataCodec<Order> codec = codec(Order.class);
         byte[] json = codec.encode(new Order("a", 7));
         assertThat(new String(json, StandardCharsets.UTF_8)).isEqualTo("{\"id\":\"a\",\"amount\":7}");
         assertThat(codec.decode(json)).isEqualTo(new Order("a", 7));
@@ -27,14 +52,15 @@ class JacksonCodecTest {
 
     @Test
     void typesMayHaveArguments() {
-        DataCodec<List<Order>> codec = JacksonCodec.of(mapper, new TypeReference<List<Order>>() {});
+        DataCodec<List<Order>> codec =
+                codec(new TypeReference<List<Order>>() {}, new tools.jackson.core.type.TypeReference<List<Order>>() {});
         List<Order> orders = List.of(new Order("a", 1), new Order("b", 2));
         assertThat(codec.decode(codec.encode(orders))).isEqualTo(orders);
     }
 
     @Test
     void compressedValuesComeBackAndPlainOnesCanStillBeRead() {
-        DataCodec<Order> plain = JacksonCodec.of(mapper, Order.class);
+        DataCodec<Order> plain = codec(Order.class);
         DataCodec<Order> compressed = plain.compressed(1 << 20);
         Order large = new Order("x".repeat(10_000), 1);
         assertThat(compressed.encode(large)).hasSizeLessThan(500);
@@ -42,22 +68,38 @@ class JacksonCodecTest {
         assertThat(compressed.decode(plain.encode(large))).isEqualTo(large);
     }
 
+    record Broken(String id) {
+        @Override
+        public String id() {
+            throw new IllegalStateException("no id");
+        }
+    }
+
+    @Test
+    void aValueThatCannotBeWrittenIsAnInvalidArgument() {
+        assertThatThrownBy(() -> codec(Broken.class).encode(new Broken("a")))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("Broken");
+    }
+
     @Test
     void theMemberThatIsWrongIsNamed() {
-        DataCodec<Order> codec = JacksonCodec.of(mapper, Order.class);
+        DataCodec<Order> codec = codec(Order.class);
         assertThatThrownBy(() -> codec.decode("{\"id\":\"a\",\"amount\":\"many\"}".getBytes(StandardCharsets.UTF_8)))
-                .hasMessageEndingWith("because of amount");
+                .hasMessageEndingWith("invalid value at amount");
         assertThatThrownBy(() -> codec.decode("{\"canary\":1}".getBytes(StandardCharsets.UTF_8)))
-                .hasMessageContaining("has only [")
+                .hasMessageContaining("expected one of [")
                 .hasMessageNotContaining("canary");
-        DataCodec<Map<String, Order>> orders = JacksonCodec.of(mapper, new TypeReference<Map<String, Order>>() {});
+        DataCodec<Map<String, Order>> orders = codec(
+                new TypeReference<Map<String, Order>>() {},
+                new tools.jackson.core.type.TypeReference<Map<String, Order>>() {});
         assertThatThrownBy(() -> orders.decode("{\"canary\":{\"amount\":\"many\"}}".getBytes(StandardCharsets.UTF_8)))
-                .hasMessageEndingWith("because of *.amount");
+                .hasMessageEndingWith("invalid value at *.amount");
     }
 
     @Test
     void whatIsNoValueIsRefusedWithoutItsContent() {
-        DataCodec<Order> codec = JacksonCodec.of(mapper, Order.class);
+        DataCodec<Order> codec = codec(Order.class);
         for (String bad : List.of("{\"id\":\"canary\",\"amount\":\"canary\"}", "canary", "null", "")) {
             assertThatThrownBy(() -> codec.decode(bad.getBytes(StandardCharsets.UTF_8)))
                     .isInstanceOf(UncheckedIOException.class)

@@ -51,7 +51,7 @@ class RequestMetricsTest {
     }
 
     @Test
-    void requestsAreTimedByOperationAndOutcome() throws InterruptedException {
+    void requestsAreTimedByOperationAndOutcome() {
         MeterRegistry registry = new SimpleMeterRegistry();
         try (BatonClient client = client(new RequestMetrics(registry, "orders"))) {
             client.exists("/");
@@ -108,7 +108,7 @@ class RequestMetricsTest {
     }
 
     @Test
-    void anObserverThatFailsChangesNothing() throws InterruptedException {
+    void anObserverThatFailsChangesNothing() {
         RequestListener failing = new RequestListener() {
             @Override
             public void onEnd(

@@ -5,11 +5,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A znode as a cache knows it.
+ * A cached copy of a znode.
  *
  * @param path the path of the znode
- * @param stat the stat when the cache last read the data; the counts of children may have changed since
- * @param data the data, which must not be changed; null if the znode has none or the cache keeps none
+ * @param stat the stat at the time the cache last read the data; its child counters may be out of date
+ * @param data the data, which must not be modified; null if the znode has none or the cache does not store data
  */
 public record CachedNode(String path, Stat stat, byte @Nullable [] data) {
     public CachedNode {
@@ -17,7 +17,7 @@ public record CachedNode(String path, Stat stat, byte @Nullable [] data) {
         Objects.requireNonNull(stat, "stat");
     }
 
-    /** Leaves the data out. */
+    /** Returns a description that omits the data. */
     @Override
     public String toString() {
         return path + " mzxid=0x" + Long.toHexString(stat.mzxid());

@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateChange;
@@ -12,30 +13,34 @@ import dev.baton.client.event.ConnectionStateListener;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.event.Watcher;
-import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.ExponentialBackoff;
+import dev.baton.client.internal.FailureLog;
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.stream.Freshness;
 import dev.baton.data.AddWatchMode;
 import dev.baton.data.Stat;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache of the znodes that were read, including those that do not exist. Its size is limited in bytes. A hit sends no
- * request.
+ * A read-through cache of znodes, bounded by size in bytes. It also remembers that a znode does not exist. A cache hit
+ * sends no request.
  *
- * <p>One recursive watch on the root removes changed znodes from the cache. After a disconnection, the cache confirms
- * each znode with one request before it returns it again. Thread-safe. All paths must be the root or below it.
+ * <p>A single recursive watch on the root invalidates znodes when they change. After a disconnection, each znode is
+ * read again before it is returned. All paths must be at or below the root. This class is thread-safe.
+ *
+ * <p>Servers send no events for ACL changes or for znodes that the client is not permitted to read. The entry for such
+ * a znode remains until the next reconnection or {@link BatonClient#addAuth}.
  */
 public final class NearCache implements AutoCloseable {
-    /** The default maximum for data and paths: 64 MiB. */
+    /** The default limit on the total size of data and paths: 64 MiB. */
     public static final long DEFAULT_BYTES_MAX = 64L << 20;
 
     private static final int ENTRY_BYTES = 160;
@@ -43,65 +48,72 @@ public final class NearCache implements AutoCloseable {
 
     private final Source source;
     private final String root;
+    private final FailureLog failures;
     private final Cache<String, Entry> entries;
+    private final AtomicLong events = new AtomicLong();
+
     private volatile Trust trust = new Trust(0, false);
     private final AtomicBoolean started = new AtomicBoolean();
     private volatile ListenerRegistration states = () -> {};
     private volatile Freshness freshness = new Freshness(Freshness.Level.STALE, Instant.now(), 0);
     private volatile @Nullable ListenerRegistration watch;
     private volatile boolean closed;
-    /** Whether a request for the watch is in flight. */
+    /** Whether the request that adds the watch is in flight. */
     private final AtomicBoolean asking = new AtomicBoolean();
 
-    /** Decides which entries are valid: those of this epoch, while it is live. */
+    /**
+     * The cache's current epoch, and whether it is receiving events. An entry is valid only if it was read in the
+     * current epoch and the cache is live.
+     */
     private record Trust(long epoch, boolean live) {}
 
-    /** The result of a read in an epoch. The stat is null if the znode did not exist. */
+    /** A read result and the epoch in which it was requested. The stat is null if the znode did not exist. */
     record Entry(@Nullable Stat stat, byte @Nullable [] data, long epoch) {}
 
-    /** The functions of a client that the cache needs. All callbacks run on one thread, in the order of the server. */
+    /** The client operations that the cache needs. All callbacks run on one thread, in server order. */
     interface Source {
         CompletableFuture<NodeData> getDataAsync(String path);
-
-        CompletableFuture<Optional<Stat>> existsAsync(String path);
 
         CompletableFuture<ListenerRegistration> watchBelowAsync(String path, Watcher watcher);
 
         ListenerRegistration addStateListener(ConnectionStateListener listener);
 
+        ListenerRegistration addAuthListener(Runnable listener);
+
         boolean isConnected();
 
         long lastZxid();
 
-        <T> T await(CompletableFuture<T> future) throws InterruptedException;
+        <T> T await(String path, CompletableFuture<T> future);
 
-        /** Returns a future for the user, whose code must not run on that thread. */
+        /** Returns a future for the user, whose code must not run on the event loop. */
         <T> CompletableFuture<T> forUser(CompletableFuture<T> result);
 
-        /** Runs a task after a pause. */
+        /** Runs a task after a delay. */
         void later(Runnable what);
     }
 
     private NearCache(Source source, String root, long bytesMax) {
         this.source = source;
-        this.root = root;
-        entries = emptyStore(bytesMax);
+        this.root = Arguments.anyPath(root);
+        this.failures = new FailureLog(SafeLogger.of(NearCache.class), root);
+        entries = emptyStore(Arguments.atLeast("bytesMax", bytesMax, 1));
     }
 
-    /** Returns a cache for a znode and all its descendants, with the default maximum size. Sends no request. */
+    /** Creates a cache for a znode and all its descendants, with the default size limit. Sends no request. */
     @CheckReturnValue
     public static NearCache on(BatonClient client, String root) {
         return on(client, root, DEFAULT_BYTES_MAX);
     }
 
     /**
-     * Returns a cache with a maximum size.
+     * Creates a cache with the given size limit.
      *
-     * @param bytesMax maximum for data and paths, in bytes
+     * @param bytesMax the limit on the total size of data and paths, in bytes
      */
     @CheckReturnValue
     public static NearCache on(BatonClient client, String root, long bytesMax) {
-        return on(new ClientSource(ClientHooks.onEventLoop(client)), root, bytesMax);
+        return on(new ClientSource(RecipeContext.of(client)), root, bytesMax);
     }
 
     static NearCache on(Source source, String root, long bytesMax) {
@@ -109,12 +121,17 @@ public final class NearCache implements AutoCloseable {
     }
 
     /**
-     * Watches the znodes until {@link #close}. Returns at once; until the watch exists, reads go to the server. The first
-     * read starts the cache, too. A second call does nothing.
+     * Starts watching the subtree until {@link #close} is called. Returns immediately; until the watch is in place,
+     * reads go to the server. The first read also starts the cache. Calling this method again has no effect.
      */
     public NearCache start() {
         if (!started.get() && !started.getAndSet(true) && !closed) {
-            states = source.addStateListener(this::stateChanged);
+            ListenerRegistration connection = source.addStateListener(this::stateChanged);
+            ListenerRegistration credentials = source.addAuthListener(this::credentialsAdded);
+            states = () -> {
+                connection.close();
+                credentials.close();
+            };
             if (closed) {
                 states.close();
             } else if (source.isConnected()) {
@@ -124,7 +141,9 @@ public final class NearCache implements AutoCloseable {
         return this;
     }
 
-    /** Creates the store. The metadata for native images names its classes, which depend on these settings. */
+    /**
+     * Creates the store. These settings determine which classes it loads, and the native-image metadata must list them.
+     */
     static Cache<String, Entry> emptyStore(long bytesMax) {
         return Caffeine.newBuilder()
                 .executor(Runnable::run)
@@ -134,17 +153,17 @@ public final class NearCache implements AutoCloseable {
     }
 
     /**
-     * Returns a znode, or empty if it does not exist. The result is as new as the connected server knows it, and comes
-     * from the cache if that is certain.
+     * Returns a znode, or empty if it does not exist. The result is as recent as the connected server's state, and is
+     * served from the cache if the cached entry is known to be current.
      */
-    public Optional<CachedNode> get(String path) throws InterruptedException {
-        return source.await(getAsync(path));
+    public Optional<CachedNode> get(String path) {
+        return source.await(path, getAsync(path));
     }
 
-    /** Returns a znode, as {@link #get(String)} does, without waiting. */
+    /** Asynchronous version of {@link #get(String)}. */
     @CheckReturnValue
     public CompletableFuture<Optional<CachedNode>> getAsync(String path) {
-        if (!isInside(path)) {
+        if (!isInside(Arguments.anyPath(path))) {
             throw new IllegalArgumentException("'" + path + "' is not below the cache's root " + root);
         }
         start();
@@ -153,19 +172,20 @@ public final class NearCache implements AutoCloseable {
         if (entry != null && now.live() && entry.epoch() == now.epoch()) {
             return CompletableFuture.completedFuture(nodeOf(path, entry));
         }
-        return source.forUser(entry != null && entry.stat() != null ? confirm(path, entry, now) : load(path, now));
+        return source.forUser(load(path, now));
     }
 
     /**
-     * Returns a znode as the cache knows it, however old, without a request. The result is empty if the cache has no
-     * entry, or if the znode did not exist.
+     * Returns the cached znode, however stale, without sending a request. The result is empty if the cache has no entry
+     * or the znode did not exist.
      */
     public Optional<CachedNode> getStale(String path) {
+        Arguments.anyPath(path);
         Entry entry = entries.getIfPresent(path);
         return entry == null ? Optional.empty() : nodeOf(path, entry);
     }
 
-    /** Returns how current the results of {@link #getStale(String)} are. */
+    /** Returns how up to date the results of {@link #getStale(String)} are. */
     public Freshness freshness() {
         return freshness;
     }
@@ -197,7 +217,7 @@ public final class NearCache implements AutoCloseable {
             if (change.opensNewSession() || watch == null) {
                 renewWatch();
             } else {
-                // The client registers the watch again before all other requests on this connection.
+                // Same session: the client restores the watch before it sends any other request on this connection.
                 becomeLive();
             }
         } else if (now != ConnectionState.CONNECTING) {
@@ -232,7 +252,8 @@ public final class NearCache implements AutoCloseable {
             if (error == null) {
                 becomeLive();
             } else {
-                // If the connection breaks, the next one causes another attempt. If it continues, only this timer does.
+                failures.failed("cannot watch a subtree; nothing is cached until a retry succeeds", error);
+                // Schedule a retry of the watch. A reconnection would also trigger one, but the connection may stay up.
                 source.later(this::renewMissingWatch);
             }
         }
@@ -249,63 +270,44 @@ public final class NearCache implements AutoCloseable {
         freshness = new Freshness(Freshness.Level.LIVE, Instant.now(), source.lastZxid());
     }
 
+    private void credentialsAdded() {
+        if (trust.live()) {
+            becomeLive(); // start a new epoch: the server sent no events for znodes that were unreadable
+        }
+    }
+
     private void onEvent(WatchedEvent event) {
+        events.incrementAndGet();
         entries.invalidate(event.path());
     }
 
     private CompletableFuture<Optional<CachedNode>> load(String path, Trust asked) {
         CompletableFuture<Optional<CachedNode>> result = new CompletableFuture<>();
+        long eventsBefore = events.get();
+        AtomicBoolean attached = new AtomicBoolean();
         source.getDataAsync(path).whenComplete((node, error) -> {
             if (error == null || error instanceof NoNodeException) {
-                result.complete(nodeOf(path, keep(path, entryOf(node, asked))));
-            } else {
-                result.completeExceptionally(error);
-            }
-        });
-        return result;
-    }
-
-    /** Checks an entry from before a disconnection: whether the znode is still the same and has the same data. */
-    private CompletableFuture<Optional<CachedNode>> confirm(String path, Entry old, Trust asked) {
-        CompletableFuture<Optional<CachedNode>> result = new CompletableFuture<>();
-        Stat known = Objects.requireNonNull(old.stat());
-        source.existsAsync(path).whenComplete((stat, error) -> {
-            if (error != null) {
-                result.completeExceptionally(error);
-            } else if (stat.isPresent()
-                    && stat.get().czxid() == known.czxid()
-                    && stat.get().mzxid() == known.mzxid()) {
-                result.complete(nodeOf(path, keep(path, new Entry(stat.get(), old.data(), asked.epoch()))));
-            } else {
-                load(path, asked).whenComplete((node, failure) -> {
-                    if (failure == null) {
-                        result.complete(node);
-                    } else {
-                        result.completeExceptionally(failure);
-                    }
+                Entry read = entryOf(node, asked);
+                // Replies and events are normally handled in server order. But if the reply arrived before this
+                // callback was attached, it is handled on the calling thread, possibly after the event that should have
+                // invalidated it. In that case, cache it only if no event has arrived in between.
+                entries.asMap().compute(path, (unused, former) -> {
+                    boolean inOrder = attached.get() || events.get() == eventsBefore;
+                    return inOrder && isCurrent(read) ? read : former;
                 });
+                result.complete(nodeOf(path, read));
+            } else {
+                result.completeExceptionally(error);
             }
         });
+        attached.set(true);
         return result;
     }
 
-    /**
-     * Stores the result of a read, if it is still valid. Replies and events arrive in the order of the server. So an
-     * event never removes an entry before the older reply has stored it. The cache does not keep a reply of an earlier
-     * epoch, since it may have missed events since then.
-     */
-    private Entry keep(String path, Entry read) {
+    /** Returns whether the cache is certain to have seen every event since it requested this entry. */
+    private boolean isCurrent(Entry entry) {
         Trust now = trust;
-        if (now.live() && now.epoch() == read.epoch()) {
-            entries.asMap().merge(path, read, (former, newer) -> isOlder(newer, former) ? former : newer);
-        }
-        return read;
-    }
-
-    private static boolean isOlder(Entry entry, Entry than) {
-        Stat stat = entry.stat();
-        Stat other = than.stat();
-        return stat != null && other != null && stat.mzxid() < other.mzxid();
+        return now.live() && now.epoch() == entry.epoch();
     }
 
     private static Entry entryOf(@Nullable NodeData node, Trust asked) {
@@ -328,51 +330,53 @@ public final class NearCache implements AutoCloseable {
                 || (path.startsWith(root) && path.charAt(root.length()) == '/');
     }
 
-    /** @param client the view for the library */
-    private record ClientSource(BatonClient client) implements Source {
+    private record ClientSource(RecipeContext context) implements Source {
         @Override
         public CompletableFuture<NodeData> getDataAsync(String path) {
-            return client.getDataAsync(path);
+            return context.client().getDataAsync(path);
         }
 
         @Override
-        public CompletableFuture<Optional<Stat>> existsAsync(String path) {
-            return client.existsAsync(path);
+        public ListenerRegistration addAuthListener(Runnable listener) {
+            return context.addAuthListener(listener);
         }
 
         @Override
         public CompletableFuture<ListenerRegistration> watchBelowAsync(String path, Watcher watcher) {
-            return client.addWatchAsync(path, AddWatchMode.PERSISTENT_RECURSIVE, watcher);
+            return context.client().addWatchAsync(path, AddWatchMode.PERSISTENT_RECURSIVE, watcher);
         }
 
         @Override
         public ListenerRegistration addStateListener(ConnectionStateListener listener) {
-            return ClientHooks.addListener(client, listener);
+            return context.addStateListener(listener);
         }
 
         @Override
         public boolean isConnected() {
-            return client.state().isConnected();
+            return context.client().state().isConnected();
         }
 
         @Override
         public long lastZxid() {
-            return client.lastZxid();
+            return context.client().lastZxid();
         }
 
         @Override
-        public <T> T await(CompletableFuture<T> future) throws InterruptedException {
-            return ClientHooks.await(client, future);
+        public <T> T await(String path, CompletableFuture<T> future) {
+            // A cache hit does not block, so it is returned even to a callback or an interrupted thread.
+            return future.isDone() && !future.isCompletedExceptionally()
+                    ? future.join()
+                    : context.awaitRead("getData", path, () -> future);
         }
 
         @Override
         public <T> CompletableFuture<T> forUser(CompletableFuture<T> result) {
-            return CallbackFuture.of(result, task -> ClientHooks.runCallback(client, task), unused -> {});
+            return context.observe(result);
         }
 
         @Override
         public void later(Runnable what) {
-            ClientHooks.runOnEventLoop(client, what, ExponentialBackoff.randomised(RETRY));
+            context.schedule(ExponentialBackoff.randomised(RETRY), what);
         }
     }
 }

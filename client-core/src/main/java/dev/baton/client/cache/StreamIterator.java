@@ -1,7 +1,8 @@
 package dev.baton.client.cache;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.stream.StreamItem;
 import java.time.Duration;
 import java.util.NoSuchElementException;
@@ -11,7 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a {@link WatchStream} on one thread, which waits for the items. */
+/** A blocking iterator over a {@link WatchStream}, for use by a single thread. */
 public final class StreamIterator implements AutoCloseable, Flow.Subscriber<StreamItem> {
     private static final int AHEAD = 64;
     private static final StreamItem END = new StreamItem.Resynced(-1, -1);
@@ -20,6 +21,7 @@ public final class StreamIterator implements AutoCloseable, Flow.Subscriber<Stre
     private final LinkedBlockingQueue<StreamItem> items = new LinkedBlockingQueue<>();
     private volatile Flow.@Nullable Subscription subscription;
     private volatile boolean closed;
+    private volatile @Nullable Throwable failure;
 
     StreamIterator(BatonClient client) {
         this.client = client;
@@ -28,18 +30,21 @@ public final class StreamIterator implements AutoCloseable, Flow.Subscriber<Stre
     /**
      * Returns the next item, or empty if none arrives before the timeout.
      *
-     * @throws NoSuchElementException after the end of the stream
-     * @throws IllegalStateException on the client's callback thread
+     * @throws NoSuchElementException if the stream has ended; if it failed, the failure is the cause
+     * @throws IllegalStateException if called on the client's callback thread
      */
     public Optional<StreamItem> next(Duration timeout) throws InterruptedException {
-        if (ClientHooks.isCallbackThread(client)) {
+        Arguments.notNegative("timeout", timeout);
+        if (RecipeContext.of(client).isCallbackThread()) {
             throw new IllegalStateException(
-                    "next() waits for changes on the client's callback thread, which passes them on");
+                    "next() cannot be called on the client's callback thread, which delivers the changes that it"
+                            + " waits for");
         }
         StreamItem item = items.poll(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
         if (item == END) {
             items.add(END);
-            throw new NoSuchElementException("the stream has ended");
+            throw new NoSuchElementException(
+                    failure == null ? "the stream has ended" : "the stream has failed", failure);
         }
         Flow.Subscription source = subscription;
         if (item != null && source != null) {
@@ -65,6 +70,7 @@ public final class StreamIterator implements AutoCloseable, Flow.Subscriber<Stre
 
     @Override
     public void onError(Throwable error) {
+        failure = error;
         items.add(END);
     }
 
@@ -73,7 +79,7 @@ public final class StreamIterator implements AutoCloseable, Flow.Subscriber<Stre
         items.add(END);
     }
 
-    /** Ends the subscription. */
+    /** Cancels the subscription. */
     @Override
     public void close() {
         closed = true;

@@ -3,7 +3,9 @@ package dev.baton.client.cache;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
+import dev.baton.client.error.NoAuthException;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.mirror.TreeMirrorDriver;
 import dev.baton.client.stream.Freshness;
@@ -13,17 +15,26 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 
 /**
- * A copy of a subtree in memory, which follows the changes in the ensemble. A read sends no request and returns the
- * known state, however old: see {@link #freshness()}. Thread-safe.
+ * An in-memory copy of a subtree that is kept up to date with the ensemble. Reads send no request and return the last
+ * known state, however stale; see {@link #freshness()}. This class is thread-safe.
  *
- * <p>Listeners run on the client's callback thread, in the order of the changes. When a listener receives a change, the
- * cache already shows it, or a later state.
+ * <p>Listeners run on the client's callback thread, in the order of the changes. By the time a listener is notified of
+ * a change, the cache already reflects that change or a later one.
+ *
+ * <p>If the ensemble is restored or rebuilt, the cache shows the ensemble's data once it is live again, even if that
+ * data is older.
+ *
+ * <p>If the client is not permitted to read the root, the cache does not become live and keeps retrying. Other
+ * unreadable znodes are omitted and listed in {@link #unreadable()}. The cache retries them after
+ * {@link BatonClient#addAuth} and after every reconnection. Servers send no event when an ACL changes or an unreadable
+ * znode is created, so those are also the only times the cache notices such changes.
  */
 public final class TreeCache implements AutoCloseable {
     private static final Logger LOG = SafeLogger.of(TreeCache.class);
@@ -36,21 +47,22 @@ public final class TreeCache implements AutoCloseable {
         driver = TreeMirrorDriver.ofSubtree(client, root, withData);
     }
 
-    /** Returns a cache of a znode and all its descendants. Sends no request. */
+    /** Creates a cache of a znode and all its descendants. Sends no request. */
     @CheckReturnValue
     public static TreeCache on(BatonClient client, String root) {
         return new TreeCache(client, root, true);
     }
 
-    /** Returns a cache as {@link #on} does, which keeps stats but no data. */
+    /** Creates a cache like {@link #on}, but one that stores only stats and no data. */
     @CheckReturnValue
     public static TreeCache withoutData(BatonClient client, String root) {
         return new TreeCache(client, root, false);
     }
 
     /**
-     * Reads the znodes in the background, and follows them until {@link #close}. Returns at once. The first read, wait or
-     * listener starts the cache, too. A second call does nothing.
+     * Starts loading the subtree in the background and keeps it up to date until {@link #close} is called. Returns
+     * immediately. The cache also starts when it is first read, awaited or given a listener. Calling this method again
+     * has no effect.
      */
     public TreeCache start() {
         driver.start();
@@ -58,8 +70,9 @@ public final class TreeCache implements AutoCloseable {
     }
 
     /**
-     * Returns a future that completes when the cache is complete for the first time. It is cancelled if the cache is
-     * closed before.
+     * Returns a future that completes when the initial load has finished. The future is cancelled if the cache is
+     * closed first. It fails with {@link NoAuthException} if the client is not permitted to read the root; call this
+     * method again after adding credentials.
      */
     @CheckReturnValue
     public CompletableFuture<Void> ready() {
@@ -69,26 +82,45 @@ public final class TreeCache implements AutoCloseable {
     /**
      * Waits for {@link #ready()}.
      *
-     * @return whether the cache was complete in time
-     * @throws IllegalStateException on the client's callback thread, which must not wait for the client
+     * @return whether the initial load finished within the timeout
+     * @throws NoAuthException if the client is not permitted to read the root
+     * @throws IllegalStateException if called on the client's callback thread, which must not block
      */
     public boolean awaitReady(Duration timeout) throws InterruptedException {
         return driver.awaitReady(timeout);
     }
 
-    /** Returns how current the cache is. */
+    /** Returns how up to date the cache is. */
     public Freshness freshness() {
         return driver.freshness();
     }
 
-    /** Returns a znode. The result is empty if the znode does not exist, or if the cache is not complete yet. */
+    /**
+     * Returns the paths that the client was not permitted to read, sorted. These znodes and their descendants are
+     * missing from the cache.
+     */
+    public List<String> unreadable() {
+        return driver.denied();
+    }
+
+    /**
+     * Returns a znode, or empty if it does not exist or the initial load has not finished.
+     *
+     * @throws NoAuthException if the znode is missing because it or an ancestor is {@linkplain #unreadable unreadable}
+     */
     public Optional<CachedNode> get(String path) {
+        driver.requireReadable(Arguments.anyPath(path));
         NodeData node = driver.node(path);
         return node == null ? Optional.empty() : Optional.of(new CachedNode(path, node.stat(), node.data()));
     }
 
-    /** Returns the names of a znode's children, sorted. The list is empty if the cache is not complete yet. */
+    /**
+     * Returns the names of a znode's readable children, sorted. The list is empty until the initial load has finished.
+     *
+     * @throws NoAuthException in the same cases as {@link #get}
+     */
     public List<String> children(String path) {
+        driver.requireReadable(Arguments.anyPath(path));
         List<String> names = driver.look(mirror -> {
             List<String> found = new ArrayList<>();
             for (String child : mirror.children(path)) {
@@ -99,8 +131,13 @@ public final class TreeCache implements AutoCloseable {
         return names == null ? List.of() : names;
     }
 
-    /** Returns a copy of all znodes by their paths. The map is empty if the cache is not complete yet. */
+    /**
+     * Returns a copy of all readable znodes, keyed by path. The map is empty until the initial load has finished.
+     *
+     * @throws NoAuthException if the cache is empty because the client is not permitted to read the root
+     */
     public NavigableMap<String, CachedNode> snapshot() {
+        driver.requireReadable(root);
         NavigableMap<String, CachedNode> all = new TreeMap<>();
         driver.look(mirror -> {
             mirror.nodes().forEach((path, node) -> all.put(path, new CachedNode(path, node.stat(), node.data())));
@@ -110,11 +147,11 @@ public final class TreeCache implements AutoCloseable {
     }
 
     /**
-     * Adds a listener that receives the current state first: a change of type {@code PRESENT} for each znode, and then
-     * {@link TreeCacheListener#onResynced}. Then it receives each change, in order. This begins when the cache is
-     * complete.
+     * Adds a listener. Once the cache is loaded, the listener receives the current state as one {@code PRESENT} change
+     * per znode, followed by {@link TreeCacheListener#onResynced}. After that it receives every change, in order.
      */
     public ListenerRegistration addListener(TreeCacheListener listener) {
+        Objects.requireNonNull(listener, "listener");
         return driver.addListener(new TreeMirrorDriver.Listener() {
             @Override
             public void begin(List<StreamItem> state) {
@@ -141,12 +178,12 @@ public final class TreeCache implements AutoCloseable {
 
             @Override
             public void ended() {
-                // the listener receives no further call
+                // the listener is not called again
             }
         });
     }
 
-    /** Removes the watch and the listeners. The known state can still be read. */
+    /** Removes the watch and the listeners. The last known state remains readable. */
     @Override
     public void close() {
         driver.close();

@@ -3,17 +3,17 @@ package dev.baton.client.cache;
 import dev.baton.client.stream.StreamItem;
 
 /**
- * Receives the current state of a {@link TreeCache} first, and then each change, in order. The calls come one at a
- * time, on the client's callback thread. The client logs exceptions of the listener.
+ * A listener that receives the current state of a {@link TreeCache} and then every change, in order. Its methods are
+ * called one at a time on the client's callback thread. Exceptions that they throw are logged.
  */
 @FunctionalInterface
 public interface TreeCacheListener {
-    /** Receives a change of a znode. The state at the start arrives as changes of the type {@code PRESENT}. */
+    /** Called when a znode changes. The initial state is delivered as changes of type {@code PRESENT}. */
     void onChange(StreamItem.Change change);
 
-    /** The cache may have missed changes of a znode. Other changes report its current state. */
+    /** Called when the cache may have missed changes to a znode. Its current state is reported by separate changes. */
     default void onGap(StreamItem.Gap gap) {}
 
-    /** The cache is complete: at the start, or again after a disconnection. */
+    /** Called when the cache is up to date: after the initial load, and again after each disconnection. */
     default void onResynced(StreamItem.Resynced resynced) {}
 }

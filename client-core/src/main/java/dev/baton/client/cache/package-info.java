@@ -1,15 +1,16 @@
 /**
- * Copies of a part of the data tree, and the stream of its changes.
+ * Local caches of a part of the data tree, and a stream of its changes.
  *
  * <ul>
  *   <li>{@link dev.baton.client.cache.TreeCache} keeps a whole subtree in memory.
- *   <li>{@link dev.baton.client.cache.NearCache} keeps the znodes that were read, with a maximum size.
- *   <li>{@link dev.baton.client.cache.WatchStream} reports each change of a subtree, and where it may have missed
+ *   <li>{@link dev.baton.client.cache.NearCache} keeps the znodes that have been read, up to a size limit.
+ *   <li>{@link dev.baton.client.cache.WatchStream} reports every change to a subtree, and where it may have missed
  *       changes.
  * </ul>
  *
- * <p>Each uses one recursive watch on its root. A copy never returns an older state of a znode than before. Its
- * {@code freshness()} says how current it is. Znodes that the client may not read are left out.
+ * <p>Each uses a single recursive watch on its root. A cache never goes back to an older state of a znode, unless the
+ * ensemble itself is restored or rebuilt. {@code freshness()} tells how up to date it is. Znodes that the client is not
+ * permitted to read are omitted.
  */
 @NullMarked
 package dev.baton.client.cache;

@@ -1,12 +1,15 @@
 package dev.baton.client.error;
 
-/** Says whether a failed request has changed data. */
+/** Indicates whether a failed request changed any data. */
 public enum Applied {
-    /** The request has changed nothing. This is also the value for reads. */
+    /**
+     * The request changed nothing. Failed reads always have this value. A call that works in several transactions, such
+     * as a recursive delete or a queue's {@code putAll}, keeps the changes of the transactions before the failed one.
+     */
     NO,
     /**
-     * The request may have changed data. Read the data before you repeat the request, or use a form that can be
-     * repeated: with a version, or with protection.
+     * The request may have changed data. Read the data before you retry, or make the request safe to retry with an
+     * expected version or with protection.
      */
     UNKNOWN
 }

@@ -3,8 +3,8 @@ package dev.baton.client.error;
 import java.io.Serial;
 
 /**
- * The server refused the client's credentials. The client does not connect again: create a new client with correct
- * credentials.
+ * Thrown when the server rejects the client's credentials. The client does not reconnect; create a new client with
+ * valid credentials.
  */
 public final class AuthFailedException extends BatonException {
     @Serial
@@ -12,8 +12,8 @@ public final class AuthFailedException extends BatonException {
 
     public AuthFailedException(ErrorContext context, Applied applied, String scheme) {
         super(
-                context + ": the server refused the credentials of scheme '" + scheme
-                        + "'; correct them and make a new client",
+                context + ": the server rejected the credentials for scheme '" + scheme
+                        + "'; correct them and create a new client",
                 context,
                 applied,
                 null);

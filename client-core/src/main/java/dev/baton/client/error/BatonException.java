@@ -4,10 +4,11 @@ import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to the ensemble failed. Blocking methods throw this exception, and futures fail with it directly.
+ * The base class of exceptions for failed requests. Blocking methods throw it, and futures fail with it directly,
+ * without a wrapper.
  *
- * <p>The client creates it on an internal thread, without a stack trace. A blocking method adds the stack trace of the
- * caller.
+ * <p>The client creates the exception on an internal thread, without a stack trace. Blocking methods fill in the
+ * caller's stack trace.
  */
 public abstract sealed class BatonException extends RuntimeException
         permits ServerErrorException,
@@ -15,6 +16,7 @@ public abstract sealed class BatonException extends RuntimeException
                 SessionExpiredException,
                 AuthFailedException,
                 ClientClosedException,
+                RequestInterruptedException,
                 OverloadedException,
                 RequestTooLargeException,
                 ResponseTooLargeException,
@@ -41,12 +43,12 @@ public abstract sealed class BatonException extends RuntimeException
     }
 
     /**
-     * Returns whether the same request can succeed later without another change. If {@link #applied()} is
-     * {@code UNKNOWN} as well, the request may take effect twice.
+     * Returns whether retrying the same request can succeed without any other change. If {@link #applied()} is
+     * {@code UNKNOWN}, a retry may apply the request twice.
      */
     public abstract boolean retryable();
 
-    /** Returns the path of the request as the caller gave it, or null if the request has none. */
+    /** Returns the request's path as the caller specified it, or null if the request has none. */
     public final @Nullable String path() {
         return context.path();
     }
@@ -57,34 +59,31 @@ public abstract sealed class BatonException extends RuntimeException
     }
 
     /**
-     * Returns the last zxid that the client had seen. For a write that the server refused, this is the zxid of the
-     * refusal.
+     * Returns the last zxid that the client had seen. For a write that the server rejected, this is the zxid of the
+     * rejection.
      */
     public final long zxid() {
         return context.zxid();
     }
 
-    /** Returns the circumstances of the failure, or null if the request never reached a session. */
+    /** Returns details about the connection and session, or null if the request never reached a session. */
     public final @Nullable RequestDiagnostics diagnostics() {
         return context.diagnostics();
     }
 
-    /** Returns the number of the error, its likely cause and a remedy. */
+    /** Returns the error's id, likely cause and remedy. */
     public final ErrorAdvice advice() {
         return ErrorAdvice.of(this);
     }
 
-    /** Returns what happened, followed by the number of the error and the circumstances. */
+    /** Returns what happened, followed by the error id and the diagnostics. */
     @Override
     public final String getMessage() {
         RequestDiagnostics diagnostics = context.diagnostics();
         return super.getMessage() + " [" + advice().id() + (diagnostics == null ? "" : " " + diagnostics) + "]";
     }
 
-    /**
-     * Does nothing in the constructor, since the exception has no stack trace at first. Later calls add the stack
-     * trace.
-     */
+    /** Fills in the stack trace, except when called from the constructor: the exception starts out without one. */
     @Override
     @SuppressWarnings(
             "UnsynchronizedOverridesSynchronized") // the method of the superclass synchronizes where this is necessary

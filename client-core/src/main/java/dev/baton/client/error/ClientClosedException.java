@@ -2,7 +2,7 @@ package dev.baton.client.error;
 
 import java.io.Serial;
 
-/** The client was closed before the reply arrived. */
+/** Thrown when the client is closed before the reply arrives. */
 public final class ClientClosedException extends BatonException {
     @Serial
     private static final long serialVersionUID = 1L;

@@ -2,7 +2,7 @@ package dev.baton.client.error;
 
 import java.io.Serial;
 
-/** The time was up: before the reply to a request arrived, or before a wait for other clients had its result. */
+/** Thrown when a request times out before its reply arrives, or when a wait for other clients times out. */
 public non-sealed class DeadlineExceededException extends BatonException {
     @Serial
     private static final long serialVersionUID = 1L;
@@ -19,7 +19,7 @@ public non-sealed class DeadlineExceededException extends BatonException {
         this.sent = sent;
     }
 
-    /** Creates an exception for a wait, which has changed nothing. */
+    /** Creates an exception for a wait that timed out without changing anything. */
     public DeadlineExceededException(ErrorContext context, String message) {
         super(context + ": " + message, context, Applied.NO, null);
         this.sent = false;
@@ -30,7 +30,7 @@ public non-sealed class DeadlineExceededException extends BatonException {
         return true;
     }
 
-    /** Returns whether the client has sent the request. If not, the request has changed nothing. */
+    /** Returns whether the request was sent. A request that was not sent changed nothing. */
     public final boolean sent() {
         return sent;
     }

@@ -3,10 +3,10 @@ package dev.baton.client.error;
 import dev.baton.data.ErrorCode;
 
 /**
- * The likely cause of an error and a remedy. The page {@code docs/errors.md} lists them all.
+ * The likely cause of an error and how to fix it. {@code docs/errors.md} lists all errors.
  *
- * @param id the number of the error, {@code BTN-} and four digits, which never changes; for an error code of the
- *     server, 2000 plus the code
+ * @param id the stable error id, {@code BTN-} followed by four digits; for a server error, the number is 2000 plus the
+ *     absolute value of the error code
  * @param likelyCause the likely cause, in one sentence
  * @param remedy the remedy, in one sentence
  */
@@ -17,18 +17,19 @@ public record ErrorAdvice(String id, String likelyCause, String remedy) {
         return error instanceof ServerErrorException refused ? ofCode(refused.code()) : ofKind(error.getClass());
     }
 
-    /** Returns the advice for an error that is not a reply of the server. */
+    /** Returns the advice for an error that the client raises itself. */
     static ErrorAdvice ofKind(Class<? extends BatonException> kind) {
         if (kind == OutcomeUnknownException.class) {
             return row(
                     1001,
-                    "the connection broke after the request was sent",
-                    "read the data to find out; with a version or protection, the request can be repeated");
+                    "the connection was lost after the request was sent",
+                    "read the data to find out; an expected version or a protected create makes a retry safe");
         } else if (kind == SessionExpiredException.class) {
             return row(
                     1002,
-                    "the client reached no server for the session timeout, or this process was paused for as long",
-                    "wait for CONNECTED and create ephemeral znodes and watches again; see client.diagnostics()");
+                    "the client could not reach a server within the session timeout, or this process was paused for"
+                            + " that long",
+                    "wait for CONNECTED, then recreate ephemeral znodes and watches; see client.diagnostics()");
         } else if (kind == AuthFailedException.class) {
             return row(
                     1003,
@@ -38,7 +39,7 @@ public record ErrorAdvice(String id, String likelyCause, String remedy) {
             return row(
                     1004,
                     "the application closed the client before the reply arrived",
-                    "close the client after all code that uses it has ended");
+                    "close the client only after all code that uses it has finished");
         } else if (kind == OverloadedException.class) {
             return row(
                     1005,
@@ -57,18 +58,23 @@ public record ErrorAdvice(String id, String likelyCause, String remedy) {
         } else if (kind == DeadlineExceededException.class) {
             return row(
                     1008,
-                    "the client has no connection, the server is too slow, or a wait for other clients has timed out",
+                    "the client is disconnected, the server is too slow, or a wait for other clients timed out",
                     "see client.diagnostics(); if the request was sent, its outcome is unknown");
         } else if (kind == ProtocolViolationException.class) {
             return row(
                     1009,
-                    "the port does not belong to a server of this protocol, or a proxy changes the data",
+                    "the port is not a ZooKeeper client port, or a proxy is modifying the data",
                     "check host, port and TLS on both sides");
+        } else if (kind == RequestInterruptedException.class) {
+            return row(
+                    1010,
+                    "the thread was interrupted, for example because its lock was lost or the application is shutting down",
+                    "let the thread stop; applied() tells whether the change may have been applied");
         }
         return row(3000, "see the message", "see the message");
     }
 
-    /** Returns the advice for an error code of the server. */
+    /** Returns the advice for a server error code. */
     static ErrorAdvice ofCode(ErrorCode code) {
         int number = SERVER_IDS + Math.abs(code.code());
         return switch (code) {
@@ -80,21 +86,22 @@ public record ErrorAdvice(String id, String likelyCause, String remedy) {
             case NODE_EXISTS ->
                 row(
                         number,
-                        "another client has created the znode",
+                        "another client has already created the znode",
                         "read it, or replace its data with CreateOptions.DEFAULT.withOverwrite()");
             case BAD_VERSION ->
-                row(number, "another client has changed the znode since it was read", "read it again and decide anew");
+                row(number, "another client has changed the znode since it was read", "read it again before you retry");
             case NOT_EMPTY ->
                 row(number, "the znode has children", "delete them first, or use DeleteOptions.DEFAULT.withChildren()");
             case NO_AUTH ->
                 row(
                         number,
-                        "the ACL of the znode does not permit this to the client",
+                        "the znode's ACL does not give this client the required permission",
                         "add credentials with client.addAuth, or change the ACL");
             case INVALID_ACL ->
                 row(
                         number,
-                        "the ACL has an unknown scheme, or the scheme auth without credentials",
+                        "the ACL has an unknown scheme, or uses the auth scheme although the client has not"
+                                + " authenticated",
                         "check the scheme and the id, or call client.addAuth first");
             case NO_CHILDREN_FOR_EPHEMERALS ->
                 row(
@@ -104,21 +111,25 @@ public record ErrorAdvice(String id, String likelyCause, String remedy) {
             case UNIMPLEMENTED ->
                 row(
                         number,
-                        "the server is too old, or znodes with a TTL are disabled (extendedTypesEnabled)",
-                        "enable them on all servers");
+                        "the server is too old, or TTL znodes are disabled (extendedTypesEnabled)",
+                        "upgrade the servers, or enable TTL znodes on all of them");
             case NO_WATCHER ->
-                row(number, "the watch has ended or was removed", "nothing, if the watch was to be removed");
-            case NOT_READ_ONLY ->
-                row(number, "the server has lost its quorum", "wait for CONNECTED and repeat the request");
+                row(number, "the watch has already fired or was removed", "nothing, if you wanted to remove the watch");
+            case NOT_READ_ONLY -> row(number, "the server has lost its quorum", "wait for CONNECTED, then retry");
             case SESSION_CLOSED_REQUIRE_SASL_AUTH ->
                 row(
                         number,
                         "the server requires authentication before the first request",
-                        "give the client credentials with ClientOptions.withSasl or withAuth");
-            case QUOTA_EXCEEDED -> row(number, "a quota of the subtree is reached", "delete data, or raise the quota");
-            case THROTTLED_OP -> row(number, "the server is overloaded", "repeat the request later, with pauses");
-            case BAD_ARGUMENTS -> row(number, "the server does not accept a path or a value", "correct the request");
-            default -> row(number, "see the error code", "see the log of the server at this time, for this session");
+                        "configure credentials with ClientOptions.withSasl or withAuth");
+            case QUOTA_EXCEEDED ->
+                row(
+                        number,
+                        "the subtree's quota or a server memory limit has been reached",
+                        "delete data, or raise the quota or the server's heap");
+            case THROTTLED_OP -> row(number, "the server is overloaded", "retry later, with backoff");
+            case BAD_ARGUMENTS ->
+                row(number, "the server rejected a path or a value as invalid", "correct the request");
+            default -> row(number, "see the error code", "look for this session in the server log");
         };
     }
 

@@ -4,12 +4,12 @@ import java.io.Serializable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request that an error belongs to.
+ * Describes the request that failed.
  *
  * @param operation the operation, for example {@code setData}
- * @param path the path as the caller gave it, or null
- * @param zxid the last zxid that the client had seen; for a write that the server refused, the zxid of the refusal
- * @param diagnostics the circumstances, or null if they are not known
+ * @param path the path as the caller specified it, or null
+ * @param zxid the last zxid that the client had seen; for a write that the server rejected, the zxid of the rejection
+ * @param diagnostics details about the connection and session, or null if they are unknown
  */
 public record ErrorContext(
         String operation,

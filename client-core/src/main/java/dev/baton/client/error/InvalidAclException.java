@@ -3,7 +3,7 @@ package dev.baton.client.error;
 import dev.baton.data.ErrorCode;
 import java.io.Serial;
 
-/** The ACL is empty, has an unknown scheme, or refers to credentials that the client does not have. */
+/** Thrown when an ACL is empty, uses an unknown scheme, or refers to credentials that the client does not have. */
 public final class InvalidAclException extends ServerErrorException {
     @Serial
     private static final long serialVersionUID = 1L;

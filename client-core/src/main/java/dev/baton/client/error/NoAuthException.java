@@ -3,7 +3,7 @@ package dev.baton.client.error;
 import dev.baton.data.ErrorCode;
 import java.io.Serial;
 
-/** The ACL of the znode does not permit this operation to the client. */
+/** Thrown when a znode's ACL does not grant the client permission for the operation. */
 public final class NoAuthException extends ServerErrorException {
     @Serial
     private static final long serialVersionUID = 1L;
@@ -11,7 +11,7 @@ public final class NoAuthException extends ServerErrorException {
     NoAuthException(ErrorContext context, int opIndex) {
         super(
                 ErrorCode.NO_AUTH,
-                "the ACL does not permit this to the client; add credentials with addAuth, or change the ACL",
+                "permission denied by the ACL; add credentials with addAuth, or change the ACL",
                 context,
                 opIndex);
     }

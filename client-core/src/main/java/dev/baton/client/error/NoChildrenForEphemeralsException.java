@@ -3,7 +3,7 @@ package dev.baton.client.error;
 import dev.baton.data.ErrorCode;
 import java.io.Serial;
 
-/** The parent is an ephemeral znode, which cannot have children. */
+/** Thrown on an attempt to create a child of an ephemeral znode, which cannot have children. */
 public final class NoChildrenForEphemeralsException extends ServerErrorException {
     @Serial
     private static final long serialVersionUID = 1L;

@@ -3,7 +3,7 @@ package dev.baton.client.error;
 import dev.baton.data.ErrorCode;
 import java.io.Serial;
 
-/** The znode does not exist. For a creation, the parent does not exist. */
+/** Thrown when a znode does not exist or, for a create, when its parent does not exist. */
 public final class NoNodeException extends ServerErrorException {
     @Serial
     private static final long serialVersionUID = 1L;
@@ -17,7 +17,8 @@ public final class NoNodeException extends ServerErrorException {
             return "the parent of the znode does not exist; use CreateOptions.DEFAULT.withParents()";
         }
         return operation.equals("multi")
-                ? "the znode does not exist, or the parent of a new one. If it is the fence of a lock, the lock is lost"
+                ? "the znode, or the parent of a new znode, does not exist. If this operation is a lock's fence,"
+                        + " the lock is lost"
                 : "the znode does not exist";
     }
 }

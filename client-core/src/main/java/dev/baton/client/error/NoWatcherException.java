@@ -3,7 +3,7 @@ package dev.baton.client.error;
 import dev.baton.data.ErrorCode;
 import java.io.Serial;
 
-/** The watch to remove does not exist. */
+/** Thrown on an attempt to remove a watch that does not exist. */
 public final class NoWatcherException extends ServerErrorException {
     @Serial
     private static final long serialVersionUID = 1L;

@@ -3,7 +3,7 @@ package dev.baton.client.error;
 import dev.baton.data.ErrorCode;
 import java.io.Serial;
 
-/** The znode to create already exists. */
+/** Thrown on an attempt to create a znode that already exists. */
 public final class NodeExistsException extends ServerErrorException {
     @Serial
     private static final long serialVersionUID = 1L;

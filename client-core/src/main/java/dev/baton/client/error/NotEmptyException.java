@@ -3,7 +3,7 @@ package dev.baton.client.error;
 import dev.baton.data.ErrorCode;
 import java.io.Serial;
 
-/** The znode to delete has children. */
+/** Thrown on an attempt to delete a znode that has children. */
 public final class NotEmptyException extends ServerErrorException {
     @Serial
     private static final long serialVersionUID = 1L;

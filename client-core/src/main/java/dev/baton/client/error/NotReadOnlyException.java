@@ -3,7 +3,7 @@ package dev.baton.client.error;
 import dev.baton.data.ErrorCode;
 import java.io.Serial;
 
-/** The client sent a write to a server that has lost its quorum. */
+/** Thrown when a write is sent to a read-only server, which has lost its quorum. */
 public final class NotReadOnlyException extends ServerErrorException {
     @Serial
     private static final long serialVersionUID = 1L;
@@ -11,7 +11,7 @@ public final class NotReadOnlyException extends ServerErrorException {
     NotReadOnlyException(ErrorContext context, int opIndex) {
         super(
                 ErrorCode.NOT_READ_ONLY,
-                "the server has lost its quorum and serves only reads; repeat the request when it has a quorum again",
+                "the server has lost its quorum and is read-only; retry when the client is CONNECTED again",
                 context,
                 opIndex);
     }

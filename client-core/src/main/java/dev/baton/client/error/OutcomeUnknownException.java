@@ -3,8 +3,9 @@ package dev.baton.client.error;
 import java.io.Serial;
 
 /**
- * The connection broke after the client had sent the request and before the reply arrived. The server may have executed
- * the request. Read the data to find out, or use a form that can be repeated: with a version, or with protection.
+ * Thrown when the connection is lost after a request was sent but before its reply arrived. The server may or may not
+ * have executed the request. Read the data to find out, or make the request safe to retry with an expected version or
+ * with protection.
  */
 public final class OutcomeUnknownException extends BatonException {
     @Serial
@@ -12,9 +13,9 @@ public final class OutcomeUnknownException extends BatonException {
 
     public OutcomeUnknownException(ErrorContext context, String why) {
         super(
-                context + ": the connection broke before the reply arrived (" + why
-                        + "); the server may have executed the request. Read the data to find out, or use a version"
-                        + " or protection, so that the request can be repeated",
+                context + ": the outcome is unknown (" + why
+                        + "); the server may have executed the request. Read the data to find out, or make a retry safe"
+                        + " with an expected version or a protected create",
                 context,
                 Applied.UNKNOWN,
                 null);

@@ -2,7 +2,7 @@ package dev.baton.client.error;
 
 import java.io.Serial;
 
-/** The client already has the maximum number of requests in flight. It did not send this request. */
+/** Thrown when the client already has the maximum number of requests in flight. The request was not sent. */
 public final class OverloadedException extends BatonException {
     @Serial
     private static final long serialVersionUID = 1L;

@@ -2,9 +2,7 @@ package dev.baton.client.error;
 
 import java.io.Serial;
 
-/**
- * The server sent a reply that does not follow the protocol. The client closes the connection and tries another server.
- */
+/** Thrown when a reply violates the protocol. The client closes the connection and tries another server. */
 public final class ProtocolViolationException extends BatonException {
     @Serial
     private static final long serialVersionUID = 1L;

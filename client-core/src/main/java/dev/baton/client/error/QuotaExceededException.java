@@ -3,7 +3,7 @@ package dev.baton.client.error;
 import dev.baton.data.ErrorCode;
 import java.io.Serial;
 
-/** The change would exceed a quota of the subtree. */
+/** Thrown when a change would exceed a subtree's quota or the server's memory limit for znodes. */
 public final class QuotaExceededException extends ServerErrorException {
     @Serial
     private static final long serialVersionUID = 1L;
@@ -11,7 +11,7 @@ public final class QuotaExceededException extends ServerErrorException {
     QuotaExceededException(ErrorContext context, int opIndex) {
         super(
                 ErrorCode.QUOTA_EXCEEDED,
-                "the quota of the subtree is reached; raise it or delete data",
+                "the subtree's quota or a server memory limit has been reached; raise it or delete data",
                 context,
                 opIndex);
     }

@@ -4,8 +4,8 @@ import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A recipe could not do what it was asked to do, even if no request failed. Recipes and other libraries extend this
- * class, so that a handler for {@link BatonException} catches all errors.
+ * Thrown when a recipe operation fails, possibly without any request having failed. Recipes and other libraries extend
+ * this class, so that catching {@link BatonException} covers all errors.
  */
 public abstract non-sealed class RecipeException extends BatonException {
     @Serial
@@ -14,10 +14,10 @@ public abstract non-sealed class RecipeException extends BatonException {
     /**
      * Creates an exception.
      *
-     * @param message what happened and what helps; the text of the context comes before it
-     * @param context the operation and the path of the recipe
+     * @param message what happened and what to do about it; it is prefixed with a description of the context
+     * @param context the recipe's operation and path
      * @param applied whether the call may have changed data
-     * @param cause the failed request, or null
+     * @param cause the failure of the underlying request, or null
      */
     protected RecipeException(String message, ErrorContext context, Applied applied, @Nullable Throwable cause) {
         super(context + ": " + message, context, applied, cause);

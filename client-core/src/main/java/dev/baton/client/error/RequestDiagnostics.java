@@ -4,14 +4,14 @@ import java.io.Serializable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The circumstances of a failed request.
+ * The state of the connection and session when a request failed.
  *
- * @param server the connected server, or the last one; null if the client has not reached a server yet
- * @param sessionId the session, or 0 if there was none
+ * @param server the current or most recent server, or null if the client has not reached one yet
+ * @param sessionId the session id, or 0 if there was no session
  * @param requestedTimeoutMillis the session timeout that the client requested
  * @param negotiatedTimeoutMillis the session timeout that the server granted, or 0 if there was no session
- * @param elapsedMillis the time since the call
- * @param sendCount how often the client has sent the request
+ * @param elapsedMillis the time since the call was made
+ * @param sendCount how many times the request was sent
  */
 public record RequestDiagnostics(
         @Nullable String server,

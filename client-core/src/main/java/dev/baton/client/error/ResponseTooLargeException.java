@@ -2,7 +2,7 @@ package dev.baton.client.error;
 
 import java.io.Serial;
 
-/** The reply is larger than the client's {@code maxFrameBytes}. The client skipped it and keeps the connection. */
+/** Thrown when a reply exceeds the client's {@code maxFrameBytes}. The client skips the reply and stays connected. */
 public final class ResponseTooLargeException extends BatonException {
     @Serial
     private static final long serialVersionUID = 1L;
@@ -12,8 +12,8 @@ public final class ResponseTooLargeException extends BatonException {
 
     public ResponseTooLargeException(ErrorContext context, Applied applied, long sizeBytes, int limitBytes) {
         super(
-                context + ": the reply takes " + sizeBytes + " bytes, the client's maximum is " + limitBytes
-                        + "; split the children or the data of the znode, or raise maxFrameBytes",
+                context + ": the reply is " + sizeBytes + " bytes, which exceeds the client's limit of " + limitBytes
+                        + "; split the znode's children or data, or raise maxFrameBytes",
                 context,
                 applied,
                 null);
@@ -26,12 +26,12 @@ public final class ResponseTooLargeException extends BatonException {
         return false;
     }
 
-    /** Returns the size of the reply. */
+    /** Returns the size of the reply in bytes. */
     public long sizeBytes() {
         return sizeBytes;
     }
 
-    /** Returns the maximum size. */
+    /** Returns the size limit in bytes. */
     public int limitBytes() {
         return limitBytes;
     }

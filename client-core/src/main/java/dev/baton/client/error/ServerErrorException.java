@@ -4,8 +4,8 @@ import dev.baton.data.ErrorCode;
 import java.io.Serial;
 
 /**
- * The server refused the request, which has changed nothing. The most frequent error codes have subclasses; see
- * {@link #code()} for the others.
+ * Thrown when the server rejects a request. The request changed nothing. The most common error codes have their own
+ * subclasses; use {@link #code()} to tell the others apart.
  */
 public sealed class ServerErrorException extends BatonException
         permits NoNodeException,
@@ -40,7 +40,7 @@ public sealed class ServerErrorException extends BatonException
         this.opIndex = opIndex;
     }
 
-    /** Returns the exception for an error code: of a subclass if the code has one. */
+    /** Returns the exception for an error code, using the specific subclass if there is one. */
     public static ServerErrorException of(ErrorCode code, ErrorContext context) {
         return of(code, context, NO_INDEX);
     }
@@ -72,7 +72,10 @@ public sealed class ServerErrorException extends BatonException
         return code;
     }
 
-    /** Returns the index of the operation that made a transaction fail, or {@link #NO_INDEX} for another request. */
+    /**
+     * Returns the index of the operation that made a transaction fail, or {@link #NO_INDEX} if the request was not a
+     * transaction.
+     */
     public final int opIndex() {
         return opIndex;
     }

@@ -3,8 +3,9 @@ package dev.baton.client.error;
 import java.io.Serial;
 
 /**
- * The session ended before the reply arrived: the server said so, or the session timeout is over by the client's clock.
- * Ephemeral znodes and watches of the session are gone. The client opens a new session.
+ * Thrown when the session expires before the reply arrives, either as reported by the server or because the session
+ * timeout has elapsed on the client's clock. The session's ephemeral znodes and watches are gone, and the client opens
+ * a new session.
  */
 public final class SessionExpiredException extends BatonException {
     @Serial
@@ -13,8 +14,8 @@ public final class SessionExpiredException extends BatonException {
     public SessionExpiredException(ErrorContext context, Applied applied, String why) {
         super(
                 context + ": the session is lost (" + why
-                        + "), with its ephemeral znodes and watches. The client opens a new session; create them again"
-                        + " when it is CONNECTED",
+                        + "), along with its ephemeral znodes and watches. The client is opening a new session;"
+                        + " recreate them when it is CONNECTED",
                 context,
                 applied,
                 null);

@@ -3,7 +3,7 @@ package dev.baton.client.error;
 import dev.baton.data.ErrorCode;
 import java.io.Serial;
 
-/** The server is overloaded and did not execute the request. */
+/** Thrown when the server is overloaded and did not execute the request. */
 public final class ThrottledException extends ServerErrorException {
     @Serial
     private static final long serialVersionUID = 1L;
@@ -11,7 +11,7 @@ public final class ThrottledException extends ServerErrorException {
     ThrottledException(ErrorContext context, int opIndex) {
         super(
                 ErrorCode.THROTTLED_OP,
-                "the server is overloaded and refused the request; repeat it later",
+                "the server is overloaded and rejected the request; retry later",
                 context,
                 opIndex);
     }

@@ -1,8 +1,8 @@
 /**
- * The exceptions of the client. All extend {@link dev.baton.client.error.BatonException}, which is unchecked. Each says
- * what happened, whether the request may have changed data, and whether it can be repeated.
+ * The client's exceptions. All of them extend the unchecked {@link dev.baton.client.error.BatonException} and tell you
+ * what happened, whether the request may have changed data, and whether it can be retried.
  *
- * <p>A wrong argument, for example a malformed path, causes an {@link java.lang.IllegalArgumentException} instead.
+ * <p>An invalid argument, such as a malformed path, causes an {@link java.lang.IllegalArgumentException} instead.
  */
 @NullMarked
 package dev.baton.client.error;

@@ -10,27 +10,29 @@ package dev.baton.client.event;
  * </pre>
  */
 public enum ConnectionState {
-    /** The client has no session and looks for a server. This is the first state, and the state after {@link #LOST}. */
+    /**
+     * The client has no session and is trying to connect. This is the initial state and the state after {@link #LOST}.
+     */
     CONNECTING,
     /** The client has a session on a server that serves reads and writes. */
     CONNECTED,
     /** The client has a session on a server that has lost its quorum and serves only reads. */
     READ_ONLY,
-    /** The client has no connection, but the session may still live. Locks and leaderships may soon be lost. */
+    /** The client is disconnected, but its session may still be alive. Locks and leadership may soon be lost. */
     SUSPENDED,
-    /** The session has ended, with its ephemeral znodes and watches. The client opens a new one. */
+    /** The session has expired, and its ephemeral znodes and watches are gone. The client opens a new session. */
     LOST,
-    /** The server refused the credentials. The client does not connect again. */
+    /** The server rejected the credentials. The client does not reconnect. */
     AUTH_FAILED,
     /** The application closed the client. */
     CLOSED;
 
-    /** Returns whether the client has a session on a server, so that the server replies to requests. */
+    /** Returns whether the client has a session on a server and can therefore get replies to its requests. */
     public boolean isConnected() {
         return this == CONNECTED || this == READ_ONLY;
     }
 
-    /** Returns whether the client will never connect again. */
+    /** Returns whether this state is terminal, meaning that the client will never reconnect. */
     public boolean isFinal() {
         return this == AUTH_FAILED || this == CLOSED;
     }

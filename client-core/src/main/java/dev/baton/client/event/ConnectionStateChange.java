@@ -3,14 +3,15 @@ package dev.baton.client.event;
 import java.util.Objects;
 
 /**
- * A change of the connection's state, or the current state that a new {@link ConnectionStateListener} receives first.
+ * A connection state change, or the initial notification that tells a new {@link ConnectionStateListener} the current
+ * state.
  *
- * @param previous the state before; for the current state, the same as {@code state}
- * @param state the state after
- * @param reason the kind of cause
- * @param detail the cause in words, for logs
- * @param oldSessionId the session before, 0 if there was none; also 0 for the current state
- * @param newSessionId the session after, 0 if there is none
+ * @param previous the previous state; equal to {@code state} in the initial notification
+ * @param state the new state
+ * @param reason the reason for the change
+ * @param detail a human-readable description of the reason, for logging
+ * @param oldSessionId the previous session id, or 0 if there was no session; always 0 in the initial notification
+ * @param newSessionId the new session id, or 0 if there is no session
  */
 public record ConnectionStateChange(
         ConnectionState previous,
@@ -26,14 +27,14 @@ public record ConnectionStateChange(
         Objects.requireNonNull(detail, "detail");
     }
 
-    /** Returns whether this is the current state at the registration of the listener, and not a change. */
+    /** Returns whether this is the initial notification of a newly added listener rather than a change. */
     public boolean isInitial() {
         return previous == state;
     }
 
     /**
-     * Returns whether the client is connected with a session that the listener has not seen before. Create ephemeral
-     * znodes and watches then.
+     * Returns whether the client is connected with a session that the listener has not seen before. This is the time to
+     * create ephemeral znodes and set watches.
      */
     public boolean opensNewSession() {
         return state.isConnected() && newSessionId != oldSessionId;

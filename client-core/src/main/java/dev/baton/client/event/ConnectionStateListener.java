@@ -1,14 +1,16 @@
 package dev.baton.client.event;
 
 /**
- * Receives the state of a client's connection: first the current state, and then each change, in order.
+ * A listener that receives a client's current connection state and then every change, in order.
  *
- * <p>The listener runs on the client's callback thread, in the order of the server. If the server answered a request
- * before the change, its future has completed before the call. Recipes and caches receive each change before the
- * listeners of the application. The client logs an exception of the listener and continues.
+ * <p>The listener runs on the client's callback thread, in order with replies and watch events: if the server answered
+ * a request before the change, its future completes before the listener is called. Recipes and caches are notified of
+ * each change before the application's listeners. Exceptions thrown by the listener are logged and otherwise ignored.
  */
 @FunctionalInterface
 public interface ConnectionStateListener {
-    /** Receives the current state, for which {@link ConnectionStateChange#isInitial()} is true, or a change. */
+    /**
+     * Called once with the current state ({@link ConnectionStateChange#isInitial()} is true), and then on every change.
+     */
     void onStateChange(ConnectionStateChange change);
 }

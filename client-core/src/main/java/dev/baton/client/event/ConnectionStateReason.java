@@ -1,31 +1,29 @@
 package dev.baton.client.event;
 
-/** The cause of a change of the connection's state. */
+/** The reason for a connection state change. */
 public enum ConnectionStateReason {
     /** A server opened a new session. */
     SESSION_OPENED,
     /** A server accepted the existing session. */
     SESSION_RESUMED,
-    /** The connection broke. */
+    /** The connection was lost. */
     CONNECTION_BROKEN,
     /** The server sent nothing for two thirds of the session timeout. */
     SERVER_SILENT,
-    /** The client moved to another server at a moment without requests in flight. The session continues there. */
+    /** The client deliberately moved its session to another server while no request was in flight. */
     MOVED_BY_CHOICE,
-    /** The server sent data that does not follow the protocol. */
+    /** The server sent data that violates the protocol. */
     PROTOCOL_VIOLATION,
     /** The server reported that the session has expired. */
     EXPIRED_BY_SERVER,
     /**
-     * The session timeout is over by the client's clock, so the ensemble may soon give locks of this client to others.
+     * The session timeout elapsed on the client's clock, so the ensemble may soon give this client's locks to others.
      */
     EXPIRED_LOCALLY,
-    /** The client looks for a server to open a new session: at its start, and after the loss of a session. */
+    /** The client is connecting in order to open a new session, either at startup or after losing a session. */
     NEW_SESSION_SOUGHT,
-    /** The server refused the credentials. */
+    /** The server rejected the credentials. */
     AUTH_REFUSED,
     /** The application closed the client. */
-    CLOSED_BY_OWNER,
-    /** The application closed the client and detached its session, so that another process can continue it. */
-    HANDED_OVER
+    CLOSED_BY_OWNER
 }

@@ -1,14 +1,15 @@
 package dev.baton.client.event;
 
 /**
- * Receives the events of a watch.
+ * A callback for watch events.
  *
- * <p>The watcher runs on the client's callback thread, one call at a time, in the order of the server. It receives an
- * event before any result that shows the change. The client logs an exception of the watcher and continues. When the
- * session is lost, all watches end; only a {@link ConnectionStateListener} receives that.
+ * <p>Watchers run on the client's callback thread, one call at a time, in the order in which the server sent the
+ * events. An event is delivered before any result that reflects the change. Exceptions thrown by a watcher are logged
+ * and otherwise ignored. When the session is lost, all watches are removed; only a {@link ConnectionStateListener} is
+ * notified of that.
  */
 @FunctionalInterface
 public interface Watcher {
-    /** Receives an event. Must not block. */
+    /** Called for each event. Must not block. */
     void onEvent(WatchedEvent event);
 }

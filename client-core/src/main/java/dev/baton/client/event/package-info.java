@@ -1,4 +1,4 @@
-/** Events of a client, watch events and changes of the connection's state, and their listeners. */
+/** Watch events, connection state changes, and their listeners. */
 @NullMarked
 package dev.baton.client.event;
 

@@ -3,29 +3,33 @@ package dev.baton.client.internal;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * A result for the user. It completes as its source does, but on the callback thread, because code of the user can run
- * after it. Code of the library uses the source, which needs no callback thread.
+ * A future handed to the user. It mirrors its source but completes on the callback thread, because user code can be
+ * attached to it. Library code uses the source instead, which does not depend on the callback thread.
  *
  * @param <T> the type of the result
  */
 public final class CallbackFuture<T> extends CompletableFuture<T> {
     private final CompletableFuture<T> source;
 
-    /** Whether a thread waits for the source, so that the callback thread has nothing to do. */
+    /** Whether a thread is blocking on the source, in which case the callback thread has nothing to do. */
     private volatile boolean awaited;
+
+    /** Ensures that a successful result goes either to the user or to {@code undo}, but never to both. */
+    private final AtomicBoolean claimed = new AtomicBoolean();
 
     private CallbackFuture(CompletableFuture<T> source) {
         this.source = source;
     }
 
     /**
-     * Returns a future for the user. If the user cancels it or lets it time out, this cancels the source.
+     * Returns a future for the user. If the user cancels it or lets it time out, the source is cancelled.
      *
      * @param callbacks runs a task on the callback thread, after all earlier tasks
-     * @param undo receives a result that arrives after the user has completed the future, for example a lock
+     * @param undo cleans up a result that arrives after the user has completed the future, such as an acquired lock
      */
     public static <T> CompletableFuture<T> of(
             CompletableFuture<T> source, Executor callbacks, Consumer<? super T> undo) {
@@ -38,16 +42,26 @@ public final class CallbackFuture<T> extends CompletableFuture<T> {
                 callbacks.execute(() -> result.finish(value, error, undo));
             }
         });
-        result.whenComplete((value, error) -> source.cancel(false)); // no effect unless the user has completed it
+        result.whenComplete((value, error) -> {
+            source.cancel(false); // no effect unless the user has completed the result
+            // If the result is stuck behind a blocked callback, undo it now. Otherwise a lock that the user has given
+            // up on would stay held until the callback thread is free.
+            if (!source.isCompletedExceptionally() && !result.awaited && !result.claimed.getAndSet(true)) {
+                undo.accept(source.join());
+            }
+        });
         return result;
     }
 
-    /** Returns the source of a future that was made for the user, and any other future itself. */
+    /** Returns the source of a future that was made for the user, or the future itself if it is any other kind. */
     public static <T> CompletableFuture<T> sourceOf(CompletableFuture<T> future) {
         return future instanceof CallbackFuture<T> result ? result.source : future;
     }
 
-    /** Does the same for a thread that waits for the result. No other code may use the future, except to cancel it. */
+    /**
+     * Returns the source of a user's future for a thread that is about to block on it. The callback thread then no
+     * longer completes the user's future, so that future can only be used to cancel the call.
+     */
     public static <T> CompletableFuture<T> awaited(CompletableFuture<T> future) {
         if (future instanceof CallbackFuture<T> result) {
             result.awaited = true;
@@ -63,7 +77,7 @@ public final class CallbackFuture<T> extends CompletableFuture<T> {
     private void finish(T value, Throwable error, Consumer<? super T> undo) {
         if (error != null) {
             completeExceptionally(unwrapped(error));
-        } else if (!complete(value)) {
+        } else if (!claimed.getAndSet(true) && !complete(value)) {
             undo.accept(value);
         }
     }

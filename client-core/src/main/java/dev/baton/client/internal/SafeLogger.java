@@ -23,7 +23,7 @@ public final class SafeLogger extends LegacyAbstractLogger {
         this.name = backend.getName();
     }
 
-    /** Returns the logger with the name of a class. */
+    /** Returns a logger named after a class. */
     public static Logger of(Class<?> owner) {
         return new SafeLogger(LoggerFactory.getLogger(owner));
     }
@@ -61,7 +61,7 @@ public final class SafeLogger extends LegacyAbstractLogger {
         return isEnabled(Level.ERROR);
     }
 
-    /** Returns the class whose caller has written the message. */
+    /** Returns the class name that the backend skips when it looks for the code that logged a message. */
     @Override
     protected String getFullyQualifiedCallerName() {
         return AbstractLogger.class.getName();

@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tells the thread pools of the process whether there are clients. With the last client, idle threads end at once: a
- * container can then unload the application.
+ * Tells the process-wide thread pools whether any client is open. When the last client closes, idle threads exit
+ * immediately, so that an application server can unload the application.
  */
 public final class SharedThreads {
     /** A pool that all clients share. */
     @FunctionalInterface
     public interface Pool {
-        /** Receives whether threads may wait for further work. The method must be fast and never block. */
+        /** Sets whether idle threads may wait for more work. Must be fast and must never block. */
         void keepIdle(boolean keep);
     }
 
@@ -22,13 +22,13 @@ public final class SharedThreads {
 
     private SharedThreads() {}
 
-    /** Adds a pool, which also receives the present state. */
+    /** Adds a pool and tells it the current state. */
     public static synchronized void add(Pool pool) {
         POOLS.add(pool);
         pool.keepIdle(clients > 0);
     }
 
-    /** Gives each further client a separate event loop, so that a test can stop one client. */
+    /** Gives every client created from now on its own event loop, so that a test can pause a single client. */
     public static synchronized void separate() {
         separate = true;
     }
@@ -38,7 +38,7 @@ public final class SharedThreads {
         return separate;
     }
 
-    /** Reports a new client. */
+    /** Records that a client has been created. */
     public static synchronized void opened() {
         clients++;
         if (clients == 1) {
@@ -46,7 +46,7 @@ public final class SharedThreads {
         }
     }
 
-    /** Reports that a client has ended. */
+    /** Records that a client has been closed. */
     public static synchronized void closed() {
         clients--;
         if (clients == 0) {

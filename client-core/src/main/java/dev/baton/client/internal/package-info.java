@@ -1,4 +1,4 @@
-/** Functions of a client that the caches and recipes use. The module exports this package to the recipes only. */
+/** Client utilities shared with caches and recipes. Exported only to the recipes and the test kit. */
 @NullMarked
 package dev.baton.client.internal;
 

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The items to report, in the order of the events. An item may wait for the reply that completes it. */
+/** The items to report, in event order. An item stays pending until the read that completes it is answered. */
 final class PendingStreamItems {
     private final Deque<Entry> queue = new ArrayDeque<>();
     private final Map<String, List<Entry>> open = new TreeMap<>();
@@ -50,7 +50,7 @@ final class PendingStreamItems {
         return open.containsKey(path);
     }
 
-    /** Returns the number of waiting data changes of a path. */
+    /** Returns the number of pending data changes for a path. */
     int openChanges(String path) {
         int count = 0;
         for (Entry entry : open.getOrDefault(path, List.of())) {
@@ -59,13 +59,13 @@ final class PendingStreamItems {
         return count;
     }
 
-    /** Returns whether the first waiting change of a path is its creation. */
+    /** Returns whether the first pending change for a path is its creation. */
     boolean beginsWithCreation(String path) {
         List<Entry> entries = open.get(path);
         return entries != null && entries.get(0).type == ChangeType.CREATED;
     }
 
-    /** Completes all waiting changes of a path after the client has read the znode. */
+    /** Completes all pending changes for a path with the result of reading the znode. */
     void resolve(String path, @Nullable Stat stat, byte @Nullable [] data) {
         List<Entry> entries = open.remove(path);
         if (entries != null) {
@@ -75,7 +75,7 @@ final class PendingStreamItems {
         }
     }
 
-    /** Removes the waiting changes of a path, because the mirror reports them in another way. */
+    /** Removes the pending changes for a path, because the mirror reports them in another way. */
     void drop(String path) {
         List<Entry> entries = open.remove(path);
         if (entries != null) {
@@ -83,7 +83,7 @@ final class PendingStreamItems {
         }
     }
 
-    /** Returns the zxid of the first waiting change, or {@link Long#MAX_VALUE} if there is none. */
+    /** Returns the zxid of the first pending change, or {@link Long#MAX_VALUE} if there is none. */
     long firstOpenZxid() {
         long first = Long.MAX_VALUE;
         for (List<Entry> entries : open.values()) {
@@ -95,8 +95,8 @@ final class PendingStreamItems {
     }
 
     /**
-     * Removes all waiting changes, because their replies will not come any more. Returns the paths whose creation is
-     * now unreported.
+     * Removes all pending changes, because their replies will never arrive. Returns the paths whose creation goes
+     * unreported as a result.
      */
     List<String> abandon() {
         List<String> created = new ArrayList<>();

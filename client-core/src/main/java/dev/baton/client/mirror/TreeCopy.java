@@ -8,7 +8,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The znodes of a copy, by path. A znode never returns to an older state. */
+/** The znodes of a copy, by path.  */
 public final class TreeCopy {
     /** The value of {@link Node#childOps()} for a znode whose children the client has not listed yet. */
     static final int UNLISTED = -1;
@@ -16,11 +16,11 @@ public final class TreeCopy {
     private final NavigableMap<String, Node> nodes = new TreeMap<>();
 
     /**
-     * A znode of the copy.
+     * A znode in the copy.
      *
-     * @param stat the stat of the last read
-     * @param data the data of the last read; null also if the copy keeps no data
-     * @param childOps the number of creations and deletions of children that the copy knows, and so the expected
+     * @param stat the stat from the last read
+     * @param data the data from the last read; also null if the copy keeps no data
+     * @param childOps the number of child creations and deletions that the copy has seen, which is the expected
      *     cversion
      */
     public record Node(Stat stat, byte @Nullable [] data, int childOps) {}
@@ -37,17 +37,10 @@ public final class TreeCopy {
     }
 
     void put(String path, Stat stat, byte @Nullable [] data, int childOps) {
-        Node before = nodes.get(path);
-        boolean older = before != null
-                && (before.stat().czxid() > stat.czxid()
-                        || (before.stat().czxid() == stat.czxid()
-                                && before.stat().mzxid() > stat.mzxid()));
-        if (!older) {
-            nodes.put(path, new Node(stat, data, childOps));
-        }
+        nodes.put(path, new Node(stat, data, childOps));
     }
 
-    /** Changes the number of known creations and deletions at the parent of this path. */
+    /** Adjusts the count of child creations and deletions on the parent of this path. */
     void countChildren(String path, int difference) {
         if (path.equals(ZnodePath.ROOT)) {
             return;
@@ -64,15 +57,15 @@ public final class TreeCopy {
         return removeSubtree(path, Long.MAX_VALUE);
     }
 
-    /** Does the same, but only for znodes that were created before this transaction. */
+    /** Removes and returns a znode and those of its descendants that were created before this transaction. */
     List<Gone> removeSubtree(String path, long olderThanZxid) {
         List<Gone> gone = new ArrayList<>();
         below(path).descendingMap().forEach((key, node) -> gone.add(new Gone(key, node)));
+        gone.removeIf(each -> each.node().stat().czxid() >= olderThanZxid);
         Node self = nodes.get(path);
         if (self != null) {
             gone.add(new Gone(path, self));
         }
-        gone.removeIf(each -> each.node().stat().czxid() >= olderThanZxid);
         gone.forEach(each -> nodes.remove(each.path()));
         return gone;
     }
@@ -101,7 +94,7 @@ public final class TreeCopy {
                 children.add(at);
                 at = below.higherKey(at);
             } else {
-                // All descendants of a child are between "child/" and "child0" in the order of paths.
+                // Skip this child's descendants. They all sort between "child/" and "child0", because '0' follows '/'.
                 String child = at.substring(0, slash);
                 if (alsoImplied && !nodes.containsKey(child)) {
                     children.add(child);

@@ -7,40 +7,49 @@ import dev.baton.client.stream.StreamItem.Change;
 import dev.baton.client.stream.StreamItem.ChangeType;
 import dev.baton.data.Stat;
 import dev.baton.wire.path.ZnodePath;
+import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of a subtree, and the stream of its changes.
+ * A state machine that maintains a copy of a subtree and emits the stream of its changes.
  *
  * <pre>
- * level       input                  does
+ * level       input                  action
  * STALE       Up (new session)       Watch, then as for the same session
  * STALE       Up (same session)      RESYNCING: compares every znode with the server's, from the root down
  * RESYNCING   all compared           LIVE, reports Resynced
- * any         Event                  reads the znode; after the reply, reports the change in the order of events
+ * any         Event                  reads the znode; after the reply, reports the change in event order
  * any         Down                   STALE; ignores replies that are still in flight
  * </pre>
  *
- * <p>This is correct because events and replies of one connection come in the order in which the server sent them. A
- * reply that comes after an event shows the change of that event or a later state. If the machine read a znode before
- * its event, it reads the znode again.
+ * <p>This is correct because the events and replies of a connection arrive in the order in which the server sent them.
+ * A reply that arrives after an event reflects that event's change or a later state. If a znode was read before its
+ * event arrived, the machine reads it again.
  *
- * <p>After a disconnection, the stat shows what the client missed. A change of the data shows in mzxid and version, a
- * change of the children in pzxid and cversion. A new czxid means that the znode was deleted and created again. If
- * version or cversion grew by another number than that of the reported changes, the machine reports a Gap.
+ * <p>After a disconnection, the stat reveals what the client missed: data changes show in mzxid and version, and child
+ * changes in pzxid and cversion. A new czxid means that the znode was deleted and recreated. If version or cversion has
+ * advanced by more or less than the number of reported changes, the machine reports a Gap.
  *
- * <p>A copy of children has neither the root nor deeper znodes. The machine also reads a child after its deletion,
- * because the same transaction can have created it again. Until the reply, {@link #isReading} is true for this child.
+ * <p>A reply always replaces the copy's entry, even if its zxids are not higher, because a restore rolls zxids back and
+ * a rebuilt ensemble reuses them for different data.
+ *
+ * <p>Znodes that the client is not permitted to read are omitted, and their paths are remembered. If the root is
+ * unreadable, or every znode is, the copy does not become live and the machine retries.
+ *
+ * <p>A copy of children contains neither the root nor deeper znodes. It also reads a child after its deletion, because
+ * the same transaction may have recreated it. {@link #isReading} is true for that child until the reply arrives.
  */
 public final class TreeMirror {
-    /** The stat of each znode in a copy of names. */
+    /** The placeholder stat of every znode in a copy that keeps only names. */
     private static final Stat NO_STAT = new Stat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
-    /** The znodes that the machine copies, and what it keeps of them. */
+    /** Which znodes the machine copies, and what it keeps of them. */
     public enum Scope {
         /** The root and all its descendants, with their data. */
         SUBTREE,
@@ -48,7 +57,7 @@ public final class TreeMirror {
         SUBTREE_STATS,
         /** The children of the root, with their data. */
         CHILDREN,
-        /** The names of the children. They need one request, and have stats of zeros. */
+        /** Only the names of the root's children, which take a single request. Their stats are all zeros. */
         CHILD_NAMES;
 
         /** Returns whether the copy has only the children of the root. */
@@ -65,10 +74,15 @@ public final class TreeMirror {
 
     private final TreeCopy copy = new TreeCopy();
     private final PendingStreamItems reports = new PendingStreamItems();
-    /** The paths that the machine reads now because of an event. */
+    /** The paths that are being read in response to an event. */
     private final Set<String> asking = new TreeSet<>();
     /** The paths in {@link #asking} whose comparison waits for the reply to that read. */
     private final Set<String> deferred = new TreeSet<>();
+
+    /** The paths whose children the current comparison did not list, because their stats showed no change. */
+    private final Set<String> unlisted = new TreeSet<>();
+    /** The paths that the client was not permitted to read, each with the epoch of the last attempt. */
+    private final NavigableMap<String, Long> denied = new TreeMap<>();
 
     private Level level = Level.STALE;
     private long epoch;
@@ -87,7 +101,7 @@ public final class TreeMirror {
         this.read = scope == Scope.SUBTREE || scope == Scope.CHILDREN ? What.DATA : What.STAT;
     }
 
-    /** Returns the copy by path. Only the owner of the machine may use it. */
+    /** Returns the copied znodes by path. Only the machine's owner may use the map. */
     public NavigableMap<String, TreeCopy.Node> nodes() {
         return copy.nodes();
     }
@@ -111,12 +125,17 @@ public final class TreeMirror {
         return syncedOnce;
     }
 
-    /** Returns whether the machine waits for the read that an event of this znode has caused. */
+    /** Returns whether the read triggered by an event for this znode is still in flight. */
     public boolean isReading(String path) {
         return asking.contains(path);
     }
 
-    /** Returns whether the copy is live and includes all events so far. */
+    /** Returns the paths that the client was not permitted to read. Their descendants are unknown, too. */
+    public NavigableSet<String> denied() {
+        return denied.navigableKeySet();
+    }
+
+    /** Returns whether the copy is live and reflects all events so far. */
     public boolean isSettled() {
         return level == Level.LIVE && asking.isEmpty();
     }
@@ -149,15 +168,19 @@ public final class TreeMirror {
     }
 
     private void newEpoch() {
+        // Requests carry the epoch in which they were made, so this invalidates all replies still in flight.
         epoch++;
         begun = false;
         comparing = 0;
         failed = false;
         asking.clear();
         deferred.clear();
+        unlisted.clear();
+        // Changes that were waiting for their reads will never be reported, so a later gap must start before them.
         completeZxid = Math.min(completeZxid, reports.firstOpenZxid() - 1);
         for (String path : reports.abandon()) {
-            // The comparison will find it as an unknown child and count it then. So do not count it twice.
+            // This creation was never reported, so take it out of the parent's count of child changes. The next
+            // comparison finds the znode as a new child and counts it again.
             copy.countChildren(path, -1);
         }
     }
@@ -194,22 +217,25 @@ public final class TreeMirror {
             }
             case NODE_DATA_CHANGED -> touched(ChangeType.DATA_CHANGED, path, event.zxid(), out);
             default -> {
-                // not sent to recursive watches
+                // a recursive watch receives no other event types
             }
         }
     }
 
     private void deleted(String path, long eventZxid) {
+        denied.remove(path);
         boolean known = copy.get(path) != null || reports.isOpen(path);
         copy.countChildren(path, 1);
+        // Report a gap if the znode was deleted before the resync finished. It may have changed during the
+        // disconnection, and those changes can no longer be read.
         if (level == Level.RESYNCING && syncedOnce && !reports.beginsWithCreation(path)) {
             TreeCopy.Node gone = copy.get(path);
-            reports.add(new StreamItem.Gap(
-                    path, gone == null ? completeZxid : gone.stat().mzxid(), eventZxid));
+            reports.add(gap(path, gone == null ? completeZxid : gone.stat().mzxid(), eventZxid));
         }
         reports.resolve(path, null, null);
         copy.removeSubtree(path);
-        // Before the end of the first comparison, the mirror has not reported znodes that are missing in the copy.
+        // Until the first comparison finishes, subscribers know only the znodes in the copy. Do not report the deletion
+        // of one that they have never seen.
         if (known || syncedOnce) {
             reports.add(new Change(ChangeType.DELETED, path, eventZxid, null, null));
         }
@@ -231,15 +257,15 @@ public final class TreeMirror {
         }
     }
 
-    /** Handles the reply to a read that an event has caused. */
+    /** Handles the reply to a read that was triggered by an event. */
     private void followed(String path, @Nullable Stat stat, byte @Nullable [] data) {
         asking.remove(path);
         deferred.remove(path);
         if (scope == Scope.CHILD_NAMES) {
-            return; // the events before this reply have said all
+            return; // without stats or data, the events have already reported every change
         }
         if (stat == null) {
-            // The znode was deleted meanwhile. A separate event reports the deletion.
+            // The znode has been deleted in the meantime. A separate event reports the deletion.
             reports.resolve(path, null, null);
             if (scope == Scope.CHILDREN) {
                 forget(path); // if it is still in the copy, the client can no longer read it
@@ -247,11 +273,14 @@ public final class TreeMirror {
             return;
         }
         TreeCopy.Node before = copy.get(path);
-        boolean anotherLife = before != null && before.stat().czxid() != stat.czxid();
+        // A different znode at the same path means that the old one was deleted without an event reaching us.
+        boolean anotherLife = before != null && !isSameZnode(before.stat(), stat);
         if (anotherLife) {
             forget(path, stat.czxid());
             before = null;
         }
+        // If the mirror received the znode's creation event, it has missed none of its changes. A new znode without
+        // that event is not in its parent's count of child changes yet, so add it.
         boolean wholeLifeSeen = before == null && reports.beginsWithCreation(path);
         if (before == null && !anotherLife && !wholeLifeSeen) {
             copy.countChildren(path, 1);
@@ -259,19 +288,21 @@ public final class TreeMirror {
         if (before == null && level == Level.RESYNCING) {
             tellIfRoot(path);
         }
+        // During the initial load, report the current state instead of changes to a znode that nobody has seen yet.
         if (before == null && !syncedOnce) {
             reports.drop(path);
             reports.add(new Change(ChangeType.PRESENT, path, stat.mzxid(), stat, data));
         } else if (before == null && !wholeLifeSeen) {
             // Another client created the znode during the disconnection and has changed it since.
             reports.drop(path);
-            reports.add(new StreamItem.Gap(path, completeZxid, answerZxid));
+            reports.add(gap(path, completeZxid, answerZxid));
             reports.add(new Change(ChangeType.CREATED, path, stat.czxid(), stat, data));
         } else {
+            // Each data change increments the version and sends an event, so a mismatch means that events were missed.
             int expected = (before == null ? 0 : before.stat().version()) + reports.openChanges(path);
             if (stat.version() != expected) {
-                reports.add(new StreamItem.Gap(
-                        path, before == null ? completeZxid : before.stat().mzxid(), stat.mzxid()));
+                reports.add(
+                        gap(path, before == null ? completeZxid : before.stat().mzxid(), stat.mzxid()));
             }
             reports.resolve(path, stat, data);
         }
@@ -279,9 +310,9 @@ public final class TreeMirror {
     }
 
     /**
-     * Returns the number of changes of the children that the copy knows. The number in the stat is right if the mirror
-     * is live or has seen the creation of the znode. Otherwise the earlier number stays, so that the comparison finds
-     * what was missed.
+     * Returns the value of {@code childOps} to store for a znode that has just been read. The stat's cversion is used
+     * if the mirror is live or has seen the znode's creation. Otherwise the previous count is kept, so that the
+     * comparison still detects the child changes that were missed.
      */
     private int childOps(TreeCopy.@Nullable Node before, boolean wholeLifeSeen, Stat stat) {
         if (level == Level.LIVE || wholeLifeSeen) {
@@ -312,7 +343,7 @@ public final class TreeMirror {
             return;
         }
         comparing++;
-        // Reads of data share requests, and reads of stats do not. So this is cheaper even if the data are known.
+        // Data reads can be batched and stat reads cannot, so reading the data is cheaper even if it is already known.
         out.add(new TreeMirrorOutput.Ask(epoch, read, path, true));
     }
 
@@ -321,14 +352,25 @@ public final class TreeMirror {
         if (ask.epoch() != epoch) {
             return;
         }
-        answerZxid = Math.max(answerZxid, answer.zxid());
-        if (answer.failed()) {
+        answerZxid = answer.zxid();
+        if (answer.denied()) {
+            denied.put(ask.path(), epoch);
+        } else if (!answer.failed()) {
+            denied.remove(ask.path());
+        }
+        if (answer.failed() || (answer.denied() && ask.path().equals(root))) {
             failed = true;
         } else if (!ask.forSync()) {
             followed(ask.path(), answer.stat(), answer.data());
         } else if (answer.stat() == null) {
             if (!leftToEvent(ask.path())) {
+                boolean expected = copy.get(ask.path()) != null;
                 forget(ask.path());
+                if (expected && !ask.path().equals(root) && unlisted.remove(ZnodePath.parent(ask.path()))) {
+                    // A child is missing although its parent's stat showed no change, so the ensemble was rebuilt with
+                    // different children. List the parent's children, which the comparison had skipped.
+                    list(ZnodePath.parent(ask.path()), out);
+                }
             }
             tellIfRoot(ask.path());
         } else if (ask.what() == What.CHILDREN) {
@@ -342,9 +384,9 @@ public final class TreeMirror {
 
     private void compared(String path, Stat stat, byte @Nullable [] data, List<TreeMirrorOutput> out) {
         TreeCopy.Node before = copy.get(path);
-        TreeCopy.Node same = before != null && before.stat().czxid() == stat.czxid() ? before : null;
-        // If an event has caused a read of this znode, the reply to that read reports the change.
-        if (same != null && same.stat().mzxid() == stat.mzxid()) {
+        TreeCopy.Node same = before != null && isSameZnode(before.stat(), stat) ? before : null;
+        // If an event has triggered a read of this znode, leave it to that reply to report the change.
+        if (same != null && isSameWrite(same.stat(), stat) && Arrays.equals(same.data(), data)) {
             copy.put(path, stat, same.data(), same.childOps());
         } else if (scope == Scope.CHILD_NAMES || !leftToEvent(path)) {
             tellMoved(path, same, stat, data);
@@ -354,10 +396,13 @@ public final class TreeMirror {
         }
         TreeCopy.Node now = copy.get(path);
         int known = now == null ? 0 : now.childOps();
+        // List the children only if the counters show a change. Either way each child is compared, because a change to
+        // a child's data does not show in the parent's stat.
         if (stat.cversion() != known
                 || stat.numChildren() != copy.childrenOf(path).size()) {
             list(path, out);
         } else {
+            unlisted.add(path);
             for (String child : copy.childrenOf(path)) {
                 compare(child, out);
             }
@@ -365,12 +410,12 @@ public final class TreeMirror {
     }
 
     /**
-     * Reports a gap if this is the root. The copy has no parent of the root whose stat could show that the root was
-     * created and deleted meanwhile.
+     * Reports a gap for the root after a disconnection, and does nothing for other paths. The root may have been
+     * created and deleted unnoticed, because the copy does not include its parent, whose stat would reveal that.
      */
     private void tellIfRoot(String path) {
         if (syncedOnce && path.equals(root)) {
-            reports.add(new StreamItem.Gap(path, completeZxid, answerZxid));
+            reports.add(gap(path, completeZxid, answerZxid));
         }
     }
 
@@ -382,7 +427,7 @@ public final class TreeMirror {
         return left;
     }
 
-    /** Reports a znode that has changed. If it was deleted and created again, the mirror reports both changes. */
+    /** Reports a znode that has changed. If it was deleted and recreated, reports both changes. */
     private void tellMoved(String path, TreeCopy.@Nullable Node before, Stat stat, byte @Nullable [] data) {
         boolean anotherLife = before == null && copy.get(path) != null;
         if (anotherLife) {
@@ -399,11 +444,11 @@ public final class TreeMirror {
         if (before == null) {
             tellIfRoot(path);
         }
+        // The change reported below accounts for one version, or for version 0 of a new znode. Any others were missed.
         int unseen =
                 before == null ? stat.version() : stat.version() - before.stat().version() - 1;
         if (unseen != 0) {
-            reports.add(new StreamItem.Gap(
-                    path, before == null ? completeZxid : before.stat().mzxid(), stat.mzxid()));
+            reports.add(gap(path, before == null ? completeZxid : before.stat().mzxid(), stat.mzxid()));
         }
         reports.add(
                 before == null
@@ -430,41 +475,57 @@ public final class TreeMirror {
         differing += unknown;
         TreeCopy.Node self = copy.get(path);
         int known = self == null ? 0 : self.childOps();
+        // cversion counts every creation and deletion of a child. If it does not match the differences found, a child
+        // came and went during the disconnection.
         if (syncedOnce && stat.cversion() - known != differing) {
-            reports.add(new StreamItem.Gap(path, completeZxid, answerZxid));
+            reports.add(gap(path, completeZxid, answerZxid));
         }
-        if (self != null && self.stat().czxid() == stat.czxid()) {
-            boolean sameData = self.stat().mzxid() == stat.mzxid();
-            // The creation of unknown children counts when the mirror reports it.
+        if (self != null && isSameZnode(self.stat(), stat)) {
+            boolean sameData = isSameWrite(self.stat(), stat);
+            // Leave the newly found children out of the count of child changes. Each is added when its creation is
+            // reported.
             copy.put(path, sameData ? stat : self.stat(), self.data(), stat.cversion() - unknown);
         }
     }
 
     /**
-     * Removes a znode and its descendants, after a comparison has found that it was deleted. Their earlier changes are
-     * unknown.
+     * Removes a znode and its descendants after a comparison has found it deleted. Each gets a gap, because it may have
+     * changed before it was deleted.
      */
     private void forget(String path) {
         forget(path, Long.MAX_VALUE);
     }
 
     /**
-     * Does the same, but keeps descendants that were created after this transaction, because they belong to the new
-     * znode at this path.
+     * Removes a znode like {@link #forget(String)}, but keeps descendants created after the given transaction, because
+     * they belong to the new znode at this path.
      */
     private void forget(String path, long olderThanZxid) {
         for (TreeCopy.Gone gone : copy.removeSubtree(path, olderThanZxid)) {
-            reports.add(new StreamItem.Gap(gone.path(), gone.node().stat().mzxid(), answerZxid));
+            reports.add(gap(gone.path(), gone.node().stat().mzxid(), answerZxid));
             reports.add(new Change(ChangeType.DELETED, gone.path(), Change.ZXID_UNKNOWN, null, null));
         }
     }
 
     private void finish(List<TreeMirrorOutput> out) {
+        boolean compared = begun && comparing == 0 && deferred.isEmpty() && level == Level.RESYNCING;
+        if (compared && !failed) {
+            // Keep only the paths that were still unreadable in this comparison.
+            denied.values().removeIf(attempt -> attempt != epoch);
+            // If nothing was readable, retry instead of going live, because an empty copy would claim that there are no
+            // znodes.
+            failed = !denied.isEmpty() && copy.nodes().isEmpty();
+        }
         if (failed) {
             newEpoch();
             change(Level.RESYNCING, out);
             out.add(new TreeMirrorOutput.Retry());
-        } else if (begun && comparing == 0 && deferred.isEmpty() && level == Level.RESYNCING) {
+        } else if (compared) {
+            unlisted.clear();
+            if (answerZxid < completeZxid) { // the ensemble was restored or rebuilt
+                completeZxid = 0;
+                zxid = 0;
+            }
             see(answerZxid);
             reports.add(new StreamItem.Resynced(completeZxid, zxid));
             syncedOnce = true;
@@ -472,6 +533,23 @@ public final class TreeMirror {
             reports.flush(out);
             change(Level.LIVE, out);
         }
+    }
+
+    /** Returns a gap. If zxids have gone backwards, any transaction up to the end of the gap may have been missed. */
+    private static StreamItem.Gap gap(String path, long fromZxid, long toZxid) {
+        return new StreamItem.Gap(path, fromZxid <= toZxid ? fromZxid : 0, toZxid);
+    }
+
+    /**
+     * Returns whether two stats belong to the same znode. Compares the creation time as well as the czxid, because a
+     * rebuilt ensemble can create a different znode with the same zxid.
+     */
+    private static boolean isSameZnode(Stat known, Stat read) {
+        return known.czxid() == read.czxid() && known.ctime() == read.ctime();
+    }
+
+    private static boolean isSameWrite(Stat known, Stat read) {
+        return known.mzxid() == read.mzxid() && known.mtime() == read.mtime();
     }
 
     private void see(long newZxid) {

@@ -19,7 +19,9 @@ public sealed interface TreeMirrorInput {
         ANSWER
     }
 
-    /** The client is connected. The machine must add the watch again, unless the session and its watch continue. */
+    /**
+     * The client has connected. The machine must add the watch again unless the session, and so its watch, survived.
+     */
     record Up(boolean sameSession) implements TreeMirrorInput {
         @Override
         public Kind kind() {
@@ -35,7 +37,7 @@ public sealed interface TreeMirrorInput {
         }
     }
 
-    /** The client has added the watch, or could not add it. */
+    /** The result of adding the watch. */
     record Watching(long epoch, boolean ok) implements TreeMirrorInput {
         @Override
         public Kind kind() {
@@ -43,7 +45,7 @@ public sealed interface TreeMirrorInput {
         }
     }
 
-    /** An event of the watch. */
+    /** A watch event. */
     record Event(WatchEventType type, String path, long zxid) implements TreeMirrorInput {
         @Override
         public Kind kind() {
@@ -55,11 +57,12 @@ public sealed interface TreeMirrorInput {
      * The result of a {@link TreeMirrorOutput.Ask}.
      *
      * @param ask the request
-     * @param stat null if there is no such node
-     * @param data for {@link TreeMirrorOutput.What#DATA}
-     * @param names for {@link TreeMirrorOutput.What#CHILDREN}
-     * @param zxid the highest zxid that the client knew when the reply came: a missing znode was deleted by then
+     * @param stat the stat, or null if the znode does not exist
+     * @param data the data, for {@link TreeMirrorOutput.What#DATA}
+     * @param names the child names, for {@link TreeMirrorOutput.What#CHILDREN}
+     * @param zxid the highest zxid that the client had seen when the reply arrived; a missing znode was deleted by then
      * @param failed whether the client could not find out whether the znode exists
+     * @param denied whether the client is not permitted to read the znode
      */
     record Answer(
             TreeMirrorOutput.Ask ask,
@@ -67,7 +70,8 @@ public sealed interface TreeMirrorInput {
             byte @Nullable [] data,
             List<String> names,
             long zxid,
-            boolean failed)
+            boolean failed,
+            boolean denied)
             implements TreeMirrorInput {
         @Override
         public Kind kind() {

@@ -3,7 +3,7 @@ package dev.baton.client.mirror;
 import dev.baton.client.stream.Freshness;
 import dev.baton.client.stream.StreamItem;
 
-/** Something that the driver of a {@link TreeMirror} must do, in order. */
+/** An action for the driver of a {@link TreeMirror}, which must carry them out in order. */
 public sealed interface TreeMirrorOutput {
     /** Returns the type of the output. */
     Kind kind();
@@ -60,7 +60,7 @@ public sealed interface TreeMirrorOutput {
         }
     }
 
-    /** A read has failed: after a pause, give the input Up again if the client is connected. */
+    /** A read has failed. Back off, and then send Up again if the client is connected. */
     record Retry() implements TreeMirrorOutput {
         @Override
         public Kind kind() {

@@ -1,10 +1,10 @@
 /**
- * The state machine behind streams of changes and tree caches. {@link dev.baton.client.mirror.TreeMirror} keeps a copy
- * of a subtree up to date with one recursive watch. It reads the znodes that the events name. After a disconnection, it
- * reads only what has changed.
+ * The state machine behind watch streams and tree caches. {@link dev.baton.client.mirror.TreeMirror} keeps a copy of a
+ * subtree up to date with one recursive watch, by reading each znode that an event names. After a disconnection, it
+ * compares the subtree with the server's and reports the differences.
  *
- * <p>This package is not an API and can change at any time. It has no thread, clock or I/O. The driver is in
- * {@code client.cache}.
+ * <p>This package is internal and can change at any time. It has no threads, clocks or I/O. The driver is in
+ * {@code client.internal.mirror}.
  */
 @NullMarked
 package dev.baton.client.mirror;

@@ -8,7 +8,7 @@ package dev.baton.client.session;
 public record Chroot(String prefix) {
     public static final Chroot NONE = new Chroot("");
 
-    /** Returns the full path, as the server uses it. */
+    /** Converts a client path to the full server path. */
     public String toServer(String clientPath) {
         if (prefix.isEmpty()) {
             return clientPath;
@@ -16,7 +16,7 @@ public record Chroot(String prefix) {
         return clientPath.equals("/") ? prefix : prefix + clientPath;
     }
 
-    /** Returns the path as the client uses it. A path outside of this root stays unchanged. */
+    /** Converts a server path to a client path. A path outside this root is returned unchanged. */
     public String toClient(String serverPath) {
         if (prefix.isEmpty() || !contains(serverPath)) {
             return serverPath;
@@ -24,7 +24,7 @@ public record Chroot(String prefix) {
         return serverPath.length() == prefix.length() ? "/" : serverPath.substring(prefix.length());
     }
 
-    /** Returns whether a path of the server is this root or below it. */
+    /** Returns whether a server path is at or below this root. */
     public boolean contains(String serverPath) {
         return prefix.isEmpty()
                 || (serverPath.startsWith(prefix)

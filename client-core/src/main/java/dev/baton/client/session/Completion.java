@@ -12,8 +12,8 @@ public interface Completion {
     /**
      * Reports that the server has executed the operation.
      *
-     * @param response the answer; null for an exists that found no node
-     * @param zxid zxid of the answer
+     * @param response the reply, or null for an exists that found no znode
+     * @param zxid the zxid of the reply
      */
     void succeed(@Nullable OpResponse response, long zxid);
 
@@ -21,18 +21,23 @@ public interface Completion {
     void fail(BatonException error);
 
     /**
-     * Returns whether the completion is fast and never blocks. Then the driver completes it on the event loop, even if
-     * callbacks wait for the callback thread. The result never changes.
+     * Returns whether the completion is fast and never blocks. If so, the driver completes it on the event loop, even
+     * while other callbacks are queued for the callback thread. The value never changes.
      */
     default boolean isOnEventLoop() {
         return false;
     }
 
     /**
-     * Returns whether a cache or a recipe made the request. It then never waits until fewer requests are in flight, and
-     * requests of the user do not count for its limit. The result never changes.
+     * Returns whether a cache or a recipe made the request. Such requests have their own in-flight limit and never wait
+     * for capacity. The value never changes.
      */
-    default boolean isOfLibrary() {
+    default boolean isLibraryRequest() {
+        return false;
+    }
+
+    /** Returns whether the caller has given up. The machine then fails the operation, unless it was already sent. */
+    default boolean isAbandoned() {
         return false;
     }
 }

@@ -4,17 +4,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes attempts to connect, one after the other, and follows the connection that results. It knows the phase and the
- * server of the present attempt, its deadline, and the time of the next attempt. {@link SessionMachine} decides what
- * this means for the session.
+ * Makes one connection attempt after another and tracks the resulting connection: its phase, its server, the deadline
+ * of the attempt, and the time of the next one. {@link SessionMachine} decides what these mean for the session.
  *
  * <pre>
- * phase       leaves by
- * IDLE        the pause is over                      -> DIALLING  (Connect)
+ * phase       left when
+ * IDLE        the backoff elapses                    -> DIALLING  (Connect)
  * DIALLING    TransportUp                            -> HANDSHAKE (ConnectRequest)
  * HANDSHAKE   ConnectResponse                        -> UP        (credentials, watches, operations)
- * any of these: TransportDown, time over, violation  -> IDLE      (next host)
- * any         end of the session confirmed, or no server or no time left for it -> ENDED
+ * any of these: TransportDown, timeout, violation    -> IDLE      (next host)
+ * any         the close is confirmed, or no server or time is left for it -> ENDED
  * </pre>
  */
 final class ConnectionLifecycle {
@@ -30,10 +29,10 @@ final class ConnectionLifecycle {
     private static final long ATTEMPT_NANOS_MIN = 200_000_000L;
 
     /**
-     * The number of rounds over all hosts when the client closes. The second round costs only the shortest pause. It
-     * may reach another server at the same address, for example behind the service of a cluster.
+     * The number of rounds over all hosts that a closing client makes. The second round costs only the shortest
+     * backoff, and it may reach a different server at the same address, for example behind a Kubernetes service.
      */
-    private static final int LAST_ROUNDS = 2;
+    private static final int CLOSING_ROUNDS = 2;
 
     private static final HostPort NO_HOST = new HostPort("nowhere", 0);
 
@@ -43,23 +42,23 @@ final class ConnectionLifecycle {
     private Phase phase = Phase.IDLE;
     private long attempt;
     private HostPort host = NO_HOST;
-    private List<HostPort> racers = List.of();
+    private List<HostPort> candidates = List.of();
     private long retryAtNanos = NEVER;
     private long attemptDeadlineNanos = NEVER;
     private long dialledNanos;
     private long handshakeSentNanos;
-    private long endNanos = NEVER;
-    private int unreached;
-    private String lastFailure = "no server was reached yet";
+    private long closeDeadlineNanos = NEVER;
+    private int unreachableCount;
+    private String lastFailure = "no server has been reached yet";
 
     ConnectionLifecycle(HostCursor hosts, long connectTimeoutNanos) {
         this.hosts = hosts;
         this.connectTimeoutNanos = connectTimeoutNanos;
     }
 
-    // ---- how far it has come ----
+    // ---- state ----
 
-    /** Number of the present attempt, or of the last one. */
+    /** Returns the number of the current or most recent attempt. It tells late inputs of earlier attempts apart. */
     long attempt() {
         return attempt;
     }
@@ -69,94 +68,93 @@ final class ConnectionLifecycle {
         return host;
     }
 
-    /** Whether this is the present attempt and no server has been reached yet. */
+    /** Returns whether the given attempt is the current one and has not reached a server yet. */
     boolean isDialling(long ofAttempt) {
         return phase == Phase.DIALLING && ofAttempt == attempt;
     }
 
-    /** Whether this is the present attempt, on its way or standing. */
-    boolean isUnderWay(long ofAttempt) {
-        return isUnderWay() && ofAttempt == attempt;
+    /** Returns whether the given attempt is the current one and is still connecting or connected. */
+    boolean isActive(long ofAttempt) {
+        return isActive() && ofAttempt == attempt;
     }
 
-    /** Whether this is the present attempt, and its server has been reached. */
+    /** Returns whether the given attempt is the current one and has reached a server. */
     boolean isConnected(long ofAttempt) {
         return isConnected() && ofAttempt == attempt;
     }
 
-    /** Whether a server has been reached; it may not have answered yet. */
+    /** Returns whether a server has accepted the connection. It may not have answered the handshake yet. */
     boolean isConnected() {
         return phase == Phase.HANDSHAKE || phase == Phase.UP;
     }
 
-    /** Whether the server's first answer is awaited. */
+    /** Returns whether the client is waiting for the handshake reply. */
     boolean isInHandshake() {
         return phase == Phase.HANDSHAKE;
     }
 
-    /** Whether the session is open on this connection. */
+    /** Returns whether the session is open on this connection. */
     boolean isUp() {
         return phase == Phase.UP;
     }
 
-    /** Whether this is the present attempt, and the session is open on it. */
+    /** Returns whether the given attempt is the current one and the session is open on it. */
     boolean isUp(long ofAttempt) {
         return phase == Phase.UP && ofAttempt == attempt;
     }
 
-    /** Whether there will be no further attempt. */
+    /** Returns whether the client has stopped connecting for good. */
     boolean isEnded() {
         return phase == Phase.ENDED;
     }
 
-    private boolean isUnderWay() {
+    private boolean isActive() {
         return phase == Phase.DIALLING || isConnected();
     }
 
-    /** Why the last attempt or connection ended, and which one that was. */
+    /** Returns which hosts the last failed attempt or connection involved, and why it failed. */
     String lastFailure() {
         return lastFailure;
     }
 
-    /** When the handshake of this connection was sent. */
+    /** Returns when this connection's handshake was sent. */
     long handshakeSentNanos() {
         return handshakeSentNanos;
     }
 
-    // ---- forwards ----
+    // ---- connecting ----
 
-    /**
-     * Begins an attempt, for which there is a share of the session's timeout. Its handshake may have to be answered
-     * sooner; see {@link HandshakeTimeout}.
-     */
+    /** Starts an attempt. Its handshake may time out sooner than the attempt; see {@link HandshakeTimeout}. */
     void dial(long nowNanos, long sessionTimeoutNanos, SessionOutbox out) {
         retryAtNanos = NEVER;
         phase = Phase.DIALLING;
         attempt++;
         dialledNanos = nowNanos;
-        racers = hosts.candidates();
-        host = racers.get(0);
+        candidates = hosts.candidates();
+        host = candidates.get(0);
+        // Give each host at most an equal share of the session timeout, so that one unresponsive server cannot use up
+        // the time needed to resume the session on another.
         long share = sessionTimeoutNanos / hosts.size();
         attemptDeadlineNanos = nowNanos + Math.min(connectTimeoutNanos, Math.max(share, ATTEMPT_NANOS_MIN));
-        limitHandshakeTime(nowNanos);
-        out.add(new SessionOutput.Connect(attempt, racers));
+        limitAttemptWhileClosing(nowNanos);
+        out.add(new SessionOutput.Connect(attempt, candidates));
     }
 
     /** Records that a server accepted the connection. The client now sends the handshake. */
     void reached(HostPort winner, long nowNanos) {
         phase = Phase.HANDSHAKE;
         host = winner;
-        unreached = 0;
+        unreachableCount = 0;
         hosts.reached(winner);
         handshakeSentNanos = nowNanos;
         if (hosts.size() > 1) {
-            // If there is no other server to try, giving up early has no advantage.
-            long patienceNanos = handshakeTimeout.nanos(nowNanos - dialledNanos);
-            attemptDeadlineNanos = Math.min(attemptDeadlineNanos, nowNanos + patienceNanos);
+            // Give up early on a slow handshake only if there is another server to try.
+            long handshakeTimeoutNanos = handshakeTimeout.nanos(nowNanos - dialledNanos);
+            attemptDeadlineNanos = Math.min(attemptDeadlineNanos, nowNanos + handshakeTimeoutNanos);
         }
     }
 
-    /** Records a reply to the handshake, whatever it says. */
+    /** Records a handshake reply, whether or not it grants a session. */
     void answered(long nowNanos) {
         handshakeTimeout.answered(nowNanos - handshakeSentNanos);
     }
@@ -168,46 +166,49 @@ final class ConnectionLifecycle {
         lastFailure = "none since " + host + " opened the session";
     }
 
-    // ---- back ----
+    // ---- disconnecting ----
 
-    /** Ends the present attempt, if there is one. */
+    /** Tells the driver to abort the current attempt or connection, if there is one. */
     void disconnect(SessionOutbox out) {
-        if (isUnderWay()) {
+        if (isActive()) {
             out.add(new SessionOutput.Disconnect(attempt));
         }
     }
 
-    /** Records why this attempt or connection ends. Call it before the end. */
+    /** Records why this attempt or connection failed. Must be called before the phase changes. */
     void failed(String detail) {
-        lastFailure = (phase == Phase.DIALLING ? racers : host) + ": " + detail;
+        lastFailure = (phase == Phase.DIALLING ? candidates : host) + ": " + detail;
     }
 
-    /**
-     * Records that this attempt or its server failed, so the next attempt may have to wait.
-     *
-     * @param silent whether the reason is that the server sent nothing for too long
-     */
-    void recordHostFailure(boolean silent) {
+    /** Counts this attempt as a failure, so that the next one may have to back off. */
+    void recordFailure() {
+        // No host accepted the connection, so all hosts of this attempt count as failed and as unreachable.
         if (phase == Phase.DIALLING) {
-            hosts.failed(racers.size());
-            unreached += racers.size();
+            hosts.failed(candidates.size());
+            unreachableCount += candidates.size();
             return;
         }
         hosts.failedAfterReached();
-        if (silent && phase == Phase.HANDSHAKE) {
-            handshakeTimeout.gaveUp();
+    }
+
+    /** Counts this attempt as a failure that was caused by a timeout. */
+    void recordTimeout() {
+        recordFailure();
+        // Lengthen the next handshake timeout only if this attempt timed out during the handshake.
+        if (phase == Phase.HANDSHAKE) {
+            handshakeTimeout.timedOut();
         }
     }
 
-    /** Records that the attempt has ended. The time of the next one is not set yet. */
+    /** Records that the attempt is over. The next one is not scheduled yet. */
     void dropped() {
         phase = Phase.IDLE;
         attemptDeadlineNanos = NEVER;
     }
 
-    /** Schedules the next attempt after the pause that {@link HostCursor} calculates. */
-    void retryAfterPause(long nowNanos) {
-        retryAtNanos = nowNanos + hosts.pauseNanos();
+    /** Schedules the next attempt after the backoff that {@link HostCursor} calculates. */
+    void retryAfterBackoff(long nowNanos) {
+        retryAtNanos = nowNanos + hosts.backoffNanos();
     }
 
     void retryAt(long nanos) {
@@ -215,39 +216,40 @@ final class ConnectionLifecycle {
     }
 
     /**
-     * Looks for a server for the last request only, until the given time at most. The client tries all hosts again. It
-     * begins now if no attempt is under way.
+     * Switches to reconnecting only in order to close the session, until {@code untilNanos} at the latest. Resets the
+     * backoff so that all hosts are tried again, starting immediately if no attempt is in progress.
      */
-    void expedite(long nowNanos, long untilNanos) {
-        endNanos = untilNanos;
-        unreached = 0;
-        hosts.startOver();
+    void reconnectToClose(long nowNanos, long untilNanos) {
+        closeDeadlineNanos = untilNanos;
+        unreachableCount = 0;
+        hosts.resetBackoff();
         if (phase == Phase.IDLE) {
             retryAtNanos = nowNanos;
         } else if (phase != Phase.UP) {
-            limitHandshakeTime(nowNanos);
+            limitAttemptWhileClosing(nowNanos);
         }
     }
 
     /**
-     * Returns whether the last rounds are over and the client could not connect to any host. A server that accepts the
-     * connection and closes it is alive, and is probably electing a leader. So the client tries it again.
+     * Returns whether a closing client should give up, because it has tried every host {@link #CLOSING_ROUNDS} times
+     * without getting a connection. A server that accepts the connection and then closes it does not count as
+     * unreachable: it is alive and probably electing a leader, so it is worth retrying.
      */
     boolean isExhausted() {
-        return unreached >= LAST_ROUNDS * hosts.size();
+        return unreachableCount >= CLOSING_ROUNDS * hosts.size();
     }
 
     /**
-     * Limits an attempt to two thirds of the remaining time, so that time is left for further attempts if no reply
-     * comes.
+     * While closing, limits an attempt to two thirds of the remaining time, which leaves time for further attempts if
+     * the server does not reply.
      */
-    private void limitHandshakeTime(long nowNanos) {
-        if (endNanos != NEVER) {
-            attemptDeadlineNanos = Math.min(attemptDeadlineNanos, nowNanos + (endNanos - nowNanos) / 3 * 2);
+    private void limitAttemptWhileClosing(long nowNanos) {
+        if (closeDeadlineNanos != NEVER) {
+            attemptDeadlineNanos = Math.min(attemptDeadlineNanos, nowNanos + (closeDeadlineNanos - nowNanos) / 3 * 2);
         }
     }
 
-    /** Stops all attempts to connect. */
+    /** Stops connecting for good. */
     void ended() {
         phase = Phase.ENDED;
         attemptDeadlineNanos = NEVER;
@@ -256,7 +258,7 @@ final class ConnectionLifecycle {
 
     // ---- time ----
 
-    /** Returns the time of the next attempt, or the deadline of the present one. */
+    /** Returns the time of the next attempt, or the deadline of the current one. */
     long nextNanos() {
         return Math.min(retryAtNanos, attemptDeadlineNanos);
     }
@@ -265,12 +267,12 @@ final class ConnectionLifecycle {
         return nowNanos >= retryAtNanos;
     }
 
-    /** Returns what the present attempt did not receive in time, or null if its time is not over. */
+    /** Returns a description of the timeout if the current attempt has timed out, and null otherwise. */
     @Nullable
-    String overdue(long nowNanos) {
+    String timeoutMessage(long nowNanos) {
         if (nowNanos < attemptDeadlineNanos) {
             return null;
         }
-        return phase == Phase.DIALLING ? "no connection in time" : "no answer to the handshake in time";
+        return phase == Phase.DIALLING ? "connect timed out" : "handshake timed out";
     }
 }

@@ -8,51 +8,60 @@ import dev.baton.wire.session.ReplyHeader;
 import dev.baton.wire.session.ReservedXids;
 
 /**
- * Decodes the frames of the server: events, replies to pings, and replies to requests and credentials. It also keeps
- * the highest zxid that the client has seen. It returns the effect on the connection as a {@link ReplyEffect} to the
- * machine.
+ * Decodes and dispatches the server's frames: events, ping replies, and replies to requests and credentials. It also
+ * tracks the highest zxid that the client has seen. A {@link ReplyEffect} tells the machine what each frame means for
+ * the connection.
  */
 final class FrameDispatcher {
     private final HostCursor hosts;
     private final Keepalive keepalive;
     private final ReplyHandler replies;
+    private final WatchManager watches;
     private final WireReader reader = new WireReader(new byte[0]);
     private long zxidSeen;
     private long zxidAnswered;
+    private long zxidOfEarlierSessions;
     private String violation = "";
 
-    FrameDispatcher(HostCursor hosts, Keepalive keepalive, ReplyHandler replies) {
+    FrameDispatcher(HostCursor hosts, Keepalive keepalive, ReplyHandler replies, WatchManager watches) {
         this.hosts = hosts;
         this.keepalive = keepalive;
         this.replies = replies;
+        this.watches = watches;
     }
 
-    /** Returns the highest zxid of all frames in this session. */
+    /** Returns the highest zxid of any frame in this session. */
     long zxidSeen() {
         return zxidSeen;
     }
 
     /**
-     * Returns the highest zxid of a reply. After a reconnection, the client requests missed events from this zxid on.
-     * The zxid of an event is not suitable, because further events of the same transaction may follow. A reply comes
-     * after all events of its zxid.
+     * Returns the highest zxid of any reply that came while all watches were registered. After a reconnection, the client asks for the events it has missed since
+     * this zxid. An event's zxid would not do, because more events of the same transaction may follow it, whereas a
+     * reply comes after all events of its zxid.
      */
     long zxidAnswered() {
         return zxidAnswered;
     }
 
-    /** Continues the session of another process, which has seen this zxid. */
-    void adopt(long zxid) {
-        zxidSeen = zxid;
+    /** Returns the highest zxid of earlier sessions if this session has not reached it yet, and 0 otherwise. */
+    long zxidToCatchUp() {
+        return zxidSeen < zxidOfEarlierSessions ? zxidOfEarlierSessions : 0;
     }
 
-    /** Forgets the zxids after the end of the session. */
+    /** Accepts the server's current state as the newest one, even if earlier sessions have seen higher zxids. */
+    void caughtUp() {
+        zxidOfEarlierSessions = 0;
+    }
+
+    /** Resets the zxids, so that a restored or rebuilt ensemble accepts the next session. */
     void sessionEnded() {
+        zxidOfEarlierSessions = Math.max(zxidOfEarlierSessions, zxidSeen);
         zxidSeen = 0;
         zxidAnswered = 0;
     }
 
-    /** Returns what was wrong, after {@link ReplyEffect#VIOLATION}. */
+    /** Returns a description of the violation, after {@link ReplyEffect#VIOLATION}. */
     String violation() {
         return violation;
     }
@@ -62,7 +71,7 @@ final class FrameDispatcher {
         return ConnectResponse.read(read(frame));
     }
 
-    /** Handles any later frame. */
+    /** Handles any frame after the handshake. */
     ReplyEffect frame(SessionInput.Frame frame, SessionOutbox out) {
         try {
             WireReader in = read(frame);
@@ -72,13 +81,23 @@ final class FrameDispatcher {
         }
     }
 
-    /** Handles a reply that was too large, so that only its header is known. */
+    /** Handles an oversized reply, of which only the header is available. */
     ReplyEffect oversized(SessionInput.OversizedFrame frame, SessionOutbox out) {
         reader.reset(frame.header(), 0, frame.header().length);
         ReplyHeader header = ReplyHeader.read(reader);
         zxidSeen = Math.max(zxidSeen, header.zxid());
-        zxidAnswered = Math.max(zxidAnswered, header.zxid());
+        answered(header.zxid());
         return judged(replies.onOversized(header, frame.sizeBytes(), zxidSeen, out));
+    }
+
+    /**
+     * Ignores replies that precede the end of the re-registration, such as a ping reply that overtakes it. The server
+     * has not yet compared the remaining watches with its data, so their events up to this zxid are still to come.
+     */
+    private void answered(long zxid) {
+        if (watches.isReregistered()) {
+            zxidAnswered = Math.max(zxidAnswered, zxid);
+        }
     }
 
     private WireReader read(SessionInput.Frame frame) {
@@ -90,12 +109,14 @@ final class FrameDispatcher {
         zxidSeen = Math.max(zxidSeen, header.zxid());
         if (header.xid() == ReservedXids.NOTIFICATION) {
             replies.onEvent(WatcherEvent.read(body), header.zxid(), out);
-            return ReplyEffect.GO_ON;
+            return ReplyEffect.NONE;
         }
-        zxidAnswered = Math.max(zxidAnswered, header.zxid());
-        hosts.startOver();
+        answered(header.zxid());
+        // Reset the backoff on a reply rather than on the handshake. A server that grants sessions and then drops them
+        // would otherwise keep the backoff from growing.
+        hosts.resetBackoff();
         if (header.xid() == ReservedXids.PING) {
-            return keepalive.takePong() ? ReplyEffect.GO_ON : violation("an answer to a ping that was not sent");
+            return keepalive.takePong() ? ReplyEffect.NONE : violation("an unexpected ping reply");
         }
         return judged(
                 header.xid() == ReservedXids.AUTH

@@ -1,45 +1,45 @@
 package dev.baton.client.session;
 
 /**
- * Calculates how long the client waits for the reply to a handshake if it can try other servers. If a process is
- * stopped, its kernel still accepts connections. So only a reply shows that the server works.
+ * Calculates how long the client waits for a handshake reply when there are other servers to try. The kernel keeps
+ * accepting connections for a frozen process, so only a reply shows that a server is working.
  *
- * <p>The timeout is a multiple of the time that the connection and earlier handshakes took, and at least
- * {@link #FLOOR_NANOS}. It doubles with each handshake without a reply since the last reply. So if all servers are
- * slow, the client wastes at most the time that one reply would have taken. This class does not limit the time of a
- * whole attempt.
+ * <p>The timeout is a multiple of the time that connecting and earlier handshakes took, and at least
+ * {@link #FLOOR_NANOS}. It doubles with each consecutive handshake that times out, so if all servers are slow, the
+ * client wastes at most the time that one reply would have taken. This class does not limit the duration of the whole
+ * attempt.
  */
 final class HandshakeTimeout {
-    /** The shortest timeout. It is longer than common pauses: a garbage collection, an election, a slow disk. */
+    /** The minimum timeout, chosen to outlast common pauses such as garbage collections, elections and slow disks. */
     static final long FLOOR_NANOS = 750_000_000L;
 
-    private static final int TIMES = 4;
+    private static final int MULTIPLIER = 4;
     private static final int DOUBLINGS_MAX = 20;
 
-    private long usualNanos;
-    private int givenUpInARow;
+    private long typicalNanos;
+    private int consecutiveTimeouts;
 
     /**
-     * Returns the timeout of a handshake that the client sends now.
+     * Returns the timeout for a handshake that is about to be sent.
      *
-     * @param connectNanos the time that the connection took
+     * @param connectNanos how long it took to connect
      */
     long nanos(long connectNanos) {
-        long measured = Math.min(Math.max(connectNanos, usualNanos), Long.MAX_VALUE >> (DOUBLINGS_MAX + 3));
-        return Math.max(FLOOR_NANOS, TIMES * measured) << Math.min(givenUpInARow, DOUBLINGS_MAX);
+        long measured = Math.min(Math.max(connectNanos, typicalNanos), Long.MAX_VALUE >> (DOUBLINGS_MAX + 3));
+        return Math.max(FLOOR_NANOS, MULTIPLIER * measured) << Math.min(consecutiveTimeouts, DOUBLINGS_MAX);
     }
 
     /**
-     * Records the time of a reply to a handshake, whatever the reply says. A slow reply still counts for the next few
-     * handshakes.
+     * Records how long a handshake reply took, whether or not it granted a session. A slow reply keeps the timeout
+     * raised for the next few handshakes.
      */
     void answered(long tookNanos) {
-        usualNanos = Math.max(tookNanos, usualNanos / 2);
-        givenUpInARow = 0;
+        typicalNanos = Math.max(tookNanos, typicalNanos / 2);
+        consecutiveTimeouts = 0;
     }
 
-    /** Records that the client gave up a handshake because no reply came. */
-    void gaveUp() {
-        givenUpInARow++;
+    /** Records that a handshake timed out. */
+    void timedOut() {
+        consecutiveTimeouts++;
     }
 }

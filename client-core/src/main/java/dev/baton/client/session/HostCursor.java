@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Chooses the hosts of the next attempt and the pause before it. An attempt tries several hosts at the same time. The
- * first round over all hosts has no pause. Each further round begins with a pause that doubles up to a limit. A random
- * part of up to half is subtracted, so that many clients do not return together.
+ * Chooses the hosts for the next connection attempt and the backoff before it. An attempt races several hosts. The
+ * first round over all hosts starts immediately; each further round starts after a backoff that doubles up to a limit.
+ * Up to half of the backoff is subtracted at random, so that clients do not all reconnect at once.
  */
 final class HostCursor {
-    /** The maximum number of hosts in one attempt: the next host, and others for the case that it does not reply. */
-    static final int RACERS_MAX = 3;
+    /** The maximum number of hosts in one attempt: the next host, plus fallbacks in case it does not respond. */
+    static final int CANDIDATES_MAX = 3;
 
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
@@ -20,8 +20,8 @@ final class HostCursor {
     private List<HostPort> hosts;
     private long randomState;
     private int next;
-    private int failuresInARow;
-    private int pausedRounds;
+    private int consecutiveFailures;
+    private int backedOffRounds;
 
     HostCursor(SessionConfig config) {
         hosts = config.hosts();
@@ -32,13 +32,18 @@ final class HostCursor {
 
     /** Returns the hosts of the next attempt, best first. */
     List<HostPort> candidates() {
-        List<HostPort> racers = new ArrayList<>();
-        // Not beyond the end of a round: after it comes a pause.
-        int count = Math.min(RACERS_MAX, hosts.size() - failuresInARow % hosts.size());
+        List<HostPort> candidates = new ArrayList<>();
+        // Stop at the end of the round, because the next round must back off first.
+        int count = Math.min(CANDIDATES_MAX, hosts.size() - consecutiveFailures % hosts.size());
         for (int i = 0; i < count; i++) {
-            racers.add(hosts.get((next + i) % hosts.size()));
+            candidates.add(hosts.get((next + i) % hosts.size()));
         }
-        return List.copyOf(racers);
+        return List.copyOf(candidates);
+    }
+
+    /** Returns whether an even number of rounds over all hosts has failed since the last reply. */
+    boolean isEvenRound() {
+        return consecutiveFailures / hosts.size() % 2 == 0;
     }
 
     List<HostPort> all() {
@@ -53,7 +58,7 @@ final class HostCursor {
         return hosts.contains(host);
     }
 
-    /** Records a connection to this host. The next attempt begins with the host after it. */
+    /** Records a connection to this host. The next attempt starts with the host after it. */
     void reached(HostPort host) {
         int index = hosts.indexOf(host);
         if (index >= 0) {
@@ -61,7 +66,7 @@ final class HostCursor {
         }
     }
 
-    /** Begins the next attempt with this host. */
+    /** Makes the next attempt start with this host. */
     void prefer(HostPort host) {
         int index = hosts.indexOf(host);
         if (index >= 0) {
@@ -69,7 +74,7 @@ final class HostCursor {
         }
     }
 
-    /** Begins the next attempt with another host, if there is one. */
+    /** Makes the next attempt start with a different host, chosen at random, if there is one. */
     void avoid(HostPort host) {
         next = (int) Long.remainderUnsigned(nextRandom(), hosts.size());
         if (hosts.get(next).equals(host)) {
@@ -81,34 +86,34 @@ final class HostCursor {
     void update(List<HostPort> newHosts) {
         hosts = List.copyOf(newHosts);
         next = 0;
-        failuresInARow = 0;
-        pausedRounds = 0;
+        consecutiveFailures = 0;
+        backedOffRounds = 0;
     }
 
     /** Records that all hosts of an attempt have failed. */
-    void failed(int racers) {
-        next = (next + racers) % hosts.size();
-        failuresInARow += racers;
+    void failed(int count) {
+        next = (next + count) % hosts.size();
+        consecutiveFailures += count;
     }
 
-    /** Records that a connected host did not open the session. */
+    /** Records a failure on a host that had accepted the connection. */
     void failedAfterReached() {
-        failuresInARow++;
+        consecutiveFailures++;
     }
 
-    /** Begins a new round without a pause. The pause after it is the shortest one. */
-    void startOver() {
-        failuresInARow = 0;
-        pausedRounds = 0;
+    /** Resets the backoff and starts a new round. */
+    void resetBackoff() {
+        consecutiveFailures = 0;
+        backedOffRounds = 0;
     }
 
-    /** Returns the pause before the next attempt. */
-    long pauseNanos() {
-        int rounds = failuresInARow / hosts.size();
-        if (rounds <= pausedRounds) {
+    /** Returns the backoff before the next attempt, which is zero except at the start of a new round. */
+    long backoffNanos() {
+        int rounds = consecutiveFailures / hosts.size();
+        if (rounds <= backedOffRounds) {
             return 0;
         }
-        pausedRounds = rounds;
+        backedOffRounds = rounds;
         return backoff.pauseNanos(rounds, this::randomBelow);
     }
 

@@ -1,12 +1,15 @@
 package dev.baton.client.session;
 
+import dev.baton.data.ErrorCode;
+import dev.baton.wire.io.WireReader;
 import dev.baton.wire.op.OpCode;
 import dev.baton.wire.session.ReservedXids;
 
 /**
- * Calculates the deadlines of the session: the next ping, a silent server, the loss of the session. Each period begins
- * when the client sent a request that the server answered, not when the reply came. The server began to count at that
- * time or later. So this class may report the end of a period too early, but never too late.
+ * Tracks the session's deadlines: when to ping, when to give up on a silent server, and when the session counts as
+ * expired. The session timeout is measured from when the client sent the last answered request, not from when the reply
+ * arrived. The server started counting at that time or later, so the client may declare the session expired too early,
+ * but never too late.
  */
 final class Keepalive {
     static final long NEVER = Long.MAX_VALUE;
@@ -16,21 +19,23 @@ final class Keepalive {
     private long timeoutNanos;
     private long sessionDeadlineNanos = NEVER;
     private final LeaderLease lease = new LeaderLease();
+    private final LeaseRenewal renewal = new LeaseRenewal(lease);
     private long lastSentNanos;
     private long lastHeardNanos;
     private long pingSentNanos = NEVER;
 
-    /** Records the reply to the handshake. */
+    /** Records the handshake reply. */
     void opened(long negotiatedNanos, long sentNanos, long nowNanos) {
         timeoutNanos = negotiatedNanos;
         lease.connected(negotiatedNanos);
+        renewal.connected();
         sessionDeadlineNanos = sentNanos + negotiatedNanos;
         lastSentNanos = nowNanos;
         lastHeardNanos = nowNanos;
         pingSentNanos = NEVER;
     }
 
-    /** Records the end of the session. */
+    /** Records that the session has expired or been closed. */
     void ended() {
         sessionDeadlineNanos = NEVER;
         lease.ended();
@@ -49,24 +54,45 @@ final class Keepalive {
         lastHeardNanos = nowNanos;
     }
 
-    /** Records a reply to a request that the client sent at this time. */
+    /** Records a reply to a request that was sent at the given time. */
     void answered(long sentNanos) {
         lease.contact(sentNanos, lastHeardNanos);
         sessionDeadlineNanos = Math.max(sessionDeadlineNanos, sentNanos + timeoutNanos);
     }
 
-    /** Records a reply that came from the leader, to a request that the client sent at this time. */
-    void confirmedByLeader(long sentNanos) {
-        lease.proven(sentNanos, lastHeardNanos);
+    /**
+     * Extends the lease as far as the reply to an operation allows.
+     *
+     * @param body the body of the reply, which this method does not consume
+     */
+    void updateLease(Operation operation, ErrorCode code, WireReader body, SessionOutbox out) {
+        OpCode op = operation.wireOp();
+        // An error reply never extends the lease. A server reports some errors without asking the leader, and which
+        // ones depends on its version and settings. A multi reports its errors in the body, under a header that says
+        // OK.
+        boolean accepted = code == ErrorCode.OK && (op != OpCode.MULTI || QuorumCheck.foundSession(body));
+        if (accepted && op.isWrite()) {
+            lease.committed(operation.sentNanos, lastHeardNanos);
+        } else if (accepted && op == OpCode.SYNC) {
+            lease.synced(operation.sentNanos, lastHeardNanos);
+        }
+        if (renewal.owns(operation)) {
+            renewal.answered(accepted, lastHeardNanos, out);
+        }
     }
 
-    /** Records that a server opened or resumed the session. The client sent the handshake at this time. */
-    void granted(boolean resumed, long sentNanos) {
-        if (resumed) {
-            lease.resumed(sentNanos);
-        } else {
-            lease.renewed(sentNanos);
-        }
+    LeaseRenewal renewal() {
+        return renewal;
+    }
+
+    /** Records that a server has created the session, in reply to a handshake sent at the given time. */
+    void sessionCreated(long sentNanos) {
+        lease.opened(sentNanos);
+    }
+
+    /** Records that a server has resumed the session, in reply to a handshake sent at the given time. */
+    void sessionResumed(long sentNanos) {
+        lease.resumed(sentNanos);
     }
 
     void ping(long nowNanos, SessionOutbox out) {
@@ -78,7 +104,7 @@ final class Keepalive {
         lastSentNanos = nowNanos;
     }
 
-    /** Records a reply to a ping. Returns false if the client has sent no ping. */
+    /** Records a ping reply. Returns false if no ping was outstanding. */
     boolean takePong() {
         if (pingSentNanos == NEVER) {
             return false;
@@ -93,8 +119,8 @@ final class Keepalive {
     }
 
     /**
-     * Returns the time of the next ping: after a quarter of the timeout in which the client sent nothing or received
-     * nothing. While a ping has no reply, no further ping is due.
+     * Returns when the next ping is due: once the client has sent nothing, or has received nothing, for a quarter of
+     * the timeout or 10 s, whichever is shorter. At most one ping is outstanding at a time.
      */
     long pingDueNanos() {
         if (isPingOutstanding()) {
@@ -103,17 +129,17 @@ final class Keepalive {
         return Math.min(lastSentNanos, lastHeardNanos) + Math.min(timeoutNanos / 4, PING_INTERVAL_NANOS_MAX);
     }
 
-    /** Returns when the client must give up a server that sends nothing. */
-    long silenceNanos() {
+    /** Returns when to give up on a silent server. That leaves up to a third of the timeout to reach another one. */
+    long silenceDeadlineNanos() {
         return lastHeardNanos + timeoutNanos / 3 * 2;
     }
 
-    /** Returns when the client must regard the session as lost. */
+    /** Returns when the client must consider the session expired. */
     long sessionDeadlineNanos() {
         return sessionDeadlineNanos;
     }
 
-    long leaderSafeNanos() {
+    long leaseExpiryNanos() {
         return lease.expiryNanos();
     }
 

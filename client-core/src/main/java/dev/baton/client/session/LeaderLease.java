@@ -1,115 +1,140 @@
 package dev.baton.client.session;
 
 /**
- * Calculates the session lease: the time until which the leader cannot have expired the session, as far as the client
- * can prove it.
+ * Calculates the session lease: the time until which no leader can have expired the session. It relies only on what
+ * Apache ZooKeeper guarantees, because a mixed ensemble can elect an Apache leader at any time.
  *
- * <p>A follower forwards a write to the leader, but does not report the session as active. In Apache ZooKeeper 3.9.5,
- * {@code LeaderZooKeeperServer.submitLearnerRequest} only checks that the session exists, and does not renew it. The
- * leader renews the session of a follower's client in two cases only. The follower reports active sessions in its
- * replies to the leader's pings, every half tick. The leader also decides itself on the opening and the resumption of a
- * session. So these rules apply:
+ * <p>Two leaders matter. <b>A future leader</b> gives every session a full timeout from the moment it takes over. It
+ * takes over after the last write that its predecessor commits, so a committed write protects the session from it for
+ * one timeout after the write was sent. A {@code sync} does not: a deposed Apache leader answers it without a quorum
+ * for up to {@code syncLimit} ticks. That is why only {@link #committed} extends the lease.
  *
- * <ul>
- *   <li>The opening of a session renews the lease from the time when the client sent the request, since it is a
- *       transaction.
- *   <li>The resumption also renews it from that time, but only the reply to a later write or sync on the same
- *       connection proves this. A former leader that does not know its successor yet still resumes sessions, which the
- *       successor can then expire.
- *   <li>A request counts from the time when the client sent it, after two writes or syncs have proved its report. The
- *       client sends the first at least one reporting period after the request's reply. Its reply travels behind a ping
- *       of the leader, so the follower has sent the report by then.
- *   <li>The client sends the second after that reply. It travels behind the report, so its reply proves that the leader
- *       has the report. One alone proves nothing, because messages can stall in either direction.
- *   <li>The reply to a read or a ping alone proves nothing.
- * </ul>
+ * <p><b>The current leader</b> does not count a write that a follower forwards as session activity
+ * ({@code LeaderZooKeeperServer.submitLearnerRequest}). It learns of a follower's active sessions only from the report
+ * in the follower's replies to its pings, which it sends every half tick. Messages between the two can stall in either
+ * direction, so the client tracks each request through three stages before it relies on it:
  *
- * <p>This class uses a third of the session timeout as the reporting period. The real period is half a tick, and a
- * session timeout is at least two ticks unless {@code minSessionTimeout} is below its default.
- * {@code docs/client.md} describes the gap that remains behind an observer master with a leader of Apache ZooKeeper.
+ * <ol>
+ *   <li>The client's server has answered the request, so it will mention the session in its next report.
+ *   <li>A sync or write that was sent at least one reporting period later has been answered. That reply travelled
+ *       behind a ping, so the report has been sent.
+ *   <li>A write that was sent after that reply has been committed. It travelled behind the report, and the leader still
+ *       knew the session. The lease now lasts for one timeout from when the original request was sent.
+ * </ol>
+ *
+ * <p>The leader itself takes part in opening and resuming a session, so these need no report. A resumption still needs
+ * a committed write on the same connection, because a deposed leader resumes sessions too.
+ *
+ * <p>An observer that follows an observer master reports in two hops, and this proof covers only the first. Covering
+ * both would make every idle client's first acquisition wait for a reporting period, since a client cannot tell what
+ * kind of server it is talking to. {@code docs/explanations/sessions-and-leases.md} describes the consequence.
  */
 final class LeaderLease {
+    /**
+     * The size of the ring. Entries are at least {@code timeout / CONTACTS_MAX} apart, so it covers a whole timeout.
+     */
     private static final int CONTACTS_MAX = 64;
+
     private static final long NONE = -1;
 
+    // A ring of answered requests, oldest first. Entries below index "reported" have reached stage 2, and those below
+    // "proven" have reached stage 3.
     private final long[] sentNanos = new long[CONTACTS_MAX];
     private final long[] answeredNanos = new long[CONTACTS_MAX];
-    private int count;
+    private final long[] reportedNanos = new long[CONTACTS_MAX];
+    private long count;
+    private long reported;
+    private long proven;
+
     private long timeoutNanos;
-    private long expiryNanos;
     private long resumedNanos = NONE;
 
-    /** The time of the last request that the follower has reported, while the report's arrival is not proven. */
-    private long reportedNanos = NONE;
+    /** The time from which every leader waits at least one full timeout before it expires the session. */
+    private long startNanos = NONE;
 
-    /** The time from which the report is known to be on its way. */
-    private long reportSentNanos;
-
-    /** Begins a connection. Replies of the former server that it may not have reported no longer count. */
-    void connected(long negotiatedNanos) {
-        timeoutNanos = negotiatedNanos;
+    /**
+     * Starts a new connection. Forgets the tracked requests, because the previous server may never report them. The
+     * lease that has already been proven remains valid.
+     */
+    void connected(long sessionTimeoutNanos) {
+        timeoutNanos = sessionTimeoutNanos;
         count = 0;
+        reported = 0;
+        proven = 0;
         resumedNanos = NONE;
-        reportedNanos = NONE;
+    }
+
+    /** Records that the handshake sent at the given time has opened the session. */
+    void opened(long sentAtNanos) {
+        startNanos = sentAtNanos;
     }
 
     /**
-     * Records that a server resumed the session, perhaps without the present leader. The client sent the handshake at
-     * this time.
+     * Records that the handshake sent at the given time has resumed the session. It counts only once a write commits.
      */
-    void resumed(long askedNanos) {
-        resumedNanos = askedNanos;
+    void resumed(long sentAtNanos) {
+        resumedNanos = sentAtNanos;
     }
 
-    /**
-     * Renews the lease from this time: the leader opened the session, or the client can prove that the leader renewed
-     * it.
-     */
-    void renewed(long askedNanos) {
-        expiryNanos = Math.max(expiryNanos, askedNanos + timeoutNanos);
-    }
-
-    /** Records a reply of the connected server. */
+    /** Records any reply from the connected server (stage 1). */
     void contact(long sentAtNanos, long nowNanos) {
-        if (count > 0 && nowNanos - answeredNanos[(count - 1) % CONTACTS_MAX] < timeoutNanos / CONTACTS_MAX * 2) {
+        // Sample the replies to keep the ring small. Skipping one can only make the lease shorter, never unsafe.
+        if (count > 0 && nowNanos - answeredNanos[slot(count - 1)] < timeoutNanos / CONTACTS_MAX) {
             return;
         }
-        int slot = count % CONTACTS_MAX;
-        sentNanos[slot] = sentAtNanos;
-        answeredNanos[slot] = nowNanos;
+        sentNanos[slot(count)] = sentAtNanos;
+        answeredNanos[slot(count)] = nowNanos;
         count++;
+        // Skip entries that the ring has overwritten. They are a full timeout old and could not extend the lease.
+        reported = Math.max(reported, count - CONTACTS_MAX);
+        proven = Math.max(proven, count - CONTACTS_MAX);
     }
 
-    /** Records a reply of the leader to a request that the client sent at this time. */
-    void proven(long sentAtNanos, long nowNanos) {
-        if (resumedNanos != NONE) {
-            renewed(resumedNanos);
-            resumedNanos = NONE;
+    /** Records a reply that came through a leader, possibly a deposed one (stage 2). */
+    void synced(long sentAtNanos, long nowNanos) {
+        while (reported < count && answeredNanos[slot(reported)] <= sentAtNanos - reportingPeriodNanos()) {
+            reportedNanos[slot(reported++)] = nowNanos;
         }
-        if (reportedNanos != NONE) {
-            if (sentAtNanos < reportSentNanos) {
-                return; // this request may have travelled before the report
-            }
-            renewed(reportedNanos);
-            reportedNanos = NONE;
-        }
-        for (int i = 0; i < Math.min(count, CONTACTS_MAX); i++) {
-            if (answeredNanos[i] <= sentAtNanos - timeoutNanos / 3) {
-                reportedNanos = Math.max(reportedNanos, sentNanos[i]);
-            }
-        }
-        reportSentNanos = nowNanos;
     }
 
-    /** Records the end of the session. */
+    /** Records the reply to a write that the leader accepted for this session and a quorum committed (stage 3). */
+    void committed(long sentAtNanos, long nowNanos) {
+        // The commit shows that the leader has not been deposed, so a handshake that resumed the session on this
+        // connection now extends the lease.
+        startNanos = Math.max(startNanos, resumedNanos);
+        // Advance the requests that were already at stage 2 when this write was sent. Only for those is the follower's
+        // report certain to have reached the leader before the write.
+        while (proven < reported && reportedNanos[slot(proven)] <= sentAtNanos) {
+            startNanos = Math.max(startNanos, sentNanos[slot(proven++)]);
+        }
+        // A committed write also acts as a sync, which can advance other requests from stage 1 to stage 2.
+        synced(sentAtNanos, nowNanos);
+    }
+
+    /** Discards the lease when the session is gone. */
     void ended() {
-        expiryNanos = 0;
-        count = 0;
-        resumedNanos = NONE;
-        reportedNanos = NONE;
+        connected(timeoutNanos);
+        startNanos = NONE;
     }
 
+    /**
+     * Returns an upper bound on the interval between the leader's pings. The interval is half a tick, and a session
+     * timeout is at least two ticks unless {@code minSessionTimeout} is set below its default.
+     */
+    long reportingPeriodNanos() {
+        return timeoutNanos / 3;
+    }
+
+    long timeoutNanos() {
+        return timeoutNanos;
+    }
+
+    /** Returns when the lease expires, or 0 if there is none. */
     long expiryNanos() {
-        return expiryNanos;
+        return startNanos == NONE ? 0 : startNanos + timeoutNanos;
+    }
+
+    private static int slot(long index) {
+        return (int) (index % CONTACTS_MAX);
     }
 }

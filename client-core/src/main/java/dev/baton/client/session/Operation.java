@@ -16,30 +16,41 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request, from its submission to its end. Any thread may create it. After the submission, only the machine changes
- * it.
+ * One request, from submission to completion. Any thread may create it, but once it is submitted, only the machine
+ * modifies it.
  */
 public final class Operation {
     /** The progress of an operation. */
     enum Stage {
-        /** Not sent, or to be sent again. */
+        /** Waiting to be sent or retried. */
         WAITING,
-        /** Sent, not answered. */
+        /** Sent and awaiting a reply. */
         SENT,
-        /** Ended; an answer that still comes is dropped. */
+        /** Completed or failed. A late reply is dropped. */
         DONE
     }
 
-    /** The steps that find out whether a protected create took effect, after its reply was lost. */
+    /** What the machine must find out before it can send or complete an operation. */
     enum Resolution {
-        /** Nothing. */
+        /** Nothing: the request itself is sent. */
         NONE,
-        /** The machine must look for the znode before it sends anything else. */
+        /**
+         * The reply to a protected create was lost. The machine must look for the znode before sending anything else.
+         */
         NEEDED,
+        /** The machine has sent a quorum check, because the new server may not have applied the create yet. */
+        CHECKING_QUORUM,
         /** The machine has sent a request for the children of the parent. */
         LISTING,
         /** The machine found the znode and has sent a request for its stat. */
-        STATING
+        READING_STAT,
+        /**
+         * The server may have closed the connection because it does not support this kind of create. The machine probes
+         * with a create that has no effect.
+         */
+        PROBING_CREATE,
+        /** The machine has asked whether the server keeps several watch modes for one path. */
+        PROBING_WATCH_MODES
     }
 
     private final OpRequest request;
@@ -53,30 +64,39 @@ public final class Operation {
     Stage stage = Stage.WAITING;
     Resolution resolution = Resolution.NONE;
     int xid;
-    /** The operation that the machine sent last. It differs from the request during the {@link Resolution}. */
+    /** The operation that was last sent on the wire. It differs from the request during a {@link Resolution}. */
     OpCode wireOp;
+
+    /** The operation that the server must support to answer the last request; see {@link ServerFeatures#neededBy}. */
+    OpCode requiredOp;
+
+    /** Whether the last request was sent with nothing else in flight, and later requests wait for its reply. */
+    boolean isolated;
 
     long sentNanos;
     boolean everSent;
+    /** The size of the last request that was sent for this operation alone. */
+    long sentBytes;
     /**
-     * The number of operations that the machine sent as one request: this one and those behind it. One reply answers
-     * all of them.
+     * The number of operations sent in one request, counting this one and those behind it. One reply answers them all.
      */
-    int bundled = 1;
-    /** To be sent by itself. */
-    boolean alone;
-    /** Whether the server rejected the request without executing it, and then closes the connection. */
+    int batchSize = 1;
+    /** Whether this read must not be batched. */
+    boolean unbatchable;
+    /**
+     * Whether the server rejected the request without executing it, so that it can be retried on the next connection.
+     */
     boolean refused;
 
     @Nullable
     String resolvedPath;
 
-    /** The state of the session, for error messages; null until the machine takes the operation. */
+    /** Session details for error messages; null until the machine receives the operation. */
     @Nullable
     SessionDiagnostics diagnostics;
 
     long submittedNanos;
-    int sendings;
+    int sendCount;
 
     private Operation(
             OpRequest request,
@@ -88,6 +108,7 @@ public final class Operation {
             @Nullable Completion completion) {
         this.request = request;
         this.wireOp = request.op();
+        this.requiredOp = ServerFeatures.neededBy(request);
         this.serverPath = serverPath;
         this.clientPath = clientPath;
         this.deadlineNanos = deadlineNanos;
@@ -97,13 +118,13 @@ public final class Operation {
     }
 
     /**
-     * A user's request.
+     * Creates an operation for a user request.
      *
-     * @param request what to send
-     * @param serverPath the path in it, null if it has none
-     * @param clientPath the same as the user knows it
-     * @param deadlineNanos when it fails if it was not answered, on the machine's clock
-     * @param completion who waits for it
+     * @param request the request to send
+     * @param serverPath the path in the request, or null if it has none
+     * @param clientPath the same path as the user specified it
+     * @param deadlineNanos when the operation times out, on the machine's clock
+     * @param completion receives the result
      */
     public static Operation of(
             OpRequest request,
@@ -114,17 +135,17 @@ public final class Operation {
         return new Operation(request, serverPath, clientPath, deadlineNanos, null, null, completion);
     }
 
-    /** One of the machine's own. */
+    /** Creates an operation for one of the machine's internal requests. */
     static Operation internal(OpRequest request) {
         return new Operation(request, null, null, Long.MAX_VALUE, null, null, null);
     }
 
-    /** The same request with an effect on watches. */
+    /** Returns this operation with an effect on the client's watches. */
     public Operation withWatch(@Nullable WatchUpdate newWatch) {
         return new Operation(request, serverPath, clientPath, deadlineNanos, newWatch, protectedPrefix, completion);
     }
 
-    /** The same create, to be found by the start of its node's name when its answer is lost. */
+    /** Returns this create with the name prefix by which its znode can be found if the reply is lost. */
     public Operation withProtectedPrefix(@Nullable String namePrefix) {
         return new Operation(request, serverPath, clientPath, deadlineNanos, watch, namePrefix, completion);
     }
@@ -137,7 +158,7 @@ public final class Operation {
         return clientPath;
     }
 
-    /** When the machine has taken it. */
+    /** Returns when the machine received the operation. */
     public long submittedNanos() {
         return submittedNanos;
     }
@@ -146,7 +167,7 @@ public final class Operation {
         return deadlineNanos;
     }
 
-    /** Who waits; null for the machine's own requests. */
+    /** Returns the receiver of the result, or null for an internal request. */
     public @Nullable Completion completion() {
         return completion;
     }
@@ -189,29 +210,44 @@ public final class Operation {
         return request instanceof SetWatches.Request || request instanceof SetWatches2.Request;
     }
 
-    /** Returns whether the machine may send the request again after the reply was lost. */
-    boolean isRepeatable() {
-        return !request.op().isWrite();
+    /** Returns whether the request is safe to retry after its reply was lost. */
+    boolean isRetryable() {
+        return !mayChangeData();
     }
 
-    /** Returns whether the machine can find the effect of the request by the name of the znode. */
+    @SuppressWarnings("ReferenceEquality") // an equal transaction from the application is an ordinary write
+    private boolean mayChangeData() {
+        return request.op().isWrite() && request != QuorumCheck.REQUEST;
+    }
+
+    /** Returns whether the machine can determine the request's outcome by looking for the znode's name. */
     boolean isResolvable() {
         return protectedPrefix != null && request instanceof CreateRequest;
     }
 
-    /** Lists the parent of a protected create. */
+    /**
+     * Returns the request that makes the server catch up with the leader before {@link #listing} is sent. A sync would
+     * not do: an Apache leader answers its own clients without waiting for outstanding proposals, and even after it has
+     * been deposed.
+     */
+    OpRequest quorumCheck() {
+        return QuorumCheck.REQUEST;
+    }
+
+    /** Returns the request that lists the parent's children, to look for the znode of a protected create. */
     GetChildren.Request listing() {
         return new GetChildren.Request(ZnodePath.parent(serverPathOrRoot()), false);
     }
 
-    /** Asks for the stat of the node that was found. */
-    Exists.Request stating() {
+    /** Returns the request that reads the stat of the znode that {@link #listing} has found. */
+    Exists.Request statRequest() {
         return new Exists.Request(Objects.requireNonNull(resolvedPath), false);
     }
 
     /** Returns whether the request may have taken effect. */
     Applied applied() {
-        return everSent && request.op().isWrite() ? Applied.UNKNOWN : Applied.NO;
+        boolean removesWatch = watch != null && !watch.kind().registers();
+        return everSent && (mayChangeData() || removesWatch) ? Applied.UNKNOWN : Applied.NO;
     }
 
     ErrorContext context(long zxid) {
@@ -220,7 +256,7 @@ public final class Operation {
                 request.op().spec().userName(),
                 clientPath,
                 zxid,
-                known == null ? null : known.situation(submittedNanos, sendings));
+                known == null ? null : known.situation(submittedNanos, sendCount));
     }
 
     @Override

@@ -4,6 +4,8 @@ import dev.baton.client.error.BatonException;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.error.RequestTooLargeException;
+import dev.baton.client.error.UnimplementedException;
+import dev.baton.data.ErrorCode;
 import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.OpRequest;
@@ -18,12 +20,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the operations of a client in order: those that wait, and those that were sent and have no reply yet.
- * Reconnections do not change the order of submission. If the reply to a protected create was lost, all later
- * operations wait until its outcome is known.
+ * Holds a client's operations in order: those waiting to be sent and those in flight. Reconnections preserve the
+ * submission order. If the reply to a protected create is lost, all later operations wait until its outcome is known.
  */
 final class OperationQueue {
-    /** The maximum number of bytes that one step encodes. The rest follows when the transport has taken these. */
+    /** The maximum number of bytes that one step encodes. The rest is encoded once the transport has accepted them. */
     private static final int BURST_BYTES = 256 * 1024;
 
     private static final long SCAN_INTERVAL_NANOS = 5_000_000L;
@@ -31,41 +32,60 @@ final class OperationQueue {
     private final int maxFrameBytes;
     private final WatchIndex watches;
     private final ReadBatcher batcher;
-    private final Deque<Operation> first = new ArrayDeque<>();
+    private final ServerFeatures features;
+    private final Deque<Operation> priority = new ArrayDeque<>();
     private final Deque<Operation> waiting = new ArrayDeque<>();
     private final Deque<Operation> inFlight = new ArrayDeque<>();
     private final Deque<Operation> authSent = new ArrayDeque<>();
     private @Nullable Operation resolving;
+
+    /**
+     * The most recent operation that must be sent in isolation and had to wait for the requests in flight to complete.
+     */
+    private @Nullable Operation draining;
+
     private int nextXid = 1;
     private long nextScanNanos = Long.MAX_VALUE;
     private boolean writable = true;
-    private boolean usersHeld;
+    private boolean userOperationsPaused;
+    private boolean readOnly;
     private long answered;
 
-    /** Gives the queue the watches that it needs to build requests. */
+    /** The view of the client's watches that the queue needs to build requests. */
     interface WatchIndex {
-        /** Returns the request that removes one watcher. */
-        OpRequest removalRequest(Operation operation, Iterable<Operation> inFlight);
+        /** Returns whether the operation involves a path with several watch modes, which the server may not keep apart. */
+        boolean mixesModes(Operation operation, Iterable<Operation> inFlight);
+
+        /** Returns whether the server must be probed for its watch modes before such an operation can be sent. */
+        boolean needsProbe();
+
+        /** Records the reply to that probe. */
+        void probed(ErrorCode code);
+
+        /** Returns the request for an operation with a watch, or null if the server cannot support that watch. */
+        @Nullable
+        OpRequest request(Operation operation, Iterable<Operation> inFlight);
     }
 
-    OperationQueue(int maxFrameBytes, WatchIndex watches, ReadBatcher batcher) {
+    OperationQueue(int maxFrameBytes, WatchIndex watches, ReadBatcher batcher, ServerFeatures features) {
+        this.features = features;
         this.maxFrameBytes = maxFrameBytes;
         this.watches = watches;
         this.batcher = batcher;
     }
 
-    /** A user's request, behind all others. */
+    /** Queues a user request behind all others. */
     void submit(Operation operation) {
         waiting.addLast(operation);
         nextScanNanos = Math.min(nextScanNanos, operation.deadlineNanos());
     }
 
-    /** One of the machine's own, before all users' requests. */
+    /** Queues an internal request ahead of all user requests. */
     void submitFirst(OpRequest request) {
-        first.addLast(Operation.internal(request));
+        priority.addLast(Operation.internal(request));
     }
 
-    /** One of the machine's own, behind all others. */
+    /** Queues an internal request behind all others. */
     void submitLast(OpRequest request) {
         waiting.addLast(Operation.internal(request));
     }
@@ -74,41 +94,66 @@ final class OperationQueue {
         writable = nowWritable;
     }
 
-    /** While held, only the machine's own requests are sent. */
-    void pauseUserOperations(boolean held) {
-        usersHeld = held;
+    /** Records whether the server of the new connection serves only reads. */
+    void connected(boolean toReadOnlyServer) {
+        readOnly = toReadOnlyServer;
     }
 
-    /** Whether nothing that was sent waits for an answer. */
+    /** Pauses sending user requests. Requests from {@link #submitFirst} are still sent. */
+    void pauseUserOperations() {
+        userOperationsPaused = true;
+    }
+
+    void resumeUserOperations() {
+        userOperationsPaused = false;
+    }
+
+    /** Returns whether no request is awaiting a reply. */
     boolean isIdle() {
         return inFlight.isEmpty() && authSent.isEmpty();
     }
 
     boolean hasUnsent() {
-        return !first.isEmpty() || (resolving == null && !usersHeld && !waiting.isEmpty());
+        return !priority.isEmpty() || (!waiting.isEmpty() && maySendWaiting());
+    }
+
+    private boolean maySendWaiting() {
+        // Nothing may overtake a protected create whose outcome is being resolved. And after the server has rejected an
+        // unknown operation, it is about to close the connection, so a write sent now would end up with an unknown
+        // outcome.
+        if (resolving != null || userOperationsPaused || features.isCloseExpected()) {
+            return false;
+        }
+        Operation oldest = inFlight.peek();
+        // An isolated request must be the only one in flight: nothing follows it until it is answered, and it waits
+        // until the requests before it are.
+        return oldest == null || !(oldest.isolated || waiting.peek() == draining);
     }
 
     /** Encodes the operations that may be sent. Returns whether there were any. */
-    boolean pump(long nowNanos, long zxid, SessionOutbox out) {
+    boolean encodePending(long nowNanos, long zxid, SessionOutbox out) {
         int before = out.frames().size();
         while (writable && out.frames().size() < BURST_BYTES) {
             Operation operation = next();
             if (operation == null) {
                 break;
             }
-            List<Operation> bundle = batcher.takes(operation) ? batchOf(operation) : List.of();
-            if (bundle.isEmpty()) {
+            if (!admit(operation, zxid, out)) {
+                continue;
+            }
+            List<Operation> batch = mayBatch(operation) ? batchOf(operation) : List.of();
+            if (batch.isEmpty()) {
                 send(operation, nowNanos, zxid, out);
             } else {
-                sendTogether(bundle, nowNanos, out);
+                sendBatch(batch, nowNanos, out);
             }
         }
         return out.frames().size() > before;
     }
 
     private @Nullable Operation next() {
-        Operation operation = first.poll();
-        while (operation == null && resolving == null && !usersHeld) {
+        Operation operation = priority.poll();
+        while (operation == null && maySendWaiting()) {
             operation = waiting.poll();
             if (operation == null) {
                 return null;
@@ -120,56 +165,121 @@ final class OperationQueue {
         return operation;
     }
 
-    /** The read with those that stand directly behind it and may go with it; empty if there are none. */
+    /**
+     * Returns whether an operation may be sent now. If not, this method has either failed it, or requeued it to wait
+     * until nothing is in flight.
+     */
+    private boolean admit(Operation operation, long zxid, SessionOutbox out) {
+        Completion completion = operation.completion();
+        if (completion == null) {
+            return true;
+        }
+        // Drop an abandoned request only if it has never been sent. Otherwise it may already have taken effect, so it
+        // must complete as usual.
+        if (!operation.everSent && completion.isAbandoned()) {
+            fail(operation, deadlineExceeded(operation, zxid, "the caller abandoned the request"), out);
+            return false;
+        }
+        OpCode requiredOp = ServerFeatures.neededBy(operation.request());
+        if (features.isMissing(requiredOp)) {
+            finishResolving(operation);
+            fail(operation, ServerFeatures.unsupported(operation, requiredOp, zxid), out);
+            return false;
+        }
+        boolean mixesModes = operation.watch() != null && watches.mixesModes(operation, inFlight);
+        // A read-only Apache ZooKeeper server rejects writes and syncs immediately, ahead of the replies to earlier
+        // reads. Replies are matched in order, so send these alone.
+        OpCode op = operation.request().op();
+        boolean overtakes = readOnly && (op.isWrite() || op == OpCode.SYNC);
+        // Also isolate an operation that mixes watch modes, because its request depends on which watches exist, and one
+        // that the server may not support, so that a closed connection can be blamed on it alone.
+        operation.isolated = operation != resolving && (mixesModes || overtakes || features.isSuspect(requiredOp));
+        if (operation.isolated && !inFlight.isEmpty()) {
+            draining = operation;
+            waiting.addFirst(operation);
+            return false;
+        }
+        // The watch mode probe is a checkWatches request, so skip it if the server lacks that operation. Such a server
+        // is too old to keep several watch modes on one path.
+        if (mixesModes && features.isMissing(OpCode.CHECK_WATCHES)) {
+            watches.probed(ErrorCode.UNIMPLEMENTED);
+        }
+        if (mixesModes && watches.needsProbe()) {
+            operation.resolution = Operation.Resolution.PROBING_WATCH_MODES;
+        } else if (operation.resolution == Operation.Resolution.PROBING_WATCH_MODES) {
+            operation.resolution = Operation.Resolution.NONE;
+        }
+        return true;
+    }
+
+    private boolean mayBatch(Operation operation) {
+        if (features.isMissing(OpCode.MULTI_READ)) {
+            batcher.disable(); // permanently: batching is not worth another lost connection
+        }
+        return batcher.canBatch(operation) && (inFlight.isEmpty() || !features.isSuspect(OpCode.MULTI_READ));
+    }
+
+    /**
+     * Removes the reads directly behind {@code head} that can share its request, and returns them together with
+     * {@code head}. Returns an empty list if there are none.
+     */
     private List<Operation> batchOf(Operation head) {
         int readsMax = batcher.readsMax();
-        List<Operation> bundle = List.of();
+        List<Operation> batch = List.of();
         int chars = ReadBatcher.chars(head);
         Operation next = waiting.peek();
-        while (next != null && (next.isDone() || (bundle.size() < readsMax && batcher.takes(next)))) {
+        while (next != null && (next.isDone() || (batch.size() < readsMax && batcher.canBatch(next)))) {
             if (!next.isDone()) {
                 chars += ReadBatcher.chars(next);
                 if (chars > batcher.requestCharsMax() || readsMax < 2) {
                     break;
                 }
-                if (bundle.isEmpty()) {
-                    bundle = new ArrayList<>();
-                    bundle.add(head);
+                if (batch.isEmpty()) {
+                    batch = new ArrayList<>();
+                    batch.add(head);
                 }
-                bundle.add(next);
+                batch.add(next);
             }
             waiting.remove();
             next = waiting.peek();
         }
-        return bundle;
+        return batch;
     }
 
-    private void sendTogether(List<Operation> bundle, long nowNanos, SessionOutbox out) {
+    private void sendBatch(List<Operation> batch, long nowNanos, SessionOutbox out) {
         WireWriter frames = out.frames();
         int mark = frames.beginFrame();
         frames.writeInt(nextXid);
         frames.writeInt(OpCode.MULTI_READ.code());
         try {
-            ReadBatcher.request(bundle).writeTo(frames);
+            ReadBatcher.request(batch).writeTo(frames);
             frames.endFrame(mark);
         } catch (Throwable e) {
-            // A fault; as for one operation.
+            // An internal error. Requeue the operations, so that they are failed when the client shuts down.
             frames.truncate(mark);
-            resend(bundle);
+            resend(batch);
             throw e;
         }
-        for (Operation operation : bundle) {
+        for (Operation operation : batch) {
             sent(operation, nextXid, OpCode.MULTI_READ, nowNanos);
+            operation.requiredOp = OpCode.MULTI_READ;
+            operation.isolated = features.isSuspect(OpCode.MULTI_READ);
             inFlight.addLast(operation);
         }
-        bundle.get(0).bundled = bundle.size();
+        batch.get(0).batchSize = batch.size();
         advanceXid();
     }
 
     private void send(Operation operation, long nowNanos, long zxid, SessionOutbox out) {
         OpRequest request = wireRequest(operation);
+        if (request == null) {
+            fail(operation, new UnimplementedException(operation.context(zxid), WatchManager.SEPARATE_MODES), out);
+            return;
+        }
         WireWriter frames = out.frames();
         int mark = frames.beginFrame();
+        // The server answers credentials immediately, possibly ahead of earlier requests. They use a reserved xid and
+        // have their own queue.
         int xid = operation.isAuth() ? ReservedXids.AUTH : nextXid;
         frames.writeInt(xid);
         frames.writeInt(request.op().code());
@@ -177,17 +287,26 @@ final class OperationQueue {
         try {
             size = encode(request, frames, mark);
         } catch (Throwable e) {
-            // A fault; the operation must be among those that the end of the client then fails.
+            // An internal error. Requeue the operation, so that it is failed when the client shuts down.
             frames.truncate(mark);
             waiting.addFirst(operation);
             throw e;
         }
-        if (size > maxFrameBytes) {
+        // Always send an internal request. Nobody would see its failure, and the session would continue without its
+        // watches or credentials. If the server cannot take it, the connection fails instead.
+        if (!operation.isInternal() && (size > maxFrameBytes || features.isTooLarge(size))) {
             frames.truncate(mark);
-            fail(operation, new RequestTooLargeException(operation.context(zxid), size, maxFrameBytes), out);
+            fail(
+                    operation,
+                    size > maxFrameBytes
+                            ? new RequestTooLargeException(operation.context(zxid), size, maxFrameBytes)
+                            : new RequestTooLargeException(operation.context(zxid), size),
+                    out);
             return;
         }
         sent(operation, xid, request.op(), nowNanos);
+        operation.sentBytes = size;
+        operation.requiredOp = ServerFeatures.neededBy(request);
         if (operation.isAuth()) {
             authSent.addLast(operation);
         } else {
@@ -199,18 +318,21 @@ final class OperationQueue {
     private static void sent(Operation operation, int xid, OpCode wireOp, long nowNanos) {
         operation.xid = xid;
         operation.wireOp = wireOp;
-        operation.bundled = 1;
+        operation.batchSize = 1;
         operation.sentNanos = nowNanos;
         operation.everSent = true;
-        operation.sendings++;
+        operation.sendCount++;
         operation.stage = Operation.Stage.SENT;
     }
 
     private void advanceXid() {
+        // Wrap around to 1, because negative xids are reserved for pings, events and credentials.
         nextXid = nextXid == Integer.MAX_VALUE ? 1 : nextXid + 1;
     }
 
-    /** Encodes a request's body and ends its frame; its size, or a huge number if it does not even fit into memory. */
+    /**
+     * Encodes a request body and ends its frame. Returns the size, or {@code Long.MAX_VALUE} if it exceeds any buffer.
+     */
     private static long encode(OpRequest request, WireWriter frames, int mark) {
         try {
             request.writeTo(frames);
@@ -221,27 +343,34 @@ final class OperationQueue {
         return (long) frames.size() - mark - Integer.BYTES;
     }
 
-    private OpRequest wireRequest(Operation operation) {
+    private @Nullable OpRequest wireRequest(Operation operation) {
         switch (operation.resolution) {
             case NONE -> {
-                WatchUpdate watch = operation.watch();
-                return watch != null && watch.kind() == WatchUpdate.Kind.REMOVE_ONE
-                        ? watches.removalRequest(operation, inFlight)
-                        : operation.request();
+                return operation.watch() == null ? operation.request() : watches.request(operation, inFlight);
             }
-            case NEEDED, LISTING -> {
-                operation.resolution = Operation.Resolution.LISTING;
+            case PROBING_CREATE -> {
+                return ServerFeatures.harmlessCreate(operation.requiredOp);
+            }
+            case PROBING_WATCH_MODES -> {
+                return WatchManager.MODES_PROBE;
+            }
+            case NEEDED, CHECKING_QUORUM -> {
+                operation.resolution = Operation.Resolution.CHECKING_QUORUM;
+                resolving = operation;
+                return operation.quorumCheck();
+            }
+            case LISTING -> {
                 resolving = operation;
                 return operation.listing();
             }
-            case STATING -> {
-                return operation.stating();
+            case READING_STAT -> {
+                return operation.statRequest();
             }
         }
-        throw new IllegalStateException("resolution " + operation.resolution);
+        throw new IllegalStateException("unexpected resolution " + operation.resolution);
     }
 
-    /** The operation that the next ordinary answer must be for, null if none is due. */
+    /** Returns the operation that the next ordinary reply must belong to, or null if no reply is due. */
     @Nullable
     Operation oldest() {
         return inFlight.peek();
@@ -252,28 +381,29 @@ final class OperationQueue {
         answered++;
     }
 
-    /** Removes and returns the operations that the oldest reply answers, the oldest operation first. */
+    /** Removes and returns the batched operations that the next reply answers, oldest first. */
     List<Operation> answeredBatch() {
-        int size = Objects.requireNonNull(inFlight.peek()).bundled;
-        List<Operation> bundle = new ArrayList<>(size);
+        int size = Objects.requireNonNull(inFlight.peek()).batchSize;
+        List<Operation> batch = new ArrayList<>(size);
         for (int i = 0; i < size; i++) {
-            bundle.add(inFlight.remove());
+            batch.add(inFlight.remove());
         }
         answered += size;
-        return bundle;
+        return batch;
     }
 
-    /** Whether a request that was not answered yet was made of several reads. */
-    boolean isBatch(int xid) {
+    /** Returns the first unanswered operation with this xid, or null. */
+    @Nullable
+    Operation inFlight(int xid) {
         for (Operation operation : inFlight) {
             if (operation.xid == xid) {
-                return operation.bundled > 1;
+                return operation;
             }
         }
-        return false;
+        return null;
     }
 
-    /** Puts reads back to the front of the queue, because they had no reply or must be sent in another form. */
+    /** Puts reads back at the front of the queue, because they got no reply or must be sent in a different form. */
     void resend(List<Operation> reads) {
         for (int i = reads.size() - 1; i >= 0; i--) {
             Operation read = reads.get(i);
@@ -285,13 +415,13 @@ final class OperationQueue {
         }
     }
 
-    /** How many were answered since the beginning. */
+    /** Returns the total number of operations that have been answered. */
     long answeredCount() {
         return answered;
     }
 
     @Nullable
-    Operation oldestAuth() {
+    Operation pollAuth() {
         return authSent.poll();
     }
 
@@ -303,7 +433,10 @@ final class OperationQueue {
         return inFlight;
     }
 
-    /** Sends the next request for a create whose outcome is unknown, before all other operations. */
+    /**
+     * Schedules the next step of resolving an operation, ahead of all other operations. With the step {@code NONE}, the
+     * original request is sent.
+     */
     void resolveOn(Operation operation, Operation.Resolution step) {
         operation.resolution = step;
         resolving = step == Operation.Resolution.NONE ? null : operation;
@@ -311,46 +444,56 @@ final class OperationQueue {
         if (step == Operation.Resolution.NONE) {
             waiting.addFirst(operation);
         } else {
-            first.addFirst(operation);
+            priority.addFirst(operation);
         }
     }
 
-    /** Records that the create has ended, so the operations behind it may be sent. */
-    void resolvedIf(Operation operation) {
+    /** Releases the operations queued behind a protected create, if it is the one being resolved. */
+    void finishResolving(Operation operation) {
         if (operation == resolving) {
             resolving = null;
         }
     }
 
     /**
-     * Handles the loss of the connection: decides for each operation in flight whether it fails or is sent again.
-     * Operations that are sent again keep their place and order.
+     * Handles a lost connection by deciding, for each operation in flight, whether to retry it or fail it. Retried
+     * operations keep their place and order.
      */
     void connectionLost(String why, long zxid, SessionOutbox out) {
         resolving = null;
-        usersHeld = false;
-        List<Operation> again = new ArrayList<>();
-        drainForRepeat(authSent, why, zxid, again, out);
-        drainForRepeat(inFlight, why, zxid, again, out);
-        drainForRepeat(first, why, zxid, again, out);
-        for (int i = again.size() - 1; i >= 0; i--) {
-            waiting.addFirst(again.get(i));
+        userOperationsPaused = false;
+        List<Operation> retries = new ArrayList<>();
+        drainForRetry(authSent, why, zxid, retries, out);
+        drainForRetry(inFlight, why, zxid, retries, out);
+        drainForRetry(priority, why, zxid, retries, out);
+        for (int i = retries.size() - 1; i >= 0; i--) {
+            waiting.addFirst(retries.get(i));
         }
     }
 
-    private void drainForRepeat(
-            Deque<Operation> from, String why, long zxid, List<Operation> again, SessionOutbox out) {
+    private void drainForRetry(
+            Deque<Operation> from, String why, long zxid, List<Operation> retries, SessionOutbox out) {
         Operation operation;
         while ((operation = from.poll()) != null) {
+            // Internal requests belong to the lost connection. The machine creates new ones for the next connection.
             if (operation.isDone() || operation.isInternal()) {
                 continue;
             }
-            if (operation.isRepeatable() || operation.refused) {
+            // A read is always safe to retry, and so is a write that the server rejected without executing it. Any
+            // other write may have been applied. Even an expected version does not help: the retry could fail with a
+            // version conflict caused by its own first attempt.
+            if (operation.isRetryable() || operation.refused) {
                 operation.refused = false;
-                again.add(operation);
+                retries.add(operation);
             } else if (operation.isResolvable()) {
                 operation.resolution = Operation.Resolution.NEEDED;
-                again.add(operation);
+                retries.add(operation);
+            } else if (features.isSuspect(operation.requiredOp) || features.isMissing(operation.requiredOp)) {
+                // The server may have closed the connection because it does not support this kind of create. If so,
+                // nothing was created and the caller can fall back to another kind, so find out before reporting an
+                // unknown outcome.
+                operation.resolution = Operation.Resolution.PROBING_CREATE;
+                retries.add(operation);
             } else {
                 fail(operation, new OutcomeUnknownException(operation.context(zxid), why), out);
                 continue;
@@ -363,14 +506,14 @@ final class OperationQueue {
     void failAll(Function<Operation, BatonException> error, SessionOutbox out) {
         failQueue(authSent, error, out);
         failQueue(inFlight, error, out);
-        failQueue(first, error, out);
+        failQueue(priority, error, out);
         failWaiting(error, out);
         resolving = null;
-        usersHeld = false;
+        userOperationsPaused = false;
         nextScanNanos = Long.MAX_VALUE;
     }
 
-    /** Fails the operations that were not sent, or that wait to be sent again. */
+    /** Fails the operations that are waiting to be sent or retried. */
     void failWaiting(Function<Operation, BatonException> error, SessionOutbox out) {
         failQueue(waiting, error, out);
     }
@@ -397,12 +540,12 @@ final class OperationQueue {
     }
 
     /**
-     * Fails operations whose deadline has passed. Operations that were sent keep their place, since their replies still
-     * come.
+     * Fails the operations that have timed out. Those already sent keep their place in the queue, because their replies
+     * will still arrive and are matched by position.
      */
     void scanDeadlines(long nowNanos, long zxid, String situation, SessionOutbox out) {
         long earliest = Long.MAX_VALUE;
-        for (Deque<Operation> queue : List.of(authSent, inFlight, first, waiting)) {
+        for (Deque<Operation> queue : List.of(authSent, inFlight, priority, waiting)) {
             Iterator<Operation> each = queue.iterator();
             while (each.hasNext()) {
                 Operation operation = each.next();
@@ -413,16 +556,17 @@ final class OperationQueue {
                     earliest = Math.min(earliest, operation.deadlineNanos());
                     continue;
                 }
-                boolean placeNeeded = operation.stage == Operation.Stage.SENT;
+                boolean awaitsReply = operation.stage == Operation.Stage.SENT;
                 if (operation == resolving) {
                     resolving = null;
                 }
                 fail(operation, deadlineExceeded(operation, zxid, situation), out);
-                if (!placeNeeded) {
+                if (!awaitsReply) {
                     each.remove();
                 }
             }
         }
+        // A scan visits every operation, so leave a minimum interval between scans even if deadlines are dense.
         nextScanNanos = earliest == Long.MAX_VALUE ? earliest : Math.max(earliest, nowNanos + SCAN_INTERVAL_NANOS);
     }
 

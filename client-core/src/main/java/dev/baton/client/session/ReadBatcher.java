@@ -15,15 +15,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Combines reads of data into one request. Neighbouring reads in the queue go out as one {@code multiRead}, because a
- * request costs the server more than a read. Apache ZooKeeper handles one request of a connection at a time, and passes
- * each one through several threads. No read waits for others to come. A read with a watch has its own request, since a
- * multiRead leaves no watches.
+ * Combines adjacent {@code getData} requests in the queue into one {@code multiRead}, because the per-request overhead
+ * costs the server more than the read itself: Apache ZooKeeper handles one request per connection at a time and passes
+ * each through several threads. A read is never delayed to wait for others. A read with a watch is sent on its own,
+ * since a multiRead cannot set watches.
  *
- * <p>The size of a batch depends on the largest data of recent reads: the reply should stay below
- * {@value #ANSWER_BYTES_MAX} bytes. If the reply is still too large for a frame, the client sends the reads again one
- * by one. It does the same if the server does not know the operation, and then sends that server no further batches.
- * (multiRead: since ZooKeeper 3.6, ZOOKEEPER-3402.)
+ * <p>The batch size adapts to the largest recently read data, so that the reply should stay below
+ * {@value #ANSWER_BYTES_MAX} bytes. If the reply still exceeds the frame limit, the client retries the reads one by
+ * one. It does the same if the server does not support multiRead (added in ZooKeeper 3.6, ZOOKEEPER-3402), and then
+ * stops batching for good.
  */
 final class ReadBatcher {
     static final int READS_MAX = 64;
@@ -32,14 +32,14 @@ final class ReadBatcher {
     /** The maximum number of bytes that one {@code char} of a path takes in a request. */
     private static final int BYTES_PER_CHAR = 3;
 
-    private static final int READ_BYTES_BESIDES = 96;
+    private static final int READ_OVERHEAD_BYTES = 96;
     private static final int READ_BYTES_ASSUMED = 4096;
-    private static final int FORGETTING = 16;
+    private static final int DECAY_DIVISOR = 16;
 
     private final int answerBytesMax;
     private final int requestCharsMax;
     private int readBytes = READ_BYTES_ASSUMED;
-    private boolean refused;
+    private boolean disabled;
 
     ReadBatcher(int maxFrameBytes) {
         answerBytesMax = Math.min(ANSWER_BYTES_MAX, maxFrameBytes / 2);
@@ -47,16 +47,16 @@ final class ReadBatcher {
     }
 
     /** Returns whether an operation may share a request with others. */
-    boolean takes(Operation operation) {
-        return !refused
-                && !operation.alone
+    boolean canBatch(Operation operation) {
+        return !disabled
+                && !operation.unbatchable
                 && operation.request() instanceof GetData.Request read
                 && !read.watch()
                 && operation.watch() == null
                 && !operation.isInternal();
     }
 
-    /** Returns how many reads one request may contain now. */
+    /** Returns how many reads a request may currently contain. */
     int readsMax() {
         return Math.min(READS_MAX, answerBytesMax / readBytes);
     }
@@ -66,37 +66,37 @@ final class ReadBatcher {
         return requestCharsMax;
     }
 
-    /** Returns the size of an operation in the request: the length of its path, and the other fields. */
+    /** Returns an estimate of an operation's size in the request: the length of its path plus the other fields. */
     static int chars(Operation operation) {
         return ((GetData.Request) operation.request()).path().length() + Long.BYTES;
     }
 
-    static MultiRead.Request request(List<Operation> bundle) {
-        List<OpRequest> reads = new ArrayList<>(bundle.size());
-        for (Operation operation : bundle) {
+    static MultiRead.Request request(List<Operation> batch) {
+        List<OpRequest> reads = new ArrayList<>(batch.size());
+        for (Operation operation : batch) {
             reads.add(operation.request());
         }
         return new MultiRead.Request(reads);
     }
 
-    /** Records the size of the data of a read. */
+    /** Records the data size of a read. The estimate rises immediately and decays slowly. */
     void sawData(int bytes) {
-        readBytes = Math.max(bytes + READ_BYTES_BESIDES, readBytes - readBytes / FORGETTING);
+        readBytes = Math.max(bytes + READ_OVERHEAD_BYTES, readBytes - readBytes / DECAY_DIVISOR);
     }
 
-    /** Records that the server does not know the operation {@code multiRead}. */
-    void refuse() {
-        refused = true;
+    /** Records that the server does not support {@code multiRead}. */
+    void disable() {
+        disabled = true;
     }
 
     /** Completes each read with its part of the reply. */
-    void answer(List<Operation> bundle, WireReader body, long zxid, SessionOutbox out) {
+    void answer(List<Operation> batch, WireReader body, long zxid, SessionOutbox out) {
         List<MultiResult> results = ((Multi.Response) OpCode.MULTI_READ.decodeResponse(body)).results();
-        if (results.size() != bundle.size()) {
-            throw new MalformedRecordException(results.size() + " results for " + bundle.size() + " reads");
+        if (results.size() != batch.size()) {
+            throw new MalformedRecordException(results.size() + " results for " + batch.size() + " reads");
         }
-        for (int i = 0; i < bundle.size(); i++) {
-            answer(bundle.get(i), results.get(i), zxid, out);
+        for (int i = 0; i < batch.size(); i++) {
+            answer(batch.get(i), results.get(i), zxid, out);
         }
     }
 
@@ -106,7 +106,7 @@ final class ReadBatcher {
             byte[] data = read.data();
             sawData(data == null ? 0 : data.length);
         } else if (response != null) {
-            throw new MalformedRecordException("a read of data is answered with something else");
+            throw new MalformedRecordException("unexpected result type for a getData");
         }
         if (operation.isDone()) {
             return;

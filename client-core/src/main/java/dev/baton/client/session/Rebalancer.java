@@ -6,9 +6,9 @@ import java.util.List;
  * Decides when the client leaves a healthy connection for another server. There are four reasons:
  *
  * <ul>
- *   <li>The server is no longer in the list of servers.
- *   <li>The list has more servers now, and this client belongs to the share that moves.
- *   <li>The interval for a new distribution of the clients is over.
+ *   <li>The server has been removed from the server list.
+ *   <li>Servers have been added, and this client is among those picked at random to move.
+ *   <li>The periodic rebalancing interval has elapsed.
  *   <li>The connection is read-only, and the client has found a server that accepts writes.
  * </ul>
  *
@@ -44,7 +44,7 @@ final class Rebalancer {
         }
     }
 
-    /** Stops the timers after the end of the connection. */
+    /** Stops the timers after a disconnection. */
     void disconnected() {
         leaving = false;
         moveAtNanos = NEVER;
@@ -52,13 +52,14 @@ final class Rebalancer {
     }
 
     /**
-     * Handles a change of the list of servers. Only the share of clients that the new servers should have moves to
-     * them.
+     * Handles a change of the server list. If servers were added, the client moves with a probability equal to their
+     * share of the new list.
      */
     void hostsChanged(HostPort current, int before, long nowNanos) {
         boolean gone = !hosts.contains(current);
         int after = hosts.size();
         if (gone || hosts.randomBelow(after) >= Math.min(before, after)) {
+            // Pick a random time, so that clients that get the same update do not all move at once.
             moveAtNanos = Math.min(moveAtNanos, nowNanos + hosts.randomBelow(SPREAD_NANOS));
         }
     }
@@ -69,7 +70,7 @@ final class Rebalancer {
         leaving = true;
     }
 
-    /** Returns whether the client must send nothing more on this connection. */
+    /** Returns whether the client must stop sending on this connection. */
     boolean isLeaving() {
         return leaving;
     }

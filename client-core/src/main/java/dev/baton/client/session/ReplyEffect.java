@@ -2,18 +2,23 @@ package dev.baton.client.session;
 
 /** The effect of a reply on its connection. */
 enum ReplyEffect {
-    /** Nothing. */
-    GO_ON,
-    /** The server says there is no such session. */
+    /** The reply has no effect on the connection. */
+    NONE,
+    /**
+     * The server has answered the quorum check that is sent when a new session replaces a lost one, so it has applied
+     * all committed transactions.
+     */
+    CAUGHT_UP,
+    /** The server reports that the session does not exist. */
     SESSION_GONE,
-    /** Another server has the session now. */
+    /** The session has moved to another server. */
     SESSION_MOVED,
     /** A step of the SASL exchange. */
     SASL_ANSWER,
-    /** The credentials of the client were refused. */
+    /** The server rejected the client's credentials. */
     AUTH_REFUSED,
-    /** The session was ended as asked for. */
+    /** The server has closed the session as requested. */
     CLOSED,
-    /** The reply is not valid. */
+    /** The reply violates the protocol. */
     VIOLATION
 }

@@ -7,19 +7,23 @@ import dev.baton.client.error.ProtocolViolationException;
 import dev.baton.client.error.ResponseTooLargeException;
 import dev.baton.client.error.ServerErrorException;
 import dev.baton.client.error.SessionExpiredException;
+import dev.baton.data.CreateMode;
 import dev.baton.data.ErrorCode;
 import dev.baton.data.Stat;
 import dev.baton.data.WatcherEvent;
 import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.op.Auth;
+import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Create2;
+import dev.baton.wire.op.CreateRequest;
 import dev.baton.wire.op.EmptyResponse;
 import dev.baton.wire.op.Exists;
 import dev.baton.wire.op.GetChildren;
 import dev.baton.wire.op.GetData;
+import dev.baton.wire.op.Multi;
+import dev.baton.wire.op.MultiResult;
 import dev.baton.wire.op.OpCode;
-import dev.baton.wire.op.OpKind;
 import dev.baton.wire.op.OpResponse;
 import dev.baton.wire.op.Sasl;
 import dev.baton.wire.path.ZnodePath;
@@ -29,12 +33,14 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Turns replies into results, in the order of the requests. */
+/** Turns replies into results, in request order. */
 final class ReplyHandler {
     private final OperationQueue operations;
     private final WatchManager watches;
     private final Keepalive keepalive;
     private final ReadBatcher batcher;
+    private final ServerFeatures features;
+    private final SessionCredentials session;
     private final int maxFrameBytes;
     private final List<Auth.Request> credentials;
     private String violation = "";
@@ -45,7 +51,11 @@ final class ReplyHandler {
             ReadBatcher batcher,
             WatchManager watches,
             Keepalive keepalive,
+            ServerFeatures features,
+            SessionCredentials session,
             SessionConfig config) {
+        this.features = features;
+        this.session = session;
         this.operations = operations;
         this.batcher = batcher;
         this.watches = watches;
@@ -55,25 +65,26 @@ final class ReplyHandler {
     }
 
     /**
-     * Returns the credentials for each new connection: the configured ones, and those that a server has accepted since.
+     * Returns the credentials to send on every new connection: the configured ones, and those that were added later and
+     * accepted by a server.
      */
     List<Auth.Request> credentials() {
         return credentials;
     }
 
-    /** Returns what was wrong, after {@link ReplyEffect#VIOLATION}. */
+    /** Returns a description of the violation, after {@link ReplyEffect#VIOLATION}. */
     String violation() {
         return violation;
     }
 
-    /** Returns the token of the server, after {@link ReplyEffect#SASL_ANSWER}. */
+    /** Returns the server's token, after {@link ReplyEffect#SASL_ANSWER}. */
     byte @Nullable [] saslToken() {
         return saslToken;
     }
 
     /**
-     * Passes an event to its watchers. Drops the event if only the reply to the close request is due. The server then
-     * deletes the session's ephemeral znodes, which their owners must not take for a loss.
+     * Passes an event to its watchers, unless the next reply due is the one to the close request. At that point the
+     * server is deleting the session's ephemeral znodes, and their owners must not mistake that for a loss.
      */
     void onEvent(WatcherEvent event, long eventZxid, SessionOutbox out) {
         Operation due = operations.oldest();
@@ -84,20 +95,28 @@ final class ReplyHandler {
 
     /** Handles the reply to an ordinary request. */
     ReplyEffect onReply(ReplyHeader header, WireReader body, long zxid, SessionOutbox out) {
-        if (header.err() == ErrorCode.UNIMPLEMENTED.code() && operations.isBatch(header.xid())) {
-            // Apache ZooKeeper sends this reply at once, before earlier replies, and then closes the connection.
-            batcher.refuse();
+        boolean unimplemented = header.err() == ErrorCode.UNIMPLEMENTED.code();
+        if (unimplemented) {
+            // Apache ZooKeeper sends this reply immediately, ahead of earlier replies, and then closes the connection.
+            // So look the operation up by xid before the order check below, which may fail.
+            refused(operations.inFlight(header.xid()), zxid, out);
         }
         Operation operation = match(header.xid());
         if (operation == null) {
             return ReplyEffect.VIOLATION;
         }
+        if (!unimplemented) {
+            features.answered(operation.requiredOp);
+            features.accepted(operation.sentBytes);
+        }
         ErrorCode code = ErrorCode.of(header.err());
         if (code == ErrorCode.SESSION_MOVED) {
+            // The server did not execute the request. Leave it in flight and mark it, so that it is retried on the next
+            // connection even if it is a write.
             operation.refused = true;
             return ReplyEffect.SESSION_MOVED;
         }
-        if (operation.bundled > 1) {
+        if (operation.batchSize > 1) {
             keepalive.answered(operation.sentNanos);
             return bundleAnswered(operations.answeredBatch(), code, body, zxid, out);
         }
@@ -107,11 +126,12 @@ final class ReplyHandler {
             expire(operation, code, zxid, out);
             return ReplyEffect.SESSION_GONE;
         }
-        if (provesLease(operation, code)) {
-            keepalive.confirmedByLeader(operation.sentNanos);
-        }
-        if (operation.isDone()) {
-            return ReplyEffect.GO_ON;
+        keepalive.updateLease(operation, code, body, out);
+        // Deliver no result for a lease renewal or for an operation that has already timed out. Their replies only
+        // matter for the keepalive, the lease and the watches.
+        if (operation.isDone() || keepalive.renewal().owns(operation)) {
+            watches.onLateReply(operation, code, out);
+            return ReplyEffect.NONE;
         }
         if (operation.isInternal()) {
             return internalAnswer(operation, code, body);
@@ -119,13 +139,25 @@ final class ReplyHandler {
         try {
             switch (operation.resolution) {
                 case NONE -> answer(operation, code, body, zxid, out);
-                case NEEDED, LISTING -> listed(operation, code, body, zxid, out);
-                case STATING -> stated(operation, code, body, zxid, out);
+                case NEEDED, CHECKING_QUORUM -> synced(operation, code, zxid, out);
+                case LISTING -> listed(operation, code, body, zxid, out);
+                case READING_STAT -> stated(operation, code, body, zxid, out);
+                // The server answered the probe, so it supports this kind of create. The create whose reply was lost
+                // may therefore have been executed.
+                case PROBING_CREATE ->
+                    OperationQueue.fail(
+                            operation,
+                            new OutcomeUnknownException(operation.context(zxid), "the server closed the connection"),
+                            out);
+                case PROBING_WATCH_MODES -> {
+                    watches.probed(code);
+                    operations.resolveOn(operation, Operation.Resolution.NONE);
+                }
             }
-            return ReplyEffect.GO_ON;
+            return ReplyEffect.NONE;
         } catch (MalformedRecordException e) {
-            violation = "an answer to " + operation + " that cannot be read: " + e.getMessage();
-            operations.resolvedIf(operation);
+            violation = "a malformed reply to " + operation + ": " + e.getMessage();
+            operations.finishResolving(operation);
             OperationQueue.fail(
                     operation,
                     new ProtocolViolationException(operation.context(zxid), operation.applied(), violation),
@@ -134,29 +166,41 @@ final class ReplyHandler {
         }
     }
 
-    /** Handles the reply to several reads. */
+    /** Fails an operation that the server does not support. Batched reads are retried one by one instead. */
+    private void refused(@Nullable Operation operation, long zxid, SessionOutbox out) {
+        if (operation == null || operation.isInternal()) {
+            return;
+        }
+        features.refused(operation.requiredOp, out);
+        if (operation.batchSize == 1 && !operation.isDone()) {
+            operations.finishResolving(operation);
+            OperationQueue.fail(operation, ServerFeatures.unsupported(operation, operation.requiredOp, zxid), out);
+        }
+    }
+
+    /** Handles the reply to a batch of reads. */
     private ReplyEffect bundleAnswered(
-            List<Operation> bundle, ErrorCode code, WireReader body, long zxid, SessionOutbox out) {
+            List<Operation> batch, ErrorCode code, WireReader body, long zxid, SessionOutbox out) {
         if (code == ErrorCode.UNIMPLEMENTED) {
-            operations.resend(bundle);
-            return ReplyEffect.GO_ON;
+            operations.resend(batch);
+            return ReplyEffect.NONE;
         }
         try {
             if (code == ErrorCode.OK) {
-                batcher.answer(bundle, body, zxid, out);
-                return ReplyEffect.GO_ON;
+                batcher.answer(batch, body, zxid, out);
+                return ReplyEffect.NONE;
             }
-            for (Operation operation : bundle) {
+            for (Operation operation : batch) {
                 if (endsSession(code)) {
                     expire(operation, code, zxid, out);
                 } else if (!operation.isDone()) {
                     OperationQueue.fail(operation, ServerErrorException.of(code, operation.context(zxid)), out);
                 }
             }
-            return endsSession(code) ? ReplyEffect.SESSION_GONE : ReplyEffect.GO_ON;
+            return endsSession(code) ? ReplyEffect.SESSION_GONE : ReplyEffect.NONE;
         } catch (MalformedRecordException e) {
-            violation = "an answer to several reads that cannot be read: " + e.getMessage();
-            for (Operation operation : bundle) {
+            violation = "a malformed reply to a batch of reads: " + e.getMessage();
+            for (Operation operation : batch) {
                 if (!operation.isDone()) {
                     OperationQueue.fail(
                             operation,
@@ -166,8 +210,8 @@ final class ReplyHandler {
             }
             return ReplyEffect.VIOLATION;
         } catch (Throwable e) {
-            // A fault; the operations must be among those that the end of the client then fails.
-            operations.resend(bundle);
+            // An internal error. Requeue the operations, so that they are failed when the client shuts down.
+            operations.resend(batch);
             throw e;
         }
     }
@@ -178,8 +222,10 @@ final class ReplyHandler {
 
     private static void expire(Operation operation, ErrorCode code, long zxid, SessionOutbox out) {
         if (!operation.isDone()) {
+            // The server rejected this request, so it changed nothing. But if the request was only a lookup, the
+            // original create may still have been applied.
             Applied applied = operation.resolution == Operation.Resolution.NONE ? Applied.NO : operation.applied();
-            String why = "the server said " + code;
+            String why = "the server replied with " + code;
             OperationQueue.fail(operation, new SessionExpiredException(operation.context(zxid), applied, why), out);
         }
     }
@@ -191,43 +237,46 @@ final class ReplyHandler {
             return ReplyEffect.VIOLATION;
         }
         keepalive.answered(operation.sentNanos);
-        if (operation.bundled > 1) {
-            List<Operation> bundle = operations.answeredBatch();
-            bundle.forEach(read -> read.alone = true);
-            operations.resend(bundle);
-            return ReplyEffect.GO_ON;
+        // One large znode must not fail the other reads of its batch, so retry each of them on its own.
+        if (operation.batchSize > 1) {
+            List<Operation> batch = operations.answeredBatch();
+            batch.forEach(read -> read.unbatchable = true);
+            operations.resend(batch);
+            return ReplyEffect.NONE;
         }
         operations.answered();
         if (!operation.isDone()) {
-            operations.resolvedIf(operation);
+            operations.finishResolving(operation);
             OperationQueue.fail(
                     operation,
                     new ResponseTooLargeException(
                             operation.context(zxid), operation.applied(), sizeBytes, maxFrameBytes),
                     out);
         }
-        return ReplyEffect.GO_ON;
+        return ReplyEffect.NONE;
     }
 
     /**
-     * Handles the reply to credentials. If the credentials of a single request are wrong, only this request fails. If
-     * those of the client are wrong, the connection ends.
+     * Handles the reply to credentials. If credentials from an {@code addAuth} call are rejected, only that call fails.
+     * If the ones sent at the start of a connection are rejected, the client stops with {@code AUTH_FAILED}.
      */
     ReplyEffect onAuth(ReplyHeader header, long zxid, SessionOutbox out) {
-        Operation operation = operations.oldestAuth();
+        Operation operation = operations.pollAuth();
         if (operation == null) {
-            violation = "an answer to credentials that were not sent";
+            violation = "an unexpected authentication reply";
             return ReplyEffect.VIOLATION;
         }
         Auth.Request auth = (Auth.Request) operation.request();
         if (header.err() == 0) {
+            // Remember the credentials even if the call has timed out: this connection has them, so later ones must
+            // too.
             if (!operation.isInternal()) {
                 credentials.add(auth);
             }
             if (!operation.isDone() && !operation.isInternal()) {
                 complete(operation, EmptyResponse.INSTANCE, zxid, out);
             }
-            return ReplyEffect.GO_ON;
+            return ReplyEffect.NONE;
         }
         if (operation.isInternal()) {
             violation = auth.scheme();
@@ -237,14 +286,14 @@ final class ReplyHandler {
             OperationQueue.fail(
                     operation, new AuthFailedException(operation.context(zxid), Applied.NO, auth.scheme()), out);
         }
-        return ReplyEffect.GO_ON;
+        return ReplyEffect.NONE;
     }
 
     private @Nullable Operation match(int xid) {
         Operation operation = operations.oldest();
         if (operation == null || operation.xid != xid) {
-            violation = "an answer to request " + xid + " where "
-                    + (operation == null ? "none is due" : "that to " + operation.xid + " is due");
+            violation = "a reply to request " + xid + " when "
+                    + (operation == null ? "none was expected" : "a reply to " + operation.xid + " was expected");
             return null;
         }
         return operation;
@@ -254,6 +303,11 @@ final class ReplyHandler {
         if (operation.isCloseSession()) {
             return ReplyEffect.CLOSED;
         }
+        // This is the quorum check that makes the server catch up with what an earlier session has seen. The checks of
+        // lease renewals never reach this method.
+        if (operation.request() instanceof Multi.Request) {
+            return code == ErrorCode.OK ? ReplyEffect.CAUGHT_UP : ReplyEffect.NONE;
+        }
         if (operation.request() instanceof Sasl.Request) {
             if (code != ErrorCode.OK) {
                 violation = "sasl";
@@ -262,11 +316,14 @@ final class ReplyHandler {
             saslToken = Sasl.Response.read(body).token();
             return ReplyEffect.SASL_ANSWER;
         }
+        // The only other internal request is the re-registration of watches. If it failed, watchers would silently miss
+        // events, so drop the connection and register them on the next one.
         if (code != ErrorCode.OK) {
-            violation = "re-registration of watches was answered " + code;
+            violation = code + " in reply to the re-registration of watches";
             return ReplyEffect.VIOLATION;
         }
-        return ReplyEffect.GO_ON;
+        watches.onReregistered();
+        return ReplyEffect.NONE;
     }
 
     private void answer(Operation operation, ErrorCode code, WireReader body, long zxid, SessionOutbox out) {
@@ -275,21 +332,69 @@ final class ReplyHandler {
             if (response instanceof GetData.Response read) {
                 byte[] data = read.data();
                 batcher.sawData(data == null ? 0 : data.length);
+            } else if (response instanceof Multi.Response results
+                    && operation.request() instanceof Multi.Request multi) {
+                response = withStats(multi, results, zxid);
             }
             watches.onSuccess(operation, out);
             complete(operation, response, zxid, out);
         } else if (code == ErrorCode.NO_NODE && operation.request() instanceof Exists.Request) {
+            // A missing znode is a normal result for exists, and the server still sets the watch.
             watches.onAbsent(operation);
             operation.stage = Operation.Stage.DONE;
             out.add(new SessionOutput.Complete(operation, null, zxid));
         } else if (code == ErrorCode.NO_WATCHER && watches.onNoWatcher(operation, out)) {
+            // The server no longer has the watch, but the client had a watcher to remove, so the removal has succeeded.
             complete(operation, EmptyResponse.INSTANCE, zxid, out);
+        } else if (code == ErrorCode.MARSHALLING_ERROR && operation.wireOp() == OpCode.ADD_WATCH) {
+            // Apache ZooKeeper reports any exception with this code. Here, its watch manager does not support the mode.
+            OperationQueue.fail(operation, ServerFeatures.unsupportedByWatchManager(operation, zxid), out);
         } else {
             OperationQueue.fail(operation, ServerErrorException.of(code, operation.context(zxid)), out);
         }
     }
 
-    /** Looks for the znode of a create whose reply was lost, among the children of its parent. */
+    /**
+     * Adds the stats that older ZooKeeper releases omit for creates in a transaction. Everything except the timestamps
+     * follows from the request and the zxid. Reading the znode instead could find it already changed or deleted.
+     */
+    private Multi.Response withStats(Multi.Request request, Multi.Response response, long zxid) {
+        List<MultiResult> results = new ArrayList<>(response.results());
+        for (int i = 0; i < Math.min(results.size(), request.ops().size()); i++) {
+            if (results.get(i).response() instanceof Create.Response created
+                    && request.ops().get(i) instanceof CreateRequest create) {
+                byte[] data = create.data();
+                Stat stat = new Stat(
+                        zxid,
+                        zxid,
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        isEphemeral(create) ? session.id() : 0,
+                        data == null ? 0 : data.length,
+                        0,
+                        zxid);
+                results.set(i, MultiResult.success(OpCode.CREATE2, new Create2.Response(created.path(), stat)));
+            }
+        }
+        return new Multi.Response(results);
+    }
+
+    /**
+     * Handles the reply to the quorum check for a protected create whose reply was lost. By now, this server has either
+     * applied the create or never will.
+     */
+    private void synced(Operation operation, ErrorCode code, long zxid, SessionOutbox out) {
+        if (code == ErrorCode.OK) {
+            operations.resolveOn(operation, Operation.Resolution.LISTING);
+        } else {
+            unresolved(operation, code, zxid, out);
+        }
+    }
+
+    /** Looks among the parent's children for the znode of a create whose reply was lost. */
     private void listed(Operation operation, ErrorCode code, WireReader body, long zxid, SessionOutbox out) {
         if (code != ErrorCode.OK && code != ErrorCode.NO_NODE) {
             unresolved(operation, code, zxid, out);
@@ -299,19 +404,22 @@ final class ReplyHandler {
                 ? find(operation, GetChildren.Response.read(body).children())
                 : null;
         if (found == null) {
+            // The znode does not exist and the lost create can no longer take effect, so it is safe to send it again.
             operations.resolveOn(operation, Operation.Resolution.NONE);
         } else {
             operation.resolvedPath = ZnodePath.child(ZnodePath.parent(operation.serverPathOrRoot()), found);
-            operations.resolveOn(operation, Operation.Resolution.STATING);
+            operations.resolveOn(operation, Operation.Resolution.READING_STAT);
         }
     }
 
     private void stated(Operation operation, ErrorCode code, WireReader body, long zxid, SessionOutbox out) {
-        if (code == ErrorCode.NO_NODE) {
+        if (code == ErrorCode.NO_NODE && isEphemeral((CreateRequest) operation.request())) {
+            // The znode was deleted after the listing, so create it again. A persistent znode may be a message that
+            // another client has consumed, and must not be created twice.
             operations.resolveOn(operation, Operation.Resolution.NONE);
         } else if (code == ErrorCode.OK) {
             Stat stat = Exists.Response.read(body).stat();
-            operations.resolvedIf(operation);
+            operations.finishResolving(operation);
             String path = Objects.requireNonNull(operation.resolvedPath);
             complete(operation, new Create2.Response(path, stat), zxid, out);
         } else {
@@ -319,9 +427,14 @@ final class ReplyHandler {
         }
     }
 
+    private static boolean isEphemeral(CreateRequest create) {
+        return create.flags() == CreateMode.EPHEMERAL.flag()
+                || create.flags() == CreateMode.EPHEMERAL_SEQUENTIAL.flag();
+    }
+
     private void unresolved(Operation operation, ErrorCode code, long zxid, SessionOutbox out) {
-        operations.resolvedIf(operation);
-        String why = "looking for the node was answered " + code;
+        operations.finishResolving(operation);
+        String why = "the reply was lost, and looking for the znode failed with " + code;
         OperationQueue.fail(operation, new OutcomeUnknownException(operation.context(zxid), why), out);
     }
 
@@ -333,18 +446,6 @@ final class ReplyHandler {
             }
         }
         return null;
-    }
-
-    /** Returns whether this reply proves that the leader knows the session. */
-    private static boolean provesLease(Operation operation, ErrorCode code) {
-        OpCode op = operation.wireOp();
-        if (op.spec().kind() != OpKind.WRITE && op.spec().kind() != OpKind.SYNC) {
-            return false;
-        }
-        return switch (code) {
-            case OK, NO_NODE, NODE_EXISTS, BAD_VERSION, NOT_EMPTY, NO_CHILDREN_FOR_EPHEMERALS -> true;
-            default -> false;
-        };
     }
 
     private static void complete(Operation operation, OpResponse response, long zxid, SessionOutbox out) {

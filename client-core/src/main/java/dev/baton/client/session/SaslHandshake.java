@@ -4,66 +4,66 @@ import dev.baton.wire.op.Sasl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds all operations back on a new connection until the SASL exchange is over. This class only keeps the order of the
- * steps. The driver calculates the tokens, since a mechanism may need a third party for them.
+ * Holds back all operations on a new connection until the SASL exchange is complete. This class only sequences the
+ * steps. The driver computes the tokens, because a mechanism may have to contact a third party such as a KDC.
  *
  * @protocol client-wire.md#12-client-side-behaviours-with-wire-effect
  */
 final class SaslHandshake {
-    private final boolean wanted;
+    private final boolean enabled;
     private final OperationQueue operations;
-    private boolean open;
-    private boolean clientSatisfied;
+    private boolean inProgress;
+    private boolean clientComplete;
 
-    SaslHandshake(boolean wanted, OperationQueue operations) {
-        this.wanted = wanted;
+    SaslHandshake(boolean enabled, OperationQueue operations) {
+        this.enabled = enabled;
         this.operations = operations;
     }
 
     /** Handles a new connection. Returns whether an exchange begins. */
     boolean begin(long attempt, HostPort host, SessionOutbox out) {
-        open = wanted;
-        clientSatisfied = false;
-        if (open) {
-            operations.pauseUserOperations(true);
+        inProgress = enabled;
+        clientComplete = false;
+        if (inProgress) {
+            operations.pauseUserOperations();
             out.add(new SessionOutput.SaslStep(attempt, host, null));
         }
-        return open;
+        return inProgress;
     }
 
     void disconnected() {
-        open = false;
+        inProgress = false;
     }
 
-    boolean isOpen() {
-        return open;
+    boolean isInProgress() {
+        return inProgress;
     }
 
-    /** Sends the next token. Returns whether the exchange is over. */
+    /** Sends the next token. Returns whether the exchange is complete. */
     boolean onToken(SessionInput.SaslToken token) {
-        clientSatisfied = token.complete();
+        clientComplete = token.complete();
         if (token.token() != null) {
             operations.submitFirst(new Sasl.Request(token.token()));
             return false;
         }
-        return clientSatisfied && end();
+        return clientComplete && complete();
     }
 
-    /** Handles a reply of the server. Returns whether the exchange is over. */
+    /** Handles the server's reply. Returns whether the exchange is complete. */
     boolean onAnswer(long attempt, HostPort host, byte @Nullable [] challenge, SessionOutbox out) {
-        if (!open) {
+        if (!inProgress) {
             return false;
         }
-        if (clientSatisfied) {
-            return end();
+        if (clientComplete) {
+            return complete();
         }
         out.add(new SessionOutput.SaslStep(attempt, host, challenge == null ? new byte[0] : challenge));
         return false;
     }
 
-    private boolean end() {
-        open = false;
-        operations.pauseUserOperations(false);
+    private boolean complete() {
+        inProgress = false;
+        operations.resumeUserOperations();
         return true;
     }
 }

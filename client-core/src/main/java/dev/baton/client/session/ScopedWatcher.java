@@ -4,8 +4,8 @@ import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.event.Watcher;
 
 /**
- * A watcher that sees only a part of the session's tree, or that runs on the event loop. Two objects count as the same
- * watcher if they wrap the same watcher for the same part and the same thread.
+ * A watcher that is scoped to a namespace or runs on the event loop. Two instances count as the same watcher if they
+ * wrap the same watcher with the same scope and thread.
  */
 public final class ScopedWatcher implements Watcher {
     private final Watcher watcher;
@@ -19,8 +19,8 @@ public final class ScopedWatcher implements Watcher {
     }
 
     /**
-     * Returns a watcher for a part of the tree. Returns the given watcher itself if the part is the whole tree and the
-     * watcher runs on the callback thread.
+     * Wraps a watcher for a scope. Returns the watcher itself if the scope is the whole tree and it runs on the
+     * callback thread.
      */
     public static Watcher of(Watcher watcher, Chroot scope, boolean onLoop) {
         return scope.prefix().isEmpty() && !onLoop ? watcher : new ScopedWatcher(watcher, scope, onLoop);

@@ -4,23 +4,23 @@ import dev.baton.wire.op.Auth;
 import java.util.List;
 
 /**
- * What a {@link SessionMachine} needs to know.
+ * The configuration of a {@link SessionMachine}.
  *
- * @param hosts servers in the order in which they are to be tried; empty if they come by {@link SessionInput.Hosts}
- *     before the start
- * @param sessionTimeoutMillis timeout to ask for
- * @param connectTimeoutNanos time for one attempt at most, TCP and handshake together
- * @param backoffMinNanos first pause after a round over all hosts without success
- * @param backoffMaxNanos longest pause
- * @param closeTimeoutNanos how long a close looks for a server and waits for it
- * @param maxFrameBytes largest request frame
- * @param readOnlyAllowed whether a server without a quorum will do
- * @param chroot stripped from the paths of events
- * @param auth credentials for every connection
- * @param sasl whether each connection begins with a SASL exchange
- * @param rebalanceNanos about how often to move to another server, {@link Long#MAX_VALUE} for never. Only the
- *     simulator and tests set it
- * @param seed of the jitter
+ * @param hosts the servers in the order in which to try them; empty if {@link SessionInput.Hosts} supplies them before
+ *     the start
+ * @param sessionTimeoutMillis the session timeout to request
+ * @param connectTimeoutNanos the timeout of one connection attempt, including the handshake
+ * @param backoffMinNanos the backoff after the first failed round over all hosts
+ * @param backoffMaxNanos the maximum backoff
+ * @param closeTimeoutNanos how long closing may take to reach a server and get its confirmation
+ * @param maxFrameBytes the maximum size of a request frame
+ * @param readOnlyAllowed whether to accept a server without a quorum
+ * @param chroot the prefix to strip from event paths
+ * @param auth the credentials to send on every connection
+ * @param sasl whether every connection starts with a SASL exchange
+ * @param rebalanceNanos the average interval between moves to another server, or {@link Long#MAX_VALUE} for never. Only
+ *     the simulator and tests set it
+ * @param seed the random seed for jitter
  */
 public record SessionConfig(
         List<HostPort> hosts,

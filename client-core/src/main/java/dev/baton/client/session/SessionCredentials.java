@@ -2,25 +2,17 @@ package dev.baton.client.session;
 
 import dev.baton.wire.session.ConnectRequest;
 import dev.baton.wire.session.ConnectResponse;
-import org.jspecify.annotations.Nullable;
 
-/** The id of the session, and the password that proves it to a server. */
+/** The session id, and the password with which the client resumes the session. */
 final class SessionCredentials {
     private final SessionConfig config;
     private long id;
     private byte[] password = new byte[ConnectResponse.PASSWORD_BYTES];
-    /** A session that a server without a quorum has opened is known to that server only. */
+    /** Whether the whole ensemble knows the session. One opened by a read-only server exists only on that server. */
     private boolean global;
 
     SessionCredentials(SessionConfig config) {
         this.config = config;
-    }
-
-    /** Continues the session of another process. */
-    void adopt(SessionTicket ticket) {
-        id = ticket.id();
-        password = ticket.password().clone();
-        global = true;
     }
 
     long id() {
@@ -33,7 +25,7 @@ final class SessionCredentials {
     }
 
     /**
-     * Returns the first request of a connection.
+     * Returns the handshake request for a new connection.
      *
      * @param readOnlyAllowed whether the client accepts a server without a quorum
      */
@@ -57,16 +49,10 @@ final class SessionCredentials {
         return resumed;
     }
 
-    /** Forgets the session after its end. */
+    /** Forgets a session that has expired or been closed. */
     void ended() {
         id = 0;
         global = false;
         password = new byte[ConnectResponse.PASSWORD_BYTES];
-    }
-
-    /** Returns what another process needs to continue the session, or null if no other server knows the session. */
-    @Nullable
-    SessionTicket ticket(long zxidSeen) {
-        return isResumable() ? new SessionTicket(id, password.clone(), zxidSeen) : null;
     }
 }

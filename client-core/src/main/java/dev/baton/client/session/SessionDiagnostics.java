@@ -3,9 +3,11 @@ package dev.baton.client.session;
 import dev.baton.client.error.RequestDiagnostics;
 import org.jspecify.annotations.Nullable;
 
-/** Details of the session for error messages. The machine writes them, and the constructor of an error reads them. */
+/** Session details for error messages. The machine updates them, and they are read when an exception is created. */
 final class SessionDiagnostics {
     private static final long NANOS_PER_MILLI = 1_000_000L;
+    private static final String OTHER_ENSEMBLE = "the address now belongs to another ensemble. To reject other"
+            + " ensembles, set ensembleAuthName on the servers and send that name with the auth scheme 'ensemble'";
 
     private final int askedMillis;
     long nowNanos;
@@ -30,8 +32,40 @@ final class SessionDiagnostics {
             shorterTimeoutTold = true;
             out.add(new SessionOutput.Trace(
                     true,
-                    "the server grants a shorter session timeout: asked=" + askedMillis + "ms granted=" + granted
-                            + "ms; raise maxSessionTimeout on the servers or ask for less"));
+                    "the server granted a shorter session timeout: asked=" + askedMillis + "ms granted=" + granted
+                            + "ms; raise maxSessionTimeout on the servers or request a shorter timeout"));
+        }
+    }
+
+    /**
+     * Warns if an up-to-date server has a lower zxid than an earlier session has seen.
+     *
+     * @param earlierZxid the zxid that the server has not reached; 0 if there is none
+     */
+    void reportIfRewound(long earlierZxid, long zxid, SessionOutbox out) {
+        // Do not warn if the zxid's counter is 0. A new leader reports the start of its epoch as its zxid, but that is
+        // not a transaction, so its followers can legitimately have a lower one.
+        if ((int) earlierZxid != 0) {
+            out.add(new SessionOutput.Trace(
+                    true,
+                    "zxids went backwards from 0x" + Long.toHexString(earlierZxid) + " to 0x" + Long.toHexString(zxid)
+                            + " on server " + server + ", and so did fencing tokens: resources that remember the old"
+                            + " tokens will reject new lock holders. The ensemble was rebuilt or restored, or "
+                            + OTHER_ENSEMBLE));
+        }
+    }
+
+    /** Warns if a server rejects a session that was in use too recently to have timed out. */
+    void reportIfExpiredEarly(HostPort host, long silentNanos, SessionOutbox out) {
+        long silentMillis = silentNanos / NANOS_PER_MILLI;
+        // A follower reports activity to the leader with a delay, so expiry shortly before the timeout is normal.
+        if (silentMillis < grantedMillis * 3L / 4) {
+            out.add(new SessionOutput.Trace(
+                    true,
+                    "server " + host + " does not know session 0x" + Long.toHexString(sessionId)
+                            + ", which was active " + silentMillis + " ms ago and has a timeout of " + grantedMillis
+                            + " ms. Someone closed it, it was a local session, the ensemble was restored, or "
+                            + OTHER_ENSEMBLE));
         }
     }
 
@@ -40,13 +74,13 @@ final class SessionDiagnostics {
         grantedMillis = 0;
     }
 
-    RequestDiagnostics situation(long sinceNanos, int sendings) {
+    RequestDiagnostics situation(long sinceNanos, int sendCount) {
         return new RequestDiagnostics(
                 server == null ? null : server.toString(),
                 sessionId,
                 askedMillis,
                 grantedMillis,
                 (nowNanos - sinceNanos) / NANOS_PER_MILLI,
-                sendings);
+                sendCount);
     }
 }

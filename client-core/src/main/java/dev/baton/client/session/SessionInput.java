@@ -21,12 +21,12 @@ public sealed interface SessionInput {
         OVERSIZED_FRAME,
         GARBAGE,
         SUBMIT,
+        RENEW_LEASE,
         DEADLINE,
-        CLOSE,
-        HAND_OVER
+        CLOSE
     }
 
-    /** The first input: the client may begin to connect. */
+    /** The first input, which lets the client start connecting. */
     record Start() implements SessionInput {
         @Override
         public Kind kind() {
@@ -34,7 +34,7 @@ public sealed interface SessionInput {
         }
     }
 
-    /** The driver has made the connection of {@link SessionOutput.Connect}, to this one of its hosts. */
+    /** The driver has carried out {@link SessionOutput.Connect} and connected to this host. */
     record TransportUp(long attempt, HostPort host) implements SessionInput {
         @Override
         public Kind kind() {
@@ -42,7 +42,7 @@ public sealed interface SessionInput {
         }
     }
 
-    /** The driver could not make the connection, or the connection has ended. */
+    /** The driver could not connect, or the connection has been lost. */
     record TransportDown(long attempt, String reason) implements SessionInput {
         @Override
         public Kind kind() {
@@ -69,10 +69,10 @@ public sealed interface SessionInput {
     /**
      * The result of {@link SessionOutput.SaslStep}.
      *
-     * @param token the token for the server; null if there is nothing more to send
-     * @param complete whether the exchange is complete for the client
-     * @param error why there is no token; null if there is no error
-     * @param temporary whether the error can disappear, so that another connection may succeed
+     * @param token the token for the server, or null if there is nothing more to send
+     * @param complete whether the client's side of the exchange is complete
+     * @param error why no token could be computed, or null on success
+     * @param temporary whether the error is transient, so that another connection may succeed
      */
     record SaslToken(
             long attempt,
@@ -86,7 +86,7 @@ public sealed interface SessionInput {
         }
     }
 
-    /** Whether the transport accepts further bytes without buffering them. */
+    /** Whether the transport can accept more bytes without buffering them. */
     record Writable(boolean writable) implements SessionInput {
         @Override
         public Kind kind() {
@@ -94,7 +94,7 @@ public sealed interface SessionInput {
         }
     }
 
-    /** A received frame, without its length. The bytes are only valid during the step. */
+    /** A received frame, without its length prefix. The bytes are valid only during the step. */
     record Frame(long attempt, byte[] bytes, int offset, int length) implements SessionInput {
         @Override
         public Kind kind() {
@@ -110,7 +110,7 @@ public sealed interface SessionInput {
         }
     }
 
-    /** Received bytes that cannot be a frame. */
+    /** Received bytes that cannot be a valid frame. */
     record Garbage(long attempt, String what) implements SessionInput {
         @Override
         public Kind kind() {
@@ -118,7 +118,7 @@ public sealed interface SessionInput {
         }
     }
 
-    /** Requests of the user, in their order. Requests of one input may share a frame. */
+    /** User requests, in order. Requests in the same input may be batched into one frame. */
     record Submit(List<Operation> operations) implements SessionInput {
         public Submit(Operation operation) {
             this(List.of(operation));
@@ -130,7 +130,15 @@ public sealed interface SessionInput {
         }
     }
 
-    /** The time {@link SessionMachine#nextDeadlineNanos()} has come. An early or superfluous input does no harm. */
+    /** A recipe holds or waits for something, so the machine renews the lease for the next third of the timeout. */
+    record RenewLease() implements SessionInput {
+        @Override
+        public Kind kind() {
+            return Kind.RENEW_LEASE;
+        }
+    }
+
+    /** {@link SessionMachine#nextDeadlineNanos()} has been reached. An early or redundant input is harmless. */
     record Deadline() implements SessionInput {
         @Override
         public Kind kind() {
@@ -138,19 +146,11 @@ public sealed interface SessionInput {
         }
     }
 
-    /** The owner closes the client and ends the session. */
+    /** The application is closing the client and its session. */
     record Close() implements SessionInput {
         @Override
         public Kind kind() {
             return Kind.CLOSE;
-        }
-    }
-
-    /** The owner closes the client and leaves the session to another process. */
-    record HandOver() implements SessionInput {
-        @Override
-        public Kind kind() {
-            return Kind.HAND_OVER;
         }
     }
 }

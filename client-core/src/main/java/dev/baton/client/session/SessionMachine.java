@@ -12,35 +12,44 @@ import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.op.Auth;
 import dev.baton.wire.op.CloseSession;
 import dev.baton.wire.op.OpRequest;
+import dev.baton.wire.session.ConnectRequest;
 import dev.baton.wire.session.ConnectResponse;
 import java.util.List;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of a client's session with an ensemble. It finds a server, opens or resumes the session, and keeps
- * it alive. It sends operations in order, matches their replies, and repeats requests where this is safe. It restores
- * the watches after a reconnection. If no server replies in time, it declares the session lost by its own clock.
+ * The state machine of a client's session. It finds a server, opens or resumes the session, and keeps it alive. It
+ * sends operations in order, matches them with their replies, retries requests where that is safe, and restores the
+ * watches after a reconnection. If no server replies within the session timeout, it declares the session lost by its
+ * own clock.
  *
- * <p>This class takes the inputs, decides when the session begins and ends, and reports its states. Other classes do
- * the rest:
+ * <p>This class dispatches the inputs, decides when a session starts and expires, and reports state changes. It
+ * delegates the rest:
  *
  * <pre>
- * {@link ConnectionLifecycle}  the attempts to connect; {@link HostCursor} chooses the hosts
- * {@link SessionCredentials}   the id and the password of the session
- * {@link FrameDispatcher}      decodes what the server sends; {@link ReplyHandler} turns replies into results
- * {@link OperationQueue}       the operations in order: waiting, sent, to be repeated
+ * {@link ConnectionLifecycle}  connection attempts; {@link HostCursor} picks the hosts
+ * {@link SessionCredentials}   the session id and password
+ * {@link FrameDispatcher}      decodes incoming frames; {@link ReplyHandler} turns replies into results
+ * {@link OperationQueue}       the operations in order: waiting, in flight, or to be retried
  * {@link WatchManager}         the watches and their watchers
- * {@link Keepalive}            the deadlines for pings, for a silent server, and for the session
- * {@link SaslHandshake}        the SASL exchange at the beginning of a connection, if it is configured
+ * {@link Keepalive}            the deadlines for pings, for a silent server, and for session expiry
+ * {@link LeaderLease}          the session lease; {@link LeaseRenewal} decides when to renew it
+ * {@link SaslHandshake}        the SASL exchange at the start of a connection, if configured
  * {@link Rebalancer}           decides when to leave a healthy connection for another server
  * </pre>
  *
- * <p>Each submitted operation ends with exactly one {@link SessionOutput.Complete} or {@link SessionOutput.Fail}.
- * Results and events have the order of the server's frames. Times are nanoseconds of any clock that starts near zero
- * and never goes back.
+ * <p>Every submitted operation produces exactly one {@link SessionOutput.Complete} or {@link SessionOutput.Fail}.
+ * Results and events are emitted in the order of the server's frames. Times are nanoseconds on any monotonic clock that
+ * starts near zero.
  */
 public final class SessionMachine {
+    /** The side that closed a connection. */
+    private enum ClosedBy {
+        CLIENT,
+        /** The server or the network, so the transport is already down. */
+        PEER
+    }
+
     private static final long NEVER = Keepalive.NEVER;
     private static final long NANOS_PER_MILLI = 1_000_000L;
 
@@ -49,56 +58,42 @@ public final class SessionMachine {
     private final ConnectionLifecycle connection;
     private final FrameDispatcher frames;
     private final Keepalive keepalive = new Keepalive();
+    private final ServerFeatures features = new ServerFeatures();
     private final WatchManager watches;
     private final OperationQueue operations;
     private final ReplyHandler replies;
     private final Rebalancer rebalancer;
     private final SaslHandshake sasl;
     private final SessionDiagnostics diagnostics;
-    private final SessionCredentials key;
+    private final SessionCredentials credentials;
 
     private ConnectionState state = ConnectionState.CONNECTING;
     private boolean closing;
-    private boolean handingOver;
-    private @Nullable SessionTicket handedOver;
-    private String refusedScheme = "";
+    private String rejectedScheme = "";
     private long closeDeadlineNanos = NEVER;
     private long deadlineNanos = NEVER;
 
     public SessionMachine(SessionConfig config) {
-        this(config, null);
-    }
-
-    /**
-     * Creates a machine that continues the session of another process.
-     *
-     * @param ticket the session to continue; null to open a new one
-     */
-    public SessionMachine(SessionConfig config, @Nullable SessionTicket ticket) {
         this.config = config;
-        key = new SessionCredentials(config);
+        credentials = new SessionCredentials(config);
         hosts = new HostCursor(config);
         connection = new ConnectionLifecycle(hosts, config.connectTimeoutNanos());
-        watches = new WatchManager(config.chroot());
+        watches = new WatchManager(config.chroot(), config.maxFrameBytes());
         ReadBatcher batcher = new ReadBatcher(config.maxFrameBytes());
-        operations = new OperationQueue(config.maxFrameBytes(), watches, batcher);
-        replies = new ReplyHandler(operations, batcher, watches, keepalive, config);
-        frames = new FrameDispatcher(hosts, keepalive, replies);
+        operations = new OperationQueue(config.maxFrameBytes(), watches, batcher, features);
+        replies = new ReplyHandler(operations, batcher, watches, keepalive, features, credentials, config);
+        frames = new FrameDispatcher(hosts, keepalive, replies, watches);
         rebalancer = new Rebalancer(hosts, config.rebalanceNanos());
         sasl = new SaslHandshake(config.sasl(), operations);
         diagnostics = new SessionDiagnostics(config.sessionTimeoutMillis());
-        if (ticket != null) {
-            key.adopt(ticket);
-            frames.adopt(ticket.zxid());
-        }
     }
 
-    /** Handles one input. The time must not be before the time of the previous step. */
+    /** Handles one input. {@code nowNanos} must not be earlier than in the previous step. */
     public void step(SessionInput input, long nowNanos, SessionOutbox out) {
         diagnostics.nowNanos = nowNanos;
         switch (input.kind()) {
             case START -> {
-                // A machine that received its hosts and was closed before this input already looks for a server.
+                // The client may have been closed while it was still looking up its hosts.
                 if (!closing) {
                     connection.dial(nowNanos, timeoutNanos(), out);
                 }
@@ -117,36 +112,36 @@ public final class SessionMachine {
                     submit(operation, out);
                 }
             }
+            case RENEW_LEASE -> keepalive.renewal().wantedUntil(nowNanos + timeoutNanos() / 3);
             case DEADLINE -> {
                 // every step checks the deadlines below
             }
-            case CLOSE -> close(false, nowNanos, out);
-            case HAND_OVER -> close(true, nowNanos, out);
+            case CLOSE -> close(nowNanos, out);
         }
+        // Check the deadlines on every input, not only on DEADLINE: the timer may fire late, and an expired session or
+        // operation must be noticed before anything more is sent.
         if (nowNanos >= earliestDeadline()) {
             fireDeadlines(nowNanos, out);
         }
         moveIfIdle(nowNanos, out);
-        if (handingOver && !connection.isEnded() && operations.isIdle() && !operations.hasUnsent()) {
-            finish("the session was handed over", out);
-        }
-        if (connection.isUp() && operations.pump(nowNanos, frames.zxidSeen(), out)) {
+        if (connection.isUp() && operations.encodePending(nowNanos, frames.zxidSeen(), out)) {
             keepalive.sent(nowNanos);
         }
         deadlineNanos = earliestDeadline();
     }
 
     /**
-     * Ends the machine after an unexpected exception in a step, and fails all operations, so that no caller waits for
-     * ever.
+     * Stops the machine after an unexpected exception in a step, and fails all operations so that no caller waits
+     * forever.
      *
-     * @param submitted the operations that this step submitted, if any
+     * @param submitted the operations that the failed step was submitting, if any
      */
     public void abort(String why, List<Operation> submitted, SessionOutbox out) {
         if (!connection.isEnded()) {
             closing = true;
-            finish(why, out);
+            completeClose(why, out);
         }
+        // The step may have failed before it queued these, in which case completeClose() has not seen them.
         for (Operation operation : submitted) {
             if (!operation.isDone()) {
                 OperationQueue.fail(operation, closed(operation), out);
@@ -155,7 +150,7 @@ public final class SessionMachine {
         deadlineNanos = NEVER;
     }
 
-    /** Returns the latest time for the next step, or {@link Long#MAX_VALUE} for never. */
+    /** Returns the time by which the next step must run, or {@link Long#MAX_VALUE} if there is no deadline. */
     public long nextDeadlineNanos() {
         return deadlineNanos;
     }
@@ -165,12 +160,12 @@ public final class SessionMachine {
         return connection.isUp() && operations.hasUnsent();
     }
 
-    /** Returns the number of requests that wait for their replies. */
+    /** Returns the number of requests that are awaiting a reply. */
     public int inFlightCount() {
         return operations.inFlightCount();
     }
 
-    /** Returns the number of requests that servers have answered since the start. */
+    /** Returns the total number of requests that have been answered. */
     public long answeredCount() {
         return operations.answeredCount();
     }
@@ -180,22 +175,14 @@ public final class SessionMachine {
     }
 
     public long sessionId() {
-        return key.id();
+        return credentials.id();
     }
 
     /** Returns the negotiated session timeout, or the requested one while there is no session. */
     public long timeoutNanos() {
-        return key.id() == 0 || keepalive.timeoutNanos() == 0
+        return credentials.id() == 0 || keepalive.timeoutNanos() == 0
                 ? config.sessionTimeoutMillis() * NANOS_PER_MILLI
                 : keepalive.timeoutNanos();
-    }
-
-    /**
-     * Returns what another process needs to continue the session, after this machine has ended with
-     * {@link SessionInput.HandOver}; otherwise null.
-     */
-    public @Nullable SessionTicket handedOver() {
-        return handedOver;
     }
 
     /** Returns the highest zxid that the client has seen in this session. */
@@ -204,14 +191,14 @@ public final class SessionMachine {
     }
 
     /**
-     * Returns the end of the session lease. The result is 0 if it is unknown, or if the client has requested the end of
-     * the session.
+     * Returns when the session lease expires, or 0 if there is no lease. A closing client has none, because the server
+     * may close its session at any moment.
      */
     public long leaseExpiryNanos() {
-        return closing ? 0 : keepalive.leaderSafeNanos();
+        return closing ? 0 : keepalive.leaseExpiryNanos();
     }
 
-    /** Returns whether the client waits for the reply to a ping, and so must read from the socket. */
+    /** Returns whether a ping reply is outstanding, in which case the driver must keep reading from the socket. */
     public boolean isPingOutstanding() {
         return keepalive.isPingOutstanding();
     }
@@ -225,48 +212,87 @@ public final class SessionMachine {
         connection.reached(up.host(), now);
         operations.writable(true);
         int mark = out.frames().beginFrame();
-        // A read-only server cannot end a session.
-        key.request(frames.zxidSeen(), config.readOnlyAllowed() && !closing).writeTo(out.frames());
+        connectRequest().writeTo(out.frames());
         out.frames().endFrame(mark);
     }
 
+    private ConnectRequest connectRequest() {
+        // A read-only server cannot close a session, so a closing client asks for a writable one.
+        boolean readOnlyAllowed = config.readOnlyAllowed() && !closing;
+        if (!readOnlyAllowed || frames.zxidToCatchUp() == 0) {
+            return credentials.request(frames.zxidSeen(), readOnlyAllowed);
+        }
+        // A read-only server cannot catch up with a leader, so send the highest zxid of earlier sessions to make it
+        // refuse the connection if it is behind. A rebuilt ensemble would refuse that zxid forever, though, so every
+        // other round over the hosts omits it and asks for a writable server.
+        return hosts.isEvenRound()
+                ? credentials.request(frames.zxidToCatchUp(), true)
+                : credentials.request(frames.zxidSeen(), false);
+    }
+
     private void transportDown(SessionInput.TransportDown down, long now, SessionOutbox out) {
-        if (connection.isUnderWay(down.attempt())) {
-            lost(ConnectionStateReason.CONNECTION_BROKEN, down.reason(), false, now, out);
+        if (connection.isActive(down.attempt())) {
+            reconnect(ConnectionStateReason.CONNECTION_BROKEN, down.reason(), ClosedBy.PEER, now, out);
         }
     }
 
     private void handshake(SessionInput.Frame frame, long now, SessionOutbox out) {
         if (now >= keepalive.sessionDeadlineNanos()) {
-            // The client regards the session as lost by now, even if the server has kept it. The deadlines of this step
-            // end it.
+            // The session has already expired by the client's clock, so do not resume it even if the server has kept
+            // it. The deadline check at the end of this step declares it lost.
             return;
         }
         ConnectResponse response = frames.handshake(frame);
         connection.answered(now);
         if (response.isExpired()) {
-            if (key.id() != 0) {
-                endSession(
+            // The same response means two things: "expired" if we asked to resume a session, and "refused" if we asked
+            // for a new one. A refusal loses nothing, so it is just a failed attempt.
+            if (credentials.id() != 0) {
+                if (frames.zxidSeen() == 0) {
+                    // The server that opened this session never answered a request, as happens when it rejects the
+                    // ensemble name. Going back to it would open and lose one session after another, so open the next
+                    // session on the server that has just reported the expiry.
+                    hosts.prefer(connection.host());
+                }
+                if (!closing) {
+                    long silentNanos = now - (keepalive.sessionDeadlineNanos() - timeoutNanos());
+                    diagnostics.reportIfExpiredEarly(connection.host(), silentNanos, out);
+                }
+                expireSession(
                         ConnectionStateReason.EXPIRED_BY_SERVER,
-                        "the server says that the session has expired",
+                        "the server reported that the session has expired",
                         now,
                         out);
             } else {
-                lost(ConnectionStateReason.CONNECTION_BROKEN, "the server refused to open a session", true, now, out);
+                closeAndReconnect(
+                        ConnectionStateReason.CONNECTION_BROKEN, "the server refused to open a session", now, out);
             }
             return;
         }
         boolean readOnly = Boolean.TRUE.equals(response.readOnly());
-        long oldSessionId = key.id();
-        boolean resumed = key.opened(response, readOnly);
+        long oldSessionId = credentials.id();
+        boolean resumed = credentials.opened(response, readOnly);
         connection.opened();
-        keepalive.opened(response.timeoutMillis() * NANOS_PER_MILLI, connection.handshakeSentNanos(), now);
+        operations.connected(readOnly);
+        long timeoutNanos = response.timeoutMillis() * NANOS_PER_MILLI;
+        if (resumed) {
+            // A server with different limits may grant a longer timeout than the first one did, but a new leader still
+            // uses the timeout that was logged when the session was opened. Only the shorter one is safe.
+            timeoutNanos = Math.min(timeoutNanos, keepalive.timeoutNanos());
+        }
+        keepalive.opened(timeoutNanos, connection.handshakeSentNanos(), now);
+        // A read-only server has no leader, so its handshake proves nothing about the lease.
         if (!readOnly) {
-            keepalive.granted(resumed, connection.handshakeSentNanos());
+            if (resumed) {
+                keepalive.sessionResumed(connection.handshakeSentNanos());
+            } else {
+                keepalive.sessionCreated(connection.handshakeSentNanos());
+            }
         }
         diagnostics.reportShorterTimeout(response.timeoutMillis(), out);
+        // A closing client reconnects only to close its session. Listeners must not take that for a recovery.
         if (!closing) {
-            change(
+            transitionTo(
                     readOnly ? ConnectionState.READ_ONLY : ConnectionState.CONNECTED,
                     resumed ? ConnectionStateReason.SESSION_RESUMED : ConnectionStateReason.SESSION_OPENED,
                     "server=" + connection.host() + " timeoutMillis=" + response.timeoutMillis(),
@@ -274,23 +300,28 @@ public final class SessionMachine {
                     out);
         }
         rebalancer.connected(readOnly, now);
-        diagnostics.opened(connection.host(), key.id(), response.timeoutMillis());
+        diagnostics.opened(connection.host(), credentials.id(), response.timeoutMillis());
+        // SASL must finish before anything else is sent. The last step of the exchange restores the session state.
         if (sasl.begin(connection.attempt(), connection.host(), out)) {
             return;
         }
         restoreSessionState();
     }
 
-    /** Sends the credentials and the watches after the server has opened or resumed the session. */
+    /** Resends the credentials and watches, which the server keeps per connection, ahead of all waiting operations. */
     private void restoreSessionState() {
         for (Auth.Request auth : replies.credentials()) {
             operations.submitFirst(auth);
         }
         if (closing) {
-            if (!handingOver) {
-                operations.submitFirst(new CloseSession.Request());
-            }
+            operations.submitFirst(new CloseSession.Request());
             return;
+        }
+        if (frames.zxidToCatchUp() != 0 && state != ConnectionState.READ_ONLY) {
+            // The new session may be a local one on a server that is behind what the previous session saw. Servers
+            // answer in order, so sending a quorum check first keeps all later reads from returning older data, even if
+            // that server follows a deposed leader.
+            operations.submitFirst(QuorumCheck.REQUEST);
         }
         for (OpRequest request : watches.reregistration(frames.zxidAnswered())) {
             operations.submitFirst(request);
@@ -298,14 +329,16 @@ public final class SessionMachine {
     }
 
     private void saslToken(SessionInput.SaslToken token, long now, SessionOutbox out) {
-        if (!connection.isUp(token.attempt()) || !sasl.isOpen()) {
+        if (!connection.isUp(token.attempt()) || !sasl.isInProgress()) {
             return;
         }
         String error = "sasl: " + token.error();
+        // A temporary error, such as an unreachable KDC, says nothing about the credentials, so retry on a new
+        // connection. Any other error is final.
         if (token.temporary()) {
-            lost(ConnectionStateReason.CONNECTION_BROKEN, error, true, now, out);
+            closeAndReconnect(ConnectionStateReason.CONNECTION_BROKEN, error, now, out);
         } else if (token.error() != null) {
-            refuseAuth(error, out);
+            failAuthentication(error, out);
         } else if (sasl.onToken(token)) {
             restoreSessionState();
         }
@@ -315,6 +348,8 @@ public final class SessionMachine {
         int before = hosts.size();
         hosts.update(newHosts);
         if (connection.isUp()) {
+            // update() has reset the cursor. Point it past the connected server again, so that the next attempt starts
+            // with a different one.
             hosts.reached(connection.host());
             rebalancer.hostsChanged(connection.host(), before, now);
         }
@@ -326,14 +361,17 @@ public final class SessionMachine {
         }
     }
 
-    /** Moves to another server as soon as no request is in flight. */
+    /**
+     * Carries out a planned move to another server. Stops sending user requests and disconnects only when all replies
+     * have arrived, so that the move leaves no write with an unknown outcome.
+     */
     private void moveIfIdle(long now, SessionOutbox out) {
         if (!connection.isUp() || !rebalancer.isLeaving() || closing) {
             return;
         }
-        operations.pauseUserOperations(true);
+        operations.pauseUserOperations();
         if (operations.isIdle() && !operations.hasUnsent()) {
-            lost(ConnectionStateReason.MOVED_BY_CHOICE, "left for another server", true, now, out);
+            closeAndReconnect(ConnectionStateReason.MOVED_BY_CHOICE, "moving to another server", now, out);
             connection.dial(now, timeoutNanos(), out);
         }
     }
@@ -341,70 +379,73 @@ public final class SessionMachine {
     // ---- what the server sends ----
 
     private void frame(SessionInput.Frame frame, long now, SessionOutbox out) {
+        // Ignore late frames from a connection that has been abandoned.
         if (!connection.isConnected(frame.attempt())) {
             return;
         }
         keepalive.heard(now);
         if (!connection.isInHandshake()) {
-            act(frames.frame(frame, out), now, out);
+            features.heard();
+            applyEffect(frames.frame(frame, out), now, out);
+            if (features.isCloseExpected() && connection.isUp() && !keepalive.isPingOutstanding()) {
+                keepalive.ping(now, out); // hold requests until a ping reply shows that the connection stays open
+            }
             return;
         }
         try {
             handshake(frame, now, out);
         } catch (MalformedRecordException e) {
-            violated(String.valueOf(e.getMessage()), now, out);
+            onProtocolViolation(String.valueOf(e.getMessage()), now, out);
         }
     }
 
     private void oversized(SessionInput.OversizedFrame frame, long now, SessionOutbox out) {
+        // Only a reply to a request can be skipped. During the handshake, an oversized frame is a protocol violation.
         if (!connection.isUp(frame.attempt())) {
             garbage(new SessionInput.Garbage(frame.attempt(), "a frame of " + frame.sizeBytes() + " bytes"), now, out);
             return;
         }
         keepalive.heard(now);
-        act(frames.oversized(frame, out), now, out);
+        applyEffect(frames.oversized(frame, out), now, out);
     }
 
     private void garbage(SessionInput.Garbage garbage, long now, SessionOutbox out) {
         if (connection.isConnected(garbage.attempt())) {
-            violated(garbage.what(), now, out);
+            onProtocolViolation(garbage.what(), now, out);
         }
     }
 
-    private void violated(String what, long now, SessionOutbox out) {
-        lost(ConnectionStateReason.PROTOCOL_VIOLATION, "the server sent " + what, true, now, out);
+    private void onProtocolViolation(String what, long now, SessionOutbox out) {
+        closeAndReconnect(ConnectionStateReason.PROTOCOL_VIOLATION, "the server sent " + what, now, out);
     }
 
-    private void act(ReplyEffect effect, long now, SessionOutbox out) {
+    private void applyEffect(ReplyEffect effect, long now, SessionOutbox out) {
         switch (effect) {
-            case GO_ON -> {
+            case NONE -> {
                 // nothing to do for the connection
             }
+            case CAUGHT_UP -> {
+                diagnostics.reportIfRewound(frames.zxidToCatchUp(), frames.zxidSeen(), out);
+                frames.caughtUp();
+            }
             case SESSION_GONE ->
-                endSession(
-                        ConnectionStateReason.EXPIRED_BY_SERVER,
-                        "the server says that there is no such session",
-                        now,
-                        out);
+                expireSession(
+                        ConnectionStateReason.EXPIRED_BY_SERVER, "the server does not know the session", now, out);
             case SESSION_MOVED ->
-                lost(
-                        ConnectionStateReason.CONNECTION_BROKEN,
-                        "the session has moved to another server",
-                        true,
-                        now,
-                        out);
+                closeAndReconnect(
+                        ConnectionStateReason.CONNECTION_BROKEN, "the session has moved to another server", now, out);
             case SASL_ANSWER -> {
                 if (sasl.onAnswer(connection.attempt(), connection.host(), replies.saslToken(), out)) {
                     restoreSessionState();
                 }
             }
-            case AUTH_REFUSED -> refuseAuth(replies.violation(), out);
-            case CLOSED -> finish("the session was closed", out);
-            case VIOLATION -> violated(frames.violation(), now, out);
+            case AUTH_REFUSED -> failAuthentication(replies.violation(), out);
+            case CLOSED -> completeClose("the session was closed", out);
+            case VIOLATION -> onProtocolViolation(frames.violation(), now, out);
         }
     }
 
-    // ---- what the owner wants ----
+    // ---- calls from the application ----
 
     private void submit(Operation operation, SessionOutbox out) {
         operation.diagnostics = diagnostics;
@@ -412,7 +453,7 @@ public final class SessionMachine {
         if (state == ConnectionState.AUTH_FAILED) {
             OperationQueue.fail(
                     operation,
-                    new AuthFailedException(operation.context(frames.zxidSeen()), Applied.NO, refusedScheme),
+                    new AuthFailedException(operation.context(frames.zxidSeen()), Applied.NO, rejectedScheme),
                     out);
         } else if (closing || connection.isEnded()) {
             OperationQueue.fail(
@@ -423,50 +464,64 @@ public final class SessionMachine {
     }
 
     /**
-     * Ends the client, and also the session unless another process continues it. Requests in flight still receive their
-     * replies, unless the connection breaks. Without a connection, the client connects once more only to end the
-     * session, and does not report this connection.
+     * Closes the session and the client. Requests in flight still receive their replies unless the connection is lost.
+     * If the client is disconnected, it reconnects just to close the session, so that its ephemeral znodes do not
+     * linger until the session expires. Listeners are not told about that connection.
      */
-    private void close(boolean handOver, long now, SessionOutbox out) {
+    private void close(long now, SessionOutbox out) {
         if (closing) {
             return;
         }
         closing = true;
-        handingOver = handOver;
         operations.failWaiting(this::closed, out);
         closeDeadlineNanos = now + config.closeTimeoutNanos();
-        if (!handOver && !connection.isEnded()) {
-            connection.expedite(now, closeDeadlineNanos);
+        if (!connection.isEnded()) {
+            connection.reconnectToClose(now, closeDeadlineNanos);
         }
+        // If neither branch applies, a connection or SASL exchange is still to come, and restoreSessionState() sends
+        // the close request when it is ready.
         if (!connection.isConnected() && !canCloseSession()) {
-            finish("closed while not connected", out);
-        } else if (connection.isUp() && !handOver && !sasl.isOpen()) {
-            // The client may have stopped sending, to move to another server.
-            operations.pauseUserOperations(false);
+            completeClose("closed while not connected", out);
+        } else if (connection.isUp() && !sasl.isInProgress()) {
+            // Sending may have been paused for a move to another server, which would also hold back this request.
+            operations.resumeUserOperations();
             operations.submitLast(new CloseSession.Request());
         }
     }
 
-    /** Returns whether there is a session to end, and perhaps a server for it, while there is no connection. */
+    /** Returns whether a disconnected client has a session to close and may still reach a server to close it on. */
     private boolean canCloseSession() {
-        return !handingOver && !connection.isEnded() && key.isResumable() && !connection.isExhausted();
+        return !connection.isEnded() && credentials.isResumable() && !connection.isExhausted();
     }
 
-    // ---- endings ----
+    // ---- connection loss, session expiry and shutdown ----
 
-    /** Gives up the present connection. */
-    private void lost(ConnectionStateReason reason, String detail, boolean disconnect, long now, SessionOutbox out) {
+    /** Closes the current connection or attempt and schedules the next one. The session survives. */
+    private void closeAndReconnect(ConnectionStateReason reason, String detail, long now, SessionOutbox out) {
+        reconnect(reason, detail, ClosedBy.CLIENT, now, out);
+    }
+
+    private void reconnect(
+            ConnectionStateReason reason, String detail, ClosedBy closedBy, long now, SessionOutbox out) {
         boolean wasUp = connection.isUp();
         connection.failed(detail);
-        if (disconnect) {
+        if (closedBy == ClosedBy.CLIENT) {
             connection.disconnect(out);
         }
-        if (reason != ConnectionStateReason.MOVED_BY_CHOICE) {
-            connection.recordHostFailure(reason == ConnectionStateReason.SERVER_SILENT);
+        if (reason == ConnectionStateReason.SERVER_SILENT) {
+            connection.recordTimeout();
+        } else if (reason != ConnectionStateReason.MOVED_BY_CHOICE) {
+            // A deliberate move is not the server's fault and must not count towards the backoff.
+            connection.recordFailure();
         }
         if (closing && !canCloseSession()) {
-            finish(connection.lastFailure(), out);
+            completeClose(connection.lastFailure(), out);
             return;
+        }
+        if (wasUp) {
+            // Only a close by the other side can be blamed on a request in flight. This must run before
+            // connectionLost(), which empties the list of those requests.
+            features.disconnected(closedBy == ClosedBy.PEER ? operations.inFlight() : List.of(), out);
         }
         dropConnection();
         if (closing) {
@@ -475,11 +530,11 @@ public final class SessionMachine {
             operations.connectionLost(detail, frames.zxidSeen(), out);
         }
         if (state.isConnected()) {
-            change(ConnectionState.SUSPENDED, reason, connection.lastFailure(), key.id(), out);
+            transitionTo(ConnectionState.SUSPENDED, reason, connection.lastFailure(), credentials.id(), out);
         } else {
-            out.add(new SessionOutput.Trace(false, "attempt failed: " + connection.lastFailure()));
+            out.add(new SessionOutput.Trace(false, "connection attempt failed: " + connection.lastFailure()));
         }
-        connection.retryAfterPause(now);
+        connection.retryAfterBackoff(now);
     }
 
     private void dropConnection() {
@@ -487,65 +542,58 @@ public final class SessionMachine {
         keepalive.disconnected();
         rebalancer.disconnected();
         sasl.disconnected();
+        watches.disconnected();
     }
 
-    /**
-     * Handles the end of the session, whether a server has reported it or the client assumes it, and looks for the next
-     * one.
-     */
-    private void endSession(ConnectionStateReason reason, String detail, long now, SessionOutbox out) {
-        if (closing && !handingOver) {
-            // The client wanted this end. Perhaps only the reply to the close request was lost.
-            finish(detail, out);
+    /** Handles session expiry, whether reported by a server or inferred from the clock, and starts a new session. */
+    private void expireSession(ConnectionStateReason reason, String detail, long now, SessionOutbox out) {
+        if (closing) {
+            // The client wanted the session gone, so do not report it as lost. The close request may even have
+            // succeeded, with only its reply missing.
+            completeClose(detail, out);
             return;
         }
         connection.disconnect(out);
         dropConnection();
-        long lostId = key.id();
-        key.ended();
+        long lostId = credentials.id();
+        credentials.ended();
         keepalive.ended();
         watches.clear();
-        change(ConnectionState.LOST, reason, detail, lostId, out);
+        // Report LOST first, so that listeners learn of the expiry before any operation fails because of it.
+        transitionTo(ConnectionState.LOST, reason, detail, lostId, out);
         operations.failAll(
                 operation ->
                         new SessionExpiredException(operation.context(frames.zxidSeen()), operation.applied(), detail),
                 out);
         diagnostics.ended();
         frames.sessionEnded();
-        if (closing) {
-            finish(detail, out);
-            return;
-        }
-        change(ConnectionState.CONNECTING, ConnectionStateReason.NEW_SESSION_SOUGHT, "", 0, out);
+        transitionTo(ConnectionState.CONNECTING, ConnectionStateReason.NEW_SESSION_SOUGHT, "", 0, out);
         connection.retryAt(now);
     }
 
-    private void refuseAuth(String scheme, SessionOutbox out) {
-        refusedScheme = scheme;
+    private void failAuthentication(String scheme, SessionOutbox out) {
+        rejectedScheme = scheme;
         connection.disconnect(out);
-        endAll(
+        shutDown(
                 operation -> new AuthFailedException(operation.context(frames.zxidSeen()), operation.applied(), scheme),
                 out);
-        change(
+        transitionTo(
                 closing ? ConnectionState.CLOSED : ConnectionState.AUTH_FAILED,
                 ConnectionStateReason.AUTH_REFUSED,
-                "the server refused the credentials of scheme '" + scheme + "'",
-                key.id(),
+                "the server rejected the credentials for scheme '" + scheme + "'",
+                credentials.id(),
                 out);
     }
 
-    private void finish(String detail, SessionOutbox out) {
+    private void completeClose(String detail, SessionOutbox out) {
         connection.disconnect(out);
-        endAll(this::closed, out);
-        long lastId = key.id();
-        handedOver = handingOver ? key.ticket(frames.zxidSeen()) : null;
-        key.ended();
-        ConnectionStateReason reason =
-                handedOver == null ? ConnectionStateReason.CLOSED_BY_OWNER : ConnectionStateReason.HANDED_OVER;
-        change(ConnectionState.CLOSED, reason, detail, lastId, out);
+        shutDown(this::closed, out);
+        long lastId = credentials.id();
+        credentials.ended();
+        transitionTo(ConnectionState.CLOSED, ConnectionStateReason.CLOSED_BY_OWNER, detail, lastId, out);
     }
 
-    private void endAll(Function<Operation, BatonException> error, SessionOutbox out) {
+    private void shutDown(Function<Operation, BatonException> error, SessionOutbox out) {
         connection.ended();
         closeDeadlineNanos = NEVER;
         keepalive.ended();
@@ -557,14 +605,15 @@ public final class SessionMachine {
         return new ClientClosedException(operation.context(frames.zxidSeen()), operation.applied());
     }
 
-    private void change(
+    private void transitionTo(
             ConnectionState next, ConnectionStateReason reason, String detail, long oldSessionId, SessionOutbox out) {
         if (next == state) {
             return;
         }
-        ConnectionStateChange change = new ConnectionStateChange(state, next, reason, detail, oldSessionId, key.id());
+        ConnectionStateChange transition =
+                new ConnectionStateChange(state, next, reason, detail, oldSessionId, credentials.id());
         state = next;
-        out.add(new SessionOutput.StateChanged(change));
+        out.add(new SessionOutput.StateChanged(transition));
     }
 
     // ---- time ----
@@ -572,17 +621,24 @@ public final class SessionMachine {
     private long earliestDeadline() {
         long earliest = Math.min(connection.nextNanos(), closeDeadlineNanos);
         if (connection.isUp()) {
-            earliest = Math.min(earliest, Math.min(keepalive.pingDueNanos(), keepalive.silenceNanos()));
-            earliest = Math.min(earliest, rebalancer.nextNanos());
+            earliest = Math.min(earliest, Math.min(keepalive.pingDueNanos(), keepalive.silenceDeadlineNanos()));
+            earliest = Math.min(earliest, Math.min(rebalancer.nextNanos(), renewalDueNanos()));
         }
         return Math.min(earliest, Math.min(keepalive.sessionDeadlineNanos(), operations.nextScanNanos()));
     }
 
+    private long renewalDueNanos() {
+        boolean writable = state == ConnectionState.CONNECTED && connection.isUp() && !sasl.isInProgress() && !closing;
+        return writable ? keepalive.renewal().dueNanos() : NEVER;
+    }
+
     private void fireDeadlines(long now, SessionOutbox out) {
+        // Session expiry comes first, so that nothing below pings, renews or reconnects for a session that has already
+        // expired. It also lets pending operations fail with the expiry instead of their own timeout.
         if (now >= keepalive.sessionDeadlineNanos()) {
-            endSession(
+            expireSession(
                     ConnectionStateReason.EXPIRED_LOCALLY,
-                    "no answer for the whole session timeout of " + timeoutNanos() / NANOS_PER_MILLI
+                    "no response within the session timeout of " + timeoutNanos() / NANOS_PER_MILLI
                             + " ms; last failure: " + connection.lastFailure(),
                     now,
                     out);
@@ -592,19 +648,21 @@ public final class SessionMachine {
                     now, frames.zxidSeen(), state + ", last failure: " + connection.lastFailure(), out);
         }
         if (now >= closeDeadlineNanos) {
-            finish(connection.isUp() ? "the server did not confirm in time" : connection.lastFailure(), out);
+            completeClose(
+                    connection.isUp() ? "the server did not confirm the close in time" : connection.lastFailure(), out);
         }
-        String overdue = connection.overdue(now);
-        if (overdue != null) {
-            lost(ConnectionStateReason.SERVER_SILENT, overdue, true, now, out);
+        String timeout = connection.timeoutMessage(now);
+        if (timeout != null) {
+            closeAndReconnect(ConnectionStateReason.SERVER_SILENT, timeout, now, out);
         }
-        if (connection.isUp() && now >= keepalive.silenceNanos()) {
-            lost(
-                    ConnectionStateReason.SERVER_SILENT,
-                    "nothing heard for two thirds of the session timeout",
-                    true,
-                    now,
-                    out);
+        if (connection.isUp() && now >= keepalive.silenceDeadlineNanos()) {
+            closeAndReconnect(
+                    ConnectionStateReason.SERVER_SILENT, "no response for two thirds of the session timeout", now, out);
+        }
+        if (now >= renewalDueNanos()) {
+            // Send the lease renewal ahead of the application's requests, so that a backlog cannot cost the application
+            // its locks.
+            operations.submitFirst(keepalive.renewal().nextRequest(now));
         }
         if (connection.isUp() && now >= keepalive.pingDueNanos()) {
             keepalive.ping(now, out);

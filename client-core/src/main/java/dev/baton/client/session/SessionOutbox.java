@@ -4,29 +4,29 @@ import dev.baton.wire.io.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects the outputs of the machine. A step fills it, and the driver empties it. It is not thread-safe. */
+/** Collects the machine's outputs. Steps fill it, and the driver empties it. Not thread-safe. */
 public final class SessionOutbox {
     private static final int CAPACITY_KEPT = 1 << 20;
 
     private final List<SessionOutput> outputs = new ArrayList<>();
     private final WireWriter frames = new WireWriter(4_096);
 
-    /** Returns the outputs in order. The list changes with the outbox. */
+    /** Returns a live view of the outputs, in order. */
     public List<SessionOutput> outputs() {
         return outputs;
     }
 
-    /** Complete frames to be sent, with their lengths. */
+    /** Returns the complete frames to send, including their length prefixes. */
     public WireWriter frames() {
         return frames;
     }
 
-    /** Forgets the outputs. */
+    /** Discards the outputs. */
     public void clearOutputs() {
         outputs.clear();
     }
 
-    /** Forgets the frames. */
+    /** Discards the frames. */
     public void clearFrames() {
         frames.clear(CAPACITY_KEPT);
     }

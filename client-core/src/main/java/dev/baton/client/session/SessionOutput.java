@@ -9,9 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that the driver must do, in order. The frames to send are not in this list: they are in
- * {@link SessionOutbox#frames()}. The driver sends them before it handles this list, on the connection that existed
- * when the step began.
+ * An action for the driver, which must carry them out in order. Frames to send are not outputs; they are in
+ * {@link SessionOutbox#frames()}. The driver sends them before it handles the outputs, on the connection that existed
+ * when the step started.
  */
 public sealed interface SessionOutput {
     /** Returns the type of the output. */
@@ -31,8 +31,8 @@ public sealed interface SessionOutput {
     }
 
     /**
-     * Open a connection to the first of these hosts that replies, preferably to an earlier one. The driver answers with
-     * TransportUp or TransportDown and the same number. There is no other connection at this time.
+     * Connect to whichever of these hosts responds first, preferring earlier ones. The driver answers with TransportUp
+     * or TransportDown for the same attempt. No other connection is open at this point.
      */
     record Connect(long attempt, List<HostPort> hosts) implements SessionOutput {
         @Override
@@ -41,10 +41,7 @@ public sealed interface SessionOutput {
         }
     }
 
-    /**
-     * Close that connection after everything was sent, or end the attempt to make it. The driver reports nothing more
-     * about it.
-     */
+    /** Flush and close the connection, or abort the attempt. The driver reports nothing more about it. */
     record Disconnect(long attempt) implements SessionOutput {
         @Override
         public Kind kind() {
@@ -61,10 +58,9 @@ public sealed interface SessionOutput {
     }
 
     /**
-     * Calculate the next token for the authentication of the connection. The driver answers with SaslToken and the same
-     * number.
+     * Compute the next SASL token. The driver answers with SaslToken for the same attempt.
      *
-     * @param challenge the token of the server; null to begin
+     * @param challenge the server's token, or null to start the exchange
      */
     record SaslStep(long attempt, HostPort host, byte @Nullable [] challenge) implements SessionOutput {
         @Override
@@ -98,7 +94,7 @@ public sealed interface SessionOutput {
     }
 
     /**
-     * The state of the connection has changed. The driver publishes it at once, and runs the listeners on the callback
+     * The connection state has changed. The driver publishes it immediately and runs the listeners on the callback
      * thread.
      */
     record StateChanged(ConnectionStateChange change) implements SessionOutput {

@@ -11,26 +11,31 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Cuts the re-registration of all watches into requests of bounded size, so that any number of watches passes a
- * server's frame limit. All carry the same zxid: what changed since it is reported by the server at once.
+ * Splits the re-registration of watches into requests of bounded size, so that any number of watches fits the server's
+ * frame limit. All requests carry the same zxid, and the server immediately reports what has changed since then.
  *
  * @protocol client-wire.md#9-watches
  */
 final class WatchBatches {
-    /** Bytes of paths in one request, but for a single path longer than that. */
-    static final int BATCH_BYTES_MAX = 128 * 1024;
+    /** The maximum size of one request, unless a single path is longer. */
+    static final int BATCH_BYTES_MAX = ServerFeatures.ACCEPTED_BYTES_MIN;
+
+    /** The size of a request without paths: the xid, the opcode, the zxid and the lengths of five lists. */
+    private static final int EMPTY_REQUEST_BYTES = 4 + 4 + 8 + 5 * 4;
 
     private final long relativeZxid;
+    private final int pathBytesMax;
     private final List<OpRequest> requests = new ArrayList<>();
     private Map<Table, List<String>> batch = emptyBatch();
     private int batchBytes;
 
-    private WatchBatches(long relativeZxid) {
+    private WatchBatches(long relativeZxid, int maxFrameBytes) {
         this.relativeZxid = relativeZxid;
+        this.pathBytesMax = Math.min(BATCH_BYTES_MAX, maxFrameBytes) - EMPTY_REQUEST_BYTES;
     }
 
-    static List<OpRequest> of(WatchRegistry registry, long relativeZxid) {
-        WatchBatches batches = new WatchBatches(relativeZxid);
+    static List<OpRequest> of(WatchRegistry registry, long relativeZxid, int maxFrameBytes) {
+        WatchBatches batches = new WatchBatches(relativeZxid, maxFrameBytes);
         for (Table table : Table.values()) {
             for (String path : registry.paths(table)) {
                 batches.add(table, path);
@@ -42,7 +47,7 @@ final class WatchBatches {
 
     private void add(Table table, String path) {
         int bytes = WatchRegistry.wireBytes(path);
-        if (batchBytes > 0 && batchBytes + bytes > BATCH_BYTES_MAX) {
+        if (batchBytes > 0 && batchBytes + bytes > pathBytesMax) {
             cut();
         }
         list(table).add(path);

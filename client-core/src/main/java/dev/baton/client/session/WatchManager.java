@@ -3,30 +3,83 @@ package dev.baton.client.session;
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.event.Watcher;
 import dev.baton.client.session.WatchRegistry.Table;
+import dev.baton.data.ErrorCode;
 import dev.baton.data.WatchEventType;
 import dev.baton.data.WatcherEvent;
 import dev.baton.data.WatcherType;
+import dev.baton.wire.op.AddWatch;
 import dev.baton.wire.op.CheckWatches;
+import dev.baton.wire.op.Exists;
+import dev.baton.wire.op.GetChildren2;
+import dev.baton.wire.op.GetData;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.op.RemoveWatches;
+import dev.baton.wire.path.ZnodePath;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** Updates the client's record of its watches after each reply and event of the server. */
+/** Keeps the client's record of its watches up to date as replies and events arrive. */
 final class WatchManager implements OperationQueue.WatchIndex {
-    private final WatchRegistry registry = new WatchRegistry();
-    private final Chroot chroot;
+    static final String SEPARATE_MODES = "a recursive watch together with a persistent watch or a child watch on the"
+            + " same path (ZooKeeper 3.9 or later); use a separate client for one of them";
 
-    WatchManager(Chroot chroot) {
-        this.chroot = chroot;
+    /**
+     * The request that tests whether a server keeps several watch modes for one path. Only such servers know this
+     * watcher type; older ones reply with a marshalling error.
+     */
+    static final OpRequest MODES_PROBE = new CheckWatches.Request(ZnodePath.ROOT, WatcherType.PERSISTENT.code());
+
+    private static final Set<Table> ONE_TIME = EnumSet.of(Table.DATA, Table.EXIST, Table.CHILD);
+    private static final Set<Table> LASTING = EnumSet.of(Table.PERSISTENT, Table.RECURSIVE);
+
+    /**
+     * Whether the server keeps one-time, persistent and recursive watches on the same path apart. Before 3.9, ZooKeeper
+     * stores one mode for each path and connection: a one-time watch silently replaces a persistent one, and removing
+     * either removes both.
+     */
+    private enum Modes {
+        UNKNOWN,
+        SEPARATE,
+        SHARED
     }
 
-    /** Returns the requests that register all watches again on a new connection. */
+    private Modes modes = Modes.UNKNOWN;
+
+    /** The re-registration requests without a reply, or -1 until they are created for the current connection. */
+    private int unansweredBatches = -1;
+
+    /** The most recently sent {@code addWatch}. Once it is answered, no other one is in flight. */
+    private @Nullable Operation lastAdded;
+
+    private final WatchRegistry registry = new WatchRegistry();
+    private final Chroot chroot;
+    private final int maxFrameBytes;
+
+    WatchManager(Chroot chroot, int maxFrameBytes) {
+        this.chroot = chroot;
+        this.maxFrameBytes = maxFrameBytes;
+    }
+
+    /** Returns the requests that re-register all watches on a new connection. */
     List<OpRequest> reregistration(long relativeZxid) {
-        return WatchBatches.of(registry, relativeZxid);
+        List<OpRequest> requests = WatchBatches.of(registry, relativeZxid, maxFrameBytes);
+        unansweredBatches = requests.size();
+        return requests;
+    }
+
+    /** Records that the server has accepted one request of the {@link #reregistration}. */
+    void onReregistered() {
+        unansweredBatches--;
+    }
+
+    /** Returns whether the server of the current connection has all watches, and has reported the missed events. */
+    boolean isReregistered() {
+        return unansweredBatches == 0;
     }
 
     void clear() {
@@ -37,7 +90,7 @@ final class WatchManager implements OperationQueue.WatchIndex {
         return registry.size();
     }
 
-    /** Passes an event of the server to its watchers. Drops the event if there are none. */
+    /** Passes a server event to its watchers, or drops it if there are none. */
     void onEvent(WatcherEvent event, long zxid, SessionOutbox out) {
         List<Watcher> watchers = registry.fire(event.type(), event.path());
         if (!watchers.isEmpty()) {
@@ -47,7 +100,7 @@ final class WatchManager implements OperationQueue.WatchIndex {
         }
     }
 
-    /** Records the watch that a successful operation left or removed. */
+    /** Records the watch that a successful operation has set or removed. */
     void onSuccess(Operation operation, SessionOutbox out) {
         WatchUpdate watch = operation.watch();
         if (watch == null) {
@@ -63,7 +116,21 @@ final class WatchManager implements OperationQueue.WatchIndex {
         }
     }
 
-    /** Records the watch of an exists that found no znode. It reports the creation. */
+    /**
+     * Handles the reply to an operation that has timed out. A watch that the server has removed must be removed here
+     * too, or its watcher would seem registered but get no events until the next reconnect.
+     */
+    void onLateReply(Operation operation, ErrorCode code, SessionOutbox out) {
+        WatchUpdate watch = operation.watch();
+        if (watch != null
+                && !watch.kind().registers()
+                && operation.resolution == Operation.Resolution.NONE
+                && (code == ErrorCode.OK || code == ErrorCode.NO_WATCHER)) {
+            remove(operation, watch, out);
+        }
+    }
+
+    /** Records the watch of an exists that found no znode. That watch fires when the znode is created. */
     void onAbsent(Operation operation) {
         WatchUpdate watch = operation.watch();
         if (watch != null && watch.kind() == WatchUpdate.Kind.EXISTS) {
@@ -72,8 +139,8 @@ final class WatchManager implements OperationQueue.WatchIndex {
     }
 
     /**
-     * Handles the reply that the server has no such watch. Returns whether the client had a record of it, which is now
-     * removed.
+     * Handles a {@code NO_WATCHER} reply by removing the client's own record of the watch. Returns whether there was
+     * one.
      */
     boolean onNoWatcher(Operation operation, SessionOutbox out) {
         WatchUpdate watch = operation.watch();
@@ -102,18 +169,124 @@ final class WatchManager implements OperationQueue.WatchIndex {
         return any;
     }
 
+    /** Forgets what is known about the server, because the next connection may reach a different version. */
+    void disconnected() {
+        unansweredBatches = -1;
+        modes = Modes.UNKNOWN;
+    }
+
+    /** Records the reply to {@link #MODES_PROBE}. */
+    @Override
+    public void probed(ErrorCode code) {
+        modes = code == ErrorCode.OK || code == ErrorCode.NO_WATCHER ? Modes.SEPARATE : Modes.SHARED;
+    }
+
+    @Override
+    public boolean needsProbe() {
+        return modes == Modes.UNKNOWN;
+    }
+
+    @Override
+    public boolean mixesModes(Operation operation, Iterable<Operation> inFlight) {
+        return modes != Modes.SEPARATE && !otherModes(operation, inFlight).isEmpty();
+    }
+
+    /** Returns the kinds of watches on the operation's path, registered or in flight, that have a different mode. */
+    private Set<Table> otherModes(Operation operation, Iterable<Operation> inFlight) {
+        Set<Table> own = tablesOf(Objects.requireNonNull(operation.watch()));
+        boolean oneTime = ONE_TIME.containsAll(own);
+        String path = operation.serverPathOrRoot();
+        Set<Table> others = EnumSet.noneOf(Table.class);
+        for (Table table : Table.values()) {
+            if (registry.paths(table).contains(path)) {
+                others.add(table);
+            }
+        }
+        // A one-time watch can conflict only with an addWatch, so skip the scan if none is in flight. Otherwise every
+        // watch in a burst would scan all requests in flight.
+        if (!oneTime || (lastAdded != null && lastAdded.stage == Operation.Stage.SENT)) {
+            for (Operation other : inFlight) {
+                WatchUpdate update = other.watch();
+                if (update != null
+                        && update.kind().registers()
+                        && other.serverPathOrRoot().equals(path)) {
+                    others.addAll(tablesOf(update));
+                }
+            }
+        }
+        others.removeAll(oneTime ? ONE_TIME : own);
+        return others;
+    }
+
+    private static Set<Table> tablesOf(WatchUpdate watch) {
+        return WatchRegistry.tablesOf(
+                switch (watch.kind()) {
+                    case DATA, EXISTS -> WatcherType.DATA;
+                    case CHILDREN -> WatcherType.CHILDREN;
+                    case PERSISTENT -> WatcherType.PERSISTENT;
+                    case RECURSIVE -> WatcherType.PERSISTENT_RECURSIVE;
+                    case REMOVE_ALL, REMOVE_ONE -> type(watch);
+                });
+    }
+
+    @Override
+    public @Nullable OpRequest request(Operation operation, Iterable<Operation> inFlight) {
+        WatchUpdate watch = Objects.requireNonNull(operation.watch());
+        OpRequest request = operation.request();
+        if (request instanceof AddWatch.Request) {
+            lastAdded = operation;
+        }
+        if (modes == Modes.SHARED) {
+            Set<Table> others = otherModes(operation, inFlight);
+            if (!others.isEmpty()) {
+                return besideOtherModes(operation, watch, others);
+            }
+        }
+        return watch.kind().registers() ? request : removalRequest(operation, inFlight);
+    }
+
+    /**
+     * Returns the request to send if the path has watches of other modes and the server stores only one mode per path.
+     * The server keeps the mode that reports the most events, and the registry distributes them to all watchers.
+     * Returns null if no single mode serves all watchers, because a recursive watch does not report changes to the
+     * child list.
+     */
+    private static @Nullable OpRequest besideOtherModes(Operation operation, WatchUpdate watch, Set<Table> others) {
+        String path = operation.serverPathOrRoot();
+        boolean recursive = others.contains(Table.RECURSIVE);
+        return switch (watch.kind()) {
+            // Read without setting a watch. It would replace the persistent watch, which reports the change anyway.
+            case DATA -> new GetData.Request(path, false);
+            case EXISTS -> new Exists.Request(path, false);
+            case CHILDREN -> recursive ? null : new GetChildren2.Request(path, false);
+            case PERSISTENT -> recursive ? null : operation.request();
+            case RECURSIVE ->
+                others.contains(Table.CHILD) || others.contains(Table.PERSISTENT) ? null : operation.request();
+            // Send only a check, because removing the watch on the server would also remove those of the other modes.
+            case REMOVE_ALL, REMOVE_ONE -> new CheckWatches.Request(path, WatcherType.ANY.code());
+        };
+    }
+
     /**
      * Returns the request that removes a watcher. The server keeps one registration for all watchers of a path and
-     * type. So the client removes it only with the last watcher, and only if no request for a new one is in flight.
-     * Otherwise it sends a mere check, which keeps the reply in its place in the order. A watcher whose own removal is
-     * in flight counts as removed. Otherwise, if two watchers leave together, each would keep the registration for the
-     * other.
+     * type, so the client removes it only along with the last watcher, and only if no request for a new one is in
+     * flight. Otherwise it sends just a check, so that the removal still completes in request order.
+     *
+     * <p>A watcher whose own removal is in flight counts as removed. If it did not, two watchers removed at the same
+     * time would each keep the registration for the other.
      */
-    @Override
-    public OpRequest removalRequest(Operation operation, Iterable<Operation> inFlight) {
+    private OpRequest removalRequest(Operation operation, Iterable<Operation> inFlight) {
         WatchUpdate watch = Objects.requireNonNull(operation.watch());
         String path = operation.serverPathOrRoot();
         WatcherType type = type(watch);
+        // ZooKeeper before 3.9 rejects the watcher types PERSISTENT and PERSISTENT_RECURSIVE, so send ANY instead
+        // unless the server is known to keep modes apart. That is equivalent, because the path then has no watches of
+        // another mode.
+        boolean portable = modes != Modes.SEPARATE && LASTING.containsAll(WatchRegistry.tablesOf(type));
+        int code = (portable ? WatcherType.ANY : type).code();
+        if (watch.kind() == WatchUpdate.Kind.REMOVE_ALL) {
+            return new RemoveWatches.Request(path, code);
+        }
         Set<Watcher> leaving = Collections.newSetFromMap(new IdentityHashMap<>());
         leaving.add(watcher(watch));
         boolean needed = false;
@@ -122,13 +295,14 @@ final class WatchManager implements OperationQueue.WatchIndex {
             if (update == null || !other.serverPathOrRoot().equals(path)) {
                 continue;
             }
-            needed |= update.kind().registers();
+            // A request in flight that adds a watcher still needs the registration, unless it has timed out.
+            needed |= update.kind().registers() && !other.isDone();
             if (update.kind() == WatchUpdate.Kind.REMOVE_ONE && type(update) == type) {
                 leaving.add(watcher(update));
             }
         }
         needed |= registry.hasOthers(WatchRegistry.tablesOf(type), path, leaving);
-        return needed ? new CheckWatches.Request(path, type.code()) : new RemoveWatches.Request(path, type.code());
+        return needed ? new CheckWatches.Request(path, code) : new RemoveWatches.Request(path, code);
     }
 
     private static Watcher watcher(WatchUpdate watch) {

@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The client's watches, by the path that the server uses. A watcher counts once for each path and table, even if it was
- * added several times.
+ * The client's watches, keyed by server path. A watcher is registered once per path and table, even if it was added
+ * several times.
  */
 final class WatchRegistry {
-    /** Kinds of registration, as the protocol's re-registration lists them. */
+    /** The kinds of watches, matching the lists in a re-registration request. */
     enum Table {
-        /** On the data of a node that existed. */
+        /** Watches on the data of an existing znode. */
         DATA,
-        /** On the creation of a node that did not exist. */
+        /** Watches for the creation of a znode that did not exist. */
         EXIST,
         CHILD,
         PERSISTENT,
@@ -42,7 +42,7 @@ final class WatchRegistry {
                 .merge(path, List.of(watcher), (old, one) -> containsIdentity(old, watcher) ? old : plus(old, watcher));
     }
 
-    /** Returns the watchers of an event, each one once, and removes those that receive one event only. */
+    /** Returns the watchers to notify of an event, without duplicates, and removes the one-time watches. */
     List<Watcher> fire(WatchEventType type, String path) {
         List<Watcher> found = new ArrayList<>(2);
         switch (type) {
@@ -99,7 +99,7 @@ final class WatchRegistry {
         return removed;
     }
 
-    /** Returns whether a path has other watchers than those that leave. */
+    /** Returns whether a path has any watchers besides those being removed. */
     boolean hasOthers(Set<Table> in, String path, Set<Watcher> leaving) {
         for (Table table : in) {
             for (Watcher other : table(table).getOrDefault(path, List.of())) {

@@ -8,24 +8,24 @@ import org.jspecify.annotations.Nullable;
  * The effect of a reply on the client's watches.
  *
  * @param kind the effect
- * @param watcher whose watch it is; null where all watchers of the type are meant
- * @param type for removals: which watches
+ * @param watcher the watcher to add or remove, or null when all watchers of the type are removed
+ * @param type for a removal, the type of watches to remove
  */
 public record WatchUpdate(
         Kind kind, @Nullable Watcher watcher, @Nullable WatcherType type) {
-    /** The effects. */
+    /** The kinds of effects. */
     public enum Kind {
-        /** Left by a getData that succeeds. */
+        /** A watch set by a successful getData. */
         DATA,
-        /** Left by an exists: on the data if there is a node, on its creation otherwise. */
+        /** A watch set by exists: on the data if the znode exists, and on its creation otherwise. */
         EXISTS,
-        /** Left by a getChildren that succeeds. */
+        /** A watch set by a successful getChildren. */
         CHILDREN,
         PERSISTENT,
         RECURSIVE,
-        /** All watchers of the type leave. */
+        /** Removes all watchers of the type. */
         REMOVE_ALL,
-        /** One watcher leaves. */
+        /** Removes one watcher. */
         REMOVE_ONE;
 
         boolean registers() {
@@ -36,7 +36,7 @@ public record WatchUpdate(
         }
     }
 
-    /** A watch to be left. */
+    /** Returns an update that sets a watch. */
     public static WatchUpdate register(Kind kind, Watcher watcher) {
         return new WatchUpdate(kind, watcher, null);
     }

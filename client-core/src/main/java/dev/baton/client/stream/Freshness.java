@@ -3,22 +3,22 @@ package dev.baton.client.stream;
 import java.time.Instant;
 
 /**
- * Says how current a copy of a subtree is.
+ * Describes how up to date a cached subtree is.
  *
- * @param level whether the copy receives changes now
- * @param since when this level began
- * @param zxid the last transaction that the copy includes
+ * @param level whether the cache is currently receiving changes
+ * @param since when the cache entered this level
+ * @param zxid the last transaction that the cache reflects
  */
 public record Freshness(Level level, Instant since, long zxid) {
-    /** Says whether a copy receives changes now. */
+    /** Indicates whether a cache is currently receiving changes. */
     public enum Level {
-        /** The copy applies each change as the server reports it. */
+        /** The cache applies each change as the server reports it. */
         LIVE,
-        /** The client is connected and reads what has changed during the disconnection. */
+        /** The client is connected, and the cache is catching up on changes made during the disconnection. */
         RESYNCING,
-        /** The client is not connected. The copy shows the state of its zxid. */
+        /** The client is disconnected. The cache shows the state as of its zxid. */
         STALE,
-        /** The copy or its client was closed. */
+        /** The cache or its client has been closed. */
         ENDED
     }
 }

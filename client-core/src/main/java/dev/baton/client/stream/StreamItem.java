@@ -26,15 +26,15 @@ public sealed interface StreamItem {
     }
 
     /**
-     * A change of a znode. While the client is connected, the stream reports each change once, in the order of the
-     * transactions.
+     * A change to a znode. While the client is connected, the stream reports each change exactly once, in transaction
+     * order.
      *
      * @param type what happened
      * @param path the path of the znode
      * @param zxid the transaction, or {@link #ZXID_UNKNOWN} for a deletion during a disconnection
-     * @param stat the stat that the client read after the change, or null if the znode no longer existed. Its mzxid is
-     *     larger than {@code zxid} if further changes had happened; the stream reports each of them too
-     * @param data the data at that time
+     * @param stat the stat that the client read after the change, or null if the znode no longer existed by then. Its
+     *     mzxid is greater than {@code zxid} if the znode had changed again; the stream reports those changes too
+     * @param data the data that was read together with the stat
      */
     record Change(
             ChangeType type,
@@ -55,7 +55,7 @@ public sealed interface StreamItem {
             return Kind.CHANGE;
         }
 
-        /** Leaves the data out. */
+        /** Returns a description that omits the data. */
         @Override
         public String toString() {
             return type + " " + path + " zxid=0x" + Long.toHexString(zxid);
@@ -63,8 +63,9 @@ public sealed interface StreamItem {
     }
 
     /**
-     * The stream may have missed changes of a znode, and znodes below it that existed only for a short time. They
-     * belong to transactions after {@code fromZxid} up to {@code toZxid}. Other changes report the current state.
+     * Indicates that the stream may have missed changes to a znode, as well as short-lived znodes below it. The missed
+     * transactions are after {@code fromZxid}, up to and including {@code toZxid}. The current state is reported by
+     * separate changes.
      */
     record Gap(String path, long fromZxid, long toZxid) implements StreamItem {
         public Gap {
@@ -78,11 +79,11 @@ public sealed interface StreamItem {
     }
 
     /**
-     * The stream is complete again: after its start, or after a disconnection. It has reported all differences before
-     * this item.
+     * Indicates that the stream has caught up, after starting or after a disconnection. All differences have been
+     * reported before this item.
      *
-     * @param fromZxid the last transaction that the stream included before; 0 at the start
-     * @param toZxid the last transaction that the stream includes now
+     * @param fromZxid the last transaction that the stream reflected before; 0 at the start
+     * @param toZxid the last transaction that the stream reflects now
      */
     record Resynced(long fromZxid, long toZxid) implements StreamItem {
         @Override

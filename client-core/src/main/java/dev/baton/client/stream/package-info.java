@@ -1,4 +1,4 @@
-/** The items of a {@link dev.baton.client.cache.WatchStream}, and the freshness of a copy. */
+/** The items of a {@link dev.baton.client.cache.WatchStream}, and the freshness of a cache. */
 @NullMarked
 package dev.baton.client.stream;
 

@@ -23,13 +23,13 @@ public record TlsEngines(
     }
 
     /**
-     * Returns an engine for one connection. This may read files.
+     * Returns an engine for one connection. May read files.
      *
      * @throws TlsMaterialException if there is no usable key material
-     * @throws IllegalArgumentException if the JDK knows a protocol or suite not
+     * @throws IllegalArgumentException if the JDK does not support one of the protocols or cipher suites
      */
     public SSLEngine engine(String host, int port) {
-        SSLContext context = Objects.requireNonNull(contexts.get(), "the supplier gave no SSLContext");
+        SSLContext context = Objects.requireNonNull(contexts.get(), "the SSLContext supplier returned null");
         SSLEngine engine = context.createSSLEngine(host, port);
         engine.setUseClientMode(true);
         SSLParameters parameters = engine.getSSLParameters();

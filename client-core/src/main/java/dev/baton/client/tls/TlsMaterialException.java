@@ -2,16 +2,12 @@ package dev.baton.client.tls;
 
 import java.io.Serial;
 
-/** Keys or certificates cannot be used; the message names the file and what is wrong with it, never a password. */
+/** Thrown when keys or certificates are unusable. The message names the file and the problem, but never a password. */
 public final class TlsMaterialException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    TlsMaterialException(String message, Throwable cause) {
-        super(message + ": " + cause.getMessage(), cause);
-    }
-
-    TlsMaterialException(String message) {
-        super(message);
+    TlsMaterialException(Throwable cause) {
+        super(cause.getMessage(), cause);
     }
 }

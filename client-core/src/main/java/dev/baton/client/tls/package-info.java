@@ -1,9 +1,9 @@
 /**
- * TLS for the connections of the client, with the engine of the JDK. The package reads keys and certificates from
- * files, which can be replaced while the client runs. It also checks that a certificate belongs to the intended server.
+ * TLS for client connections, based on the JDK's engine. This package loads keys and certificates from files, which can
+ * be replaced while the client is running, and verifies the server's host name.
  *
- * <p>This package is not an API; {@link dev.baton.client.TlsOptions} is. It does not use sockets. It blocks while it
- * reads files, so callers use threads that may block.
+ * <p>This package is internal; the API is {@link dev.baton.client.TlsOptions}. It uses no sockets, but it blocks while
+ * reading files, so call it only on threads that may block.
  */
 @NullMarked
 package dev.baton.client.tls;

@@ -15,8 +15,7 @@ import javax.security.sasl.SaslException;
 import org.slf4j.Logger;
 
 /**
- * Runs the tasks of a driver that may block: it loads lists of servers, calculates SASL tokens, and probes other
- * servers.
+ * Runs a driver's potentially blocking work: loading server lists, computing SASL tokens, and probing other servers.
  */
 final class BlockingTasks {
     private static final Logger LOG = SafeLogger.of(BlockingTasks.class);
@@ -39,11 +38,11 @@ final class BlockingTasks {
         try {
             setup.loop().execute(() -> machine.accept(input));
         } catch (RejectedExecutionException e) {
-            LOG.debug("the client has ended", e);
+            LOG.debug("the client is already closed", e);
         }
     }
 
-    /** Loads the list until it contains servers, then starts the machine. */
+    /** Loads the server list, retrying until it is not empty, and then starts the machine. */
     void findFirstHosts() {
         setup.blocking().execute(() -> {
             List<HostPort> hosts = ask();
@@ -57,7 +56,7 @@ final class BlockingTasks {
         });
     }
 
-    /** Loads the list again in the background, for the next attempt. */
+    /** Reloads the server list in the background, for the next attempt. */
     void refreshHosts() {
         if (config.hostSource() == null || !refreshing.compareAndSet(false, true)) {
             return;
@@ -80,7 +79,7 @@ final class BlockingTasks {
         try {
             return List.copyOf(source.get());
         } catch (Throwable e) {
-            LOG.warn("the list of servers cannot be had, the former stays: {}", e.toString());
+            LOG.warn("cannot get the list of servers, keeping the previous one: {}", e.toString());
             return List.of();
         }
     }
@@ -107,7 +106,7 @@ final class BlockingTasks {
         });
     }
 
-    /** Returns whether a mechanism failed because it could not reach another computer, such as that of Kerberos. */
+    /** Returns whether a mechanism failed because it could not reach a remote service, such as the Kerberos KDC. */
     private static boolean isTemporary(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof IOException && !(cause instanceof SaslException)) {

@@ -13,13 +13,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 
 /**
- * Threads for tasks that may block: callbacks and name look-up. All clients share them. The pool has as many threads as
- * tasks run at the same time. A thread ends after a short time without work.
+ * A thread pool, shared by all clients, for tasks that may block: callbacks and DNS lookups. It grows to the number of
+ * concurrently running tasks, and a thread exits after a short idle time.
  *
- * <p>While an idle thread is awake and looks for work, a new task wakes no other thread. Otherwise the pool wakes the
- * thread that fell asleep last. This saves time, because waking a thread costs more than most callbacks, and starting
- * one costs much more. A thread that has found a task wakes another one if there are more tasks. So a task that blocks
- * does not delay others.
+ * <p>Waking a thread costs more than most callbacks, and starting one costs much more. So a new task wakes no thread
+ * while one is already awake and looking for work; otherwise it wakes the thread that went to sleep last. A thread that
+ * takes a task wakes another if more tasks are queued, so a blocking task does not delay the others.
  */
 final class CallbackThreadPool implements Executor {
     private static final Logger LOG = SafeLogger.of(CallbackThreadPool.class);
@@ -42,7 +41,7 @@ final class CallbackThreadPool implements Executor {
         return SHARED;
     }
 
-    /** Sets whether threads wait for further work. If not, the idle ones end now. */
+    /** Sets whether idle threads wait for more work. If not, they exit immediately. */
     void keepIdle(boolean keep) {
         keepsIdle = keep;
         if (!keep) {
@@ -56,7 +55,7 @@ final class CallbackThreadPool implements Executor {
         wakeOne();
     }
 
-    /** Ensures that a thread looks for work: one that already does, a sleeping one, or a new one. */
+    /** Ensures that some thread is looking for work, by waking or starting one if necessary. */
     private void wakeOne() {
         if (searching.get() > 0 || !searching.compareAndSet(0, 1)) {
             return;
@@ -69,13 +68,13 @@ final class CallbackThreadPool implements Executor {
         try {
             new Worker().start();
         } catch (OutOfMemoryError e) {
-            // The task stays in the queue. The next task, or a thread that ends its work, tries again.
+            // The task stays queued. The next submission, or a thread that finishes its task, tries again.
             searching.decrementAndGet();
             LOG.warn("cannot create a callback thread", e);
         }
     }
 
-    /** One thread. It counts in {@code searching} whenever it neither runs a task nor is in {@code idle}. */
+    /** A pool thread. It is counted in {@code searching} whenever it is neither running a task nor in {@code idle}. */
     private final class Worker implements Runnable {
         private final Thread thread = new Thread(this, "baton-callback-" + named.incrementAndGet());
         private volatile boolean called;
@@ -116,16 +115,17 @@ final class CallbackThreadPool implements Executor {
         }
 
         /**
-         * Waits for work. Returns false after a long time without work. The thread enters {@code idle} before it leaves
-         * {@code searching}, and then looks for tasks once more. So it finds a task that was added before. A thread
-         * that adds a task later finds this one in {@code idle}.
+         * Waits for work, and returns false if the idle timeout elapses. To avoid a lost wakeup, the thread enters
+         * {@code idle} before it leaves {@code searching}, and then checks the queue once more. It therefore sees any
+         * task added earlier, and whoever adds one later finds it in {@code idle}.
          */
         private boolean sleep() {
             called = false;
             idle.addFirst(this);
             searching.decrementAndGet();
             if (!tasks.isEmpty() && searching.compareAndSet(0, 1)) {
-                // No other thread is about to wake a thread, so this one is still in the list of idle threads.
+                // A task has arrived and no thread is searching, so take it instead of sleeping. Winning the
+                // compareAndSet means that no other thread is about to remove this one from the idle list.
                 idle.removeFirstOccurrence(this);
                 return true;
             }

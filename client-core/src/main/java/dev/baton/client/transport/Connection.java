@@ -13,11 +13,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to connect, and the connection that results. It uses a {@link Dialer} until a channel is open, and then
- * that channel. It reports exactly one end to its owner, unless the owner closes it first. All methods run on the event
- * loop of the owner.
+ * One connection attempt and the resulting connection. It uses a {@link Dialer} until a channel is open. Unless the
+ * owner closes it first, it reports its failure or loss exactly once. All methods run on the owner's event loop.
  */
 final class Connection {
+    /**
+     * The bytes that a reply may have beyond the frame limit, for its header, data length and stat. Without this
+     * allowance, a client could write data that it cannot read back.
+     */
+    private static final int REPLY_OVERHEAD_BYTES = 88;
+
     private final long attempt;
     private final Dialer.Setup setup;
     private final Owner owner;
@@ -33,27 +38,24 @@ final class Connection {
     private boolean closed;
     private String failure = "connection closed by the server";
 
-    /** Receives the events of the connection. */
+    /** Receives the connection's events. */
     interface Owner {
-        /** Handles an input. More inputs may follow at once. */
+        /** Handles an input. More inputs may follow in the same turn. */
         void input(SessionInput input);
 
-        /** Reports that no further inputs follow at once. */
+        /** Called after the last input of a turn. */
         void turnEnded();
 
-        /** Returns the number of requests that wait for their replies. */
+        /** Returns the number of requests that are awaiting a reply. */
         int callsDue();
 
-        /** Returns the number of requests that have received their replies so far. */
+        /** Returns the total number of requests that have been answered. */
         long callsAnswered();
 
-        /**
-         * Reports that the connection pauses reading. The owner should also keep new requests back until the pause
-         * ends.
-         */
+        /** Called when the connection pauses reading. The owner should hold back new requests until reading resumes. */
         void readingPaused();
 
-        /** Reports the end of a pause, once for each pause, even if the connection has ended. */
+        /** Called once at the end of each pause, even if the connection has been closed in the meantime. */
         void readingResumed();
     }
 
@@ -65,7 +67,7 @@ final class Connection {
         dialer = new Dialer(setup, new DialResult());
     }
 
-    /** Begins to connect to one of these hosts. */
+    /** Starts connecting to one of these hosts. */
     void open(List<HostPort> hosts) {
         if (setup.loop().inEventLoop()) {
             dialer.start(hosts, Handler::new);
@@ -104,13 +106,13 @@ final class Connection {
         }
     }
 
-    /** Pauses reading for a moment if this combines several small groups of replies and requests into one. */
+    /** Pauses reading briefly if that lets several small bursts of replies and requests be handled as one. */
     private void pauseReading() {
         long answered = owner.callsAnswered() - answeredBefore;
         int bytes = bytesInBurst;
         answeredBefore += answered;
         bytesInBurst = 0;
-        if (answered == 0 || resting || closed || !SharedEventLoops.timesFinely()) {
+        if (answered == 0 || resting || closed || !SharedEventLoops.hasPreciseTimers()) {
             return;
         }
         long nanos = coalescer.afterBurst((int) answered, bytes, owner.callsDue());
@@ -128,7 +130,7 @@ final class Connection {
         owner.readingResumed();
     }
 
-    /** Closes the connection. It reports nothing more. */
+    /** Closes the connection without reporting anything more to the owner. */
     void close() {
         closed = true;
         dialer.stop();
@@ -154,7 +156,7 @@ final class Connection {
             }
             channel = winner;
             answeredBefore = owner.callsAnswered();
-            frameReader = new FrameReader(attempt, maxFrameBytes, owner::input);
+            frameReader = new FrameReader(attempt, maxFrameBytes + REPLY_OVERHEAD_BYTES, owner::input);
             owner.input(new SessionInput.TransportUp(attempt, host));
             owner.turnEnded();
         }
@@ -165,7 +167,7 @@ final class Connection {
         }
     }
 
-    /** Handles the events of one channel. Only the handler of the winning channel reports them. */
+    /** Handles the events of one channel. Only the handler of the channel that won the race reports them. */
     private final class Handler extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {

@@ -32,16 +32,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Opens one connection by trying several hosts at the same time. It begins with the first host. If that host fails or
- * does not reply for a moment, it adds the next one, at most three at a time. It looks up each name again and tries
- * every address. The first connection whose TLS handshake is complete and whose certificate is valid wins; the dialer
- * closes the others. All steps run on the event loop, except for name look-up, the reading of keys, and the
- * calculations of TLS.
+ * Opens one connection by racing several hosts. It starts with the first host and adds the next one whenever an attempt
+ * fails or is slow to respond, up to three at a time. Each name is resolved afresh, and all of its addresses are tried.
+ * The first channel to connect (with TLS, to complete the handshake with a valid certificate) wins, and the others are
+ * closed. Everything runs on the event loop except DNS lookups, loading keys, and TLS computations.
  */
 final class Dialer {
     private static final Logger LOG = SafeLogger.of(Dialer.class);
 
-    /** The time between the start of a candidate and the start of the next one. */
+    /** The delay between starting one candidate and the next. */
     static final long STAGGER_MILLIS = 75;
 
     private static final int ACTIVE_MAX = 3;
@@ -57,12 +56,12 @@ final class Dialer {
     private @Nullable Future<?> stagger;
 
     /**
-     * The settings that all attempts of a client share.
+     * The settings that all of a client's attempts share.
      *
      * @param loop the event loop on which the dialer runs
      * @param blocking runs tasks that may block
-     * @param lookup of names
-     * @param tls null for none
+     * @param lookup resolves host names
+     * @param tls creates the TLS engines, or null for plain connections
      */
     record Setup(
             EventLoop loop,
@@ -89,7 +88,7 @@ final class Dialer {
     }
 
     /**
-     * Begins to connect. Only the event loop calls this method.
+     * Starts connecting. Must be called on the event loop.
      *
      * @param handlers supplies the last handler of each channel's pipeline
      */
@@ -98,7 +97,7 @@ final class Dialer {
         next(handlers);
     }
 
-    /** Stops all attempts. The dialer reports nothing more. */
+    /** Aborts all attempts without reporting a result. */
     void stop() {
         over = true;
         if (stagger != null) {
@@ -155,7 +154,7 @@ final class Dialer {
                     candidates.add(new Candidate(host, address, engine(host)));
                 }
             } catch (UnknownHostException | SecurityException e) {
-                failure = "the name " + host.host() + " cannot be resolved";
+                failure = "cannot resolve host " + host.host();
             } catch (Throwable e) {
                 failure = String.valueOf(e.getMessage());
             }
@@ -169,7 +168,7 @@ final class Dialer {
                     }
                 });
             } catch (RejectedExecutionException e) {
-                LOG.debug("the client has ended", e);
+                LOG.debug("the client is already closed", e);
             }
         });
     }
@@ -178,7 +177,7 @@ final class Dialer {
         try {
             return InetAddress.getByAddress(host.host(), literal);
         } catch (UnknownHostException e) {
-            throw new IllegalStateException(host + " has an address of impossible length", e);
+            throw new IllegalStateException(host + " has an address of invalid length", e);
         }
     }
 
@@ -208,7 +207,8 @@ final class Dialer {
         SSLEngine engine = candidate.engine();
         SslHandler tls = engine == null ? null : new SslHandler(engine, setup.blocking());
         if (tls != null) {
-            // The whole attempt already has a deadline. With a second one, it would be unclear which of them ended it.
+            // Disable Netty's TLS handshake timeout. The connection attempt already has a timeout, and with two it
+            // would be unclear which one fired.
             tls.setHandshakeTimeoutMillis(0);
         }
         ChannelFuture future = new Bootstrap()

@@ -12,16 +12,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The configuration of a {@link SessionDriver}.
  *
- * @param session of the machine
+ * @param session the configuration of the state machine
  * @param maxInFlight the maximum number of operations in flight
- * @param awaitCredit whether a caller waits if that many operations are in flight, instead of failing
- * @param lookup of host names
- * @param tls null for plain connections
- * @param saslExchange calculates the SASL tokens; null without SASL
- * @param hostSource supplies the list of servers before the first attempt, and in the background with each further one;
- *     null for a fixed list
- * @param listener receives each operation that has ended, on the event loop; null for none
- * @param callbackExecutor where callbacks run; null for the shared threads
+ * @param awaitCredit whether a caller blocks at that limit instead of failing
+ * @param lookup resolves host names
+ * @param tls creates the TLS engines; null for plain connections
+ * @param saslExchange computes the SASL tokens; null without SASL
+ * @param hostSource supplies the server list before the first attempt, and in the background for each later one; null
+ *     for a fixed list
+ * @param listener is notified of each completed operation, on the event loop; null for none
+ * @param callbackExecutor runs the callbacks; null for the shared threads
  */
 public record DriverConfig(
         SessionConfig session,
@@ -33,7 +33,7 @@ public record DriverConfig(
         @Nullable Supplier<List<HostPort>> hostSource,
         @Nullable Listener listener,
         @Nullable Executor callbackExecutor) {
-    /** Receives each operation that has ended, on the event loop. */
+    /** Is notified of each completed or failed operation, on the event loop. */
     @FunctionalInterface
     public interface Listener {
         void onEnd(String operation, @Nullable String path, long elapsedNanos, @Nullable BatonException error);

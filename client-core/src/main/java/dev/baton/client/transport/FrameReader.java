@@ -8,14 +8,14 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * Splits the received bytes of one connection into frames, and keeps an incomplete frame for the next read. Its buffer
- * grows with the bytes that arrive, never with the length that a frame announces. It skips an oversized frame except
- * for the header, so the connection continues.
+ * Splits a connection's incoming bytes into frames, and keeps an incomplete frame for the next read. The buffer grows
+ * with the bytes that actually arrive, never with the length that a frame announces. An oversized frame is skipped
+ * except for its header, so the connection stays usable.
  */
 final class FrameReader {
     private static final int CAPACITY_START = 8 * 1024;
     private static final int CAPACITY_KEPT = 256 * 1024;
-    /** The maximum size of a frame that this class skips. It regards a larger one as invalid bytes. */
+    /** The largest frame that is skipped. Anything larger is treated as garbage. */
     private static final int SKIPPED_BYTES_MAX = 256 << 20;
 
     private final long attempt;
@@ -71,8 +71,8 @@ final class FrameReader {
             broken = true;
             sink.accept(new SessionInput.Garbage(
                     attempt,
-                    "data of another protocol (frame length " + length
-                            + "); check the port, and whether it needs TLS"));
+                    "data in another protocol (frame length " + length
+                            + "); check the port, and whether it requires TLS"));
             return false;
         }
         if (length > maxFrameBytes) {

@@ -8,7 +8,7 @@ import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
-/** Events for the flight recorder of the JDK. They cost almost nothing while no recording runs. */
+/** JDK Flight Recorder events. They cost almost nothing unless a recording is running. */
 final class JfrEvents {
     private JfrEvents() {}
 
@@ -34,7 +34,7 @@ final class JfrEvents {
         long sessionId;
     }
 
-    /** An operation that failed, except when the server rejected it. */
+    /** An operation that failed for any reason other than an error reply from the server. */
     @Name("dev.baton.client.OperationFailure")
     @Label("Baton operation failure")
     @Category("Baton")

@@ -8,18 +8,18 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Returns the last addresses of a host while no name server works. Otherwise a client would lose its session although the
- * servers run. If a name server answers that a host has no address, the last ones do not count: another ensemble can have
- * them now. Thread-safe.
+ * Falls back to a host's last known addresses during a DNS outage, which would otherwise cost the client its session
+ * although the servers are running. There is no fallback if a name server answers that the host has no address, because
+ * the old addresses may belong to another ensemble by now. Thread-safe.
  */
 public final class LastAddresses implements NameLookup {
-    /** The texts of glibc and musl for EAI_AGAIN: no name server works. Java has no other sign of this failure. */
+    /** The glibc and musl messages for EAI_AGAIN, a DNS outage. Java offers no other way to recognize it. */
     private static final List<String> TEMPORARY = List.of("Temporary failure in name resolution", "Try again");
 
     private final NameLookup lookup;
     private final Map<String, List<InetAddress>> last = new ConcurrentHashMap<>();
 
-    /** The hosts for which no name server worked at the last lookup. */
+    /** The hosts whose last lookup failed because of a DNS outage. */
     private final Set<String> undecided = ConcurrentHashMap.newKeySet();
 
     public LastAddresses(NameLookup lookup) {
@@ -38,7 +38,9 @@ public final class LastAddresses implements NameLookup {
             if (TEMPORARY.stream().anyMatch(text::endsWith)) {
                 undecided.add(host);
             } else if (!text.equals(host)) {
-                // Java repeats the last failure for ten seconds, with the host as its text.
+                // The name server has answered that the host does not exist, so stop falling back. A message that is
+                // just the host name says nothing new: the JDK is replaying the previous failure, which it caches for
+                // ten seconds.
                 undecided.remove(host);
             }
             List<InetAddress> known = last.get(host);

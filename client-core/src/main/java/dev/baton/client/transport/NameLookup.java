@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 
-/** Finds the addresses of a host. The client calls it for each attempt, on a thread that may block. */
+/** Resolves a host name. Called for every connection attempt, on a thread that may block. */
 @FunctionalInterface
 public interface NameLookup {
     /** Returns all addresses, best first. The list is not empty. */

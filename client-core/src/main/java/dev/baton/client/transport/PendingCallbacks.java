@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The callbacks to run at the end of a turn of the event loop. Some run on the callback thread and some on the event
- * loop itself. Each group has the order of the outputs.
+ * The callbacks to run at the end of an event loop turn, split into those for the callback thread and those for the
+ * loop itself. Each group keeps the order of the outputs.
  */
 final class PendingCallbacks {
     private final List<SessionOutput> onEventLoop = new ArrayList<>();
@@ -20,7 +20,7 @@ final class PendingCallbacks {
         forCallbackThread = new ArrayList<>(sizeMax);
     }
 
-    /** Adds the end of a request, on the thread that its caller has chosen. */
+    /** Adds a request's result, for the thread that its caller has chosen. */
     void add(SessionOutput end, Completion completion) {
         (completion.isOnEventLoop() ? onEventLoop : forCallbackThread).add(end);
     }
@@ -48,14 +48,14 @@ final class PendingCallbacks {
         }
     }
 
-    /** Adds a change of the state. Listeners on both threads receive it. */
+    /** Adds a state change, which listeners on both threads receive. */
     void add(SessionOutput.StateChanged change) {
         events++;
         onEventLoop.add(change);
         forCallbackThread.add(change);
     }
 
-    /** Returns the number of events and changes of the state for the callback thread. */
+    /** Returns the number of events and state changes for the callback thread. */
     int events() {
         return events;
     }

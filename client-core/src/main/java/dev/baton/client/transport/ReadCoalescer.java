@@ -2,24 +2,24 @@ package dev.baton.client.transport;
 
 /**
  * Calculates how long the client pauses before it reads replies and sends requests. If a server sends replies one by
- * one, each reply wakes the event loop, and then the callback thread. With many requests in flight, a short pause
- * combines several replies into one burst. Each connection has its own object of this class.
+ * one, each reply wakes the event loop and then the callback thread. With many requests in flight, a short pause
+ * coalesces several replies into one burst. Each connection has its own instance.
  *
- * <p>The pause grows while one burst has at most an eighth of the requests in flight. The client reads on at once if a
- * burst has more than a quarter of them. It also does so after many bytes, since a full socket could stop the server.
- * So the server always has work. At most a quarter of the requests is in the socket, another quarter is with the
- * client, and half is with the server. By Little's law, a pause takes at most a quarter of the time of a request. A
- * request meets two pauses: one before the client sends it, and one before the client reads its reply. If a server
- * already sends bursts, the client does not pause. With few requests in flight, it never pauses.
+ * <p>The pause grows while a burst answers at most an eighth of the requests in flight. The client keeps reading
+ * without a pause if a burst answers more than a quarter of them, or if it is large, since a full socket buffer could
+ * stall the server. The server therefore always has work: at most a quarter of the requests are in the socket, another
+ * quarter are with the client, and half are with the server. By Little's law, a pause then lasts at most a quarter of a
+ * request's latency. Each request sees two pauses, one before it is sent and one before its reply is read. The client
+ * never pauses if the server already sends bursts or if few requests are in flight.
  */
 final class ReadCoalescer {
-    /** The minimum number of requests in flight for a pause. */
+    /** The minimum number of requests in flight for the client to pause. */
     static final int UNDER_WAY_MIN = 12;
 
     static final long REST_NANOS_MIN = 60_000;
     static final long REST_NANOS_MAX = 1_920_000;
 
-    /** The number of bytes from which the client reads a burst without a pause. */
+    /** If a burst of replies has more bytes than this, the client reads the next one without pausing first. */
     static final int BURST_BYTES_MAX = 32 * 1024;
 
     private static final int SHARE_TO_END = 4;
@@ -28,12 +28,12 @@ final class ReadCoalescer {
     private long restNanos;
 
     /**
-     * Returns the pause after the client has read and handled a burst.
+     * Returns how long to pause after a burst has been read and handled.
      *
      * @param answered the number of requests that the burst answered
      * @param bytes the size of the burst
-     * @param due the number of requests that still wait for their replies
-     * @return the pause before the next read; 0 to read at once
+     * @param due the number of requests still awaiting a reply
+     * @return the pause before the next read, or 0 to read immediately
      */
     long afterBurst(int answered, int bytes, int due) {
         long before = (long) answered + due;

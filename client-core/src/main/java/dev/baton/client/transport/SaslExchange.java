@@ -6,8 +6,8 @@ import javax.security.sasl.SaslException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's side of SASL, with a mechanism of the JDK for each connection. Its methods may block, since a mechanism
- * may need a third party. So the driver calls them on threads that may block, one step at a time.
+ * The client side of SASL, using one JDK mechanism per connection. A mechanism may have to contact a third party, so
+ * these methods can block. The driver calls them off the event loop, one step at a time.
  */
 public final class SaslExchange {
     private final Mechanism mechanism;
@@ -16,15 +16,15 @@ public final class SaslExchange {
     /** Creates the mechanism for a connection. */
     @FunctionalInterface
     public interface Mechanism {
-        /** Creates the mechanism for a server. The name of the server is the one in the connect string. */
+        /** Creates the mechanism for a server, given its name in the connect string. */
         SaslClient start(String host) throws SaslException;
     }
 
     /**
-     * The next token.
+     * The result of one step.
      *
-     * @param token to be sent, null for none
-     * @param complete whether the exchange is complete for the client
+     * @param token the token to send, or null for none
+     * @param complete whether the client's side of the exchange is complete
      */
     record Step(byte @Nullable [] token, boolean complete) {}
 
@@ -34,20 +34,21 @@ public final class SaslExchange {
 
     Step first(String host) throws SaslException {
         dispose();
-        SaslClient started = Objects.requireNonNull(mechanism.start(host), "the JDK knows no such SASL mechanism");
+        SaslClient started =
+                Objects.requireNonNull(mechanism.start(host), "the SASL mechanism is not available in this JDK");
         client = started;
         byte[] token = started.hasInitialResponse() ? started.evaluateChallenge(new byte[0]) : new byte[0];
         return new Step(token, started.isComplete());
     }
 
     Step next(byte[] challenge) throws SaslException {
-        SaslClient running = Objects.requireNonNull(client, "no exchange is under way");
+        SaslClient running = Objects.requireNonNull(client, "no SASL exchange is in progress");
         try {
             byte[] token = running.evaluateChallenge(challenge);
             return new Step(token, running.isComplete());
         } catch (SaslException e) {
             if (challenge.length == 0) {
-                throw new SaslException("the server sent no challenge; is SASL configured there?", e);
+                throw new SaslException("the server sent no challenge; check that SASL is configured on the server", e);
             }
             throw e;
         }

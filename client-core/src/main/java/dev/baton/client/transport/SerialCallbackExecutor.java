@@ -2,6 +2,7 @@ package dev.baton.client.transport;
 
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.event.Watcher;
+import dev.baton.client.internal.LoopTasks;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.session.Completion;
 import dev.baton.client.session.Operation;
@@ -20,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Runs the callbacks of a client, one at a time, in the order of the state machine's outputs. The event loop adds them
- * in batches, and the executor receives one task for several batches.
+ * Runs a client's callbacks one at a time, in the order of the state machine's outputs. The event loop adds them in
+ * batches, and a single task on the underlying executor works through several batches.
  */
 final class SerialCallbackExecutor {
     private static final Logger LOG = SafeLogger.of(SerialCallbackExecutor.class);
@@ -34,25 +35,26 @@ final class SerialCallbackExecutor {
     private final StateListeners stateListeners;
     private final Listener listener;
     private final StateListeners loopStateListeners;
+    private final LoopTasks loopTasks;
     private final Queue<Batch> batches = new ConcurrentLinkedQueue<>();
     private final AtomicInteger batchCount = new AtomicInteger();
     private final AtomicInteger itemCount = new AtomicInteger();
-    /** The events and changes of the state that the event loop has passed on, and those that were delivered. */
+    /** How many events and state changes the event loop has announced. The next field counts the delivered ones. */
     private final AtomicLong announced = new AtomicLong();
 
     private final AtomicLong delivered = new AtomicLong();
     private final Queue<EventWaiter> waiters = new ConcurrentLinkedQueue<>();
 
-    /** The number of delivered events when a caller last gave up waiting for the next one. */
+    /** The value of {@code delivered} when a caller last reported a blocked callback, or -1. */
     private final AtomicLong blockedAt = new AtomicLong(-1);
 
-    /** The thread that passes a task to the executor now. */
+    /** The thread that is currently submitting a task to the executor. */
     private final AtomicReference<@Nullable Thread> starter = new AtomicReference<>();
 
     private volatile @Nullable Thread runner;
     private volatile boolean rejectionTold;
 
-    /** A thread that waits until so many events were delivered. */
+    /** A thread that is waiting until the given number of events has been delivered. */
     private record EventWaiter(long events, CompletableFuture<@Nullable Void> done) {}
 
     /** Several outputs, or one callback. */
@@ -63,17 +65,22 @@ final class SerialCallbackExecutor {
         }
     }
 
-    /** Receives the progress, on the callback thread. */
+    /** Is notified of progress, on the callback thread. */
     interface Listener {
-        /** The next call completes this operation. */
+        /** Called just before an operation is completed. */
         void completing(Operation operation);
 
-        /** A batch is done. */
+        /** Called after each batch. */
         void drained(int itemsLeft);
     }
 
     SerialCallbackExecutor(
-            Executor executor, StateListeners stateListeners, StateListeners loopStateListeners, Listener listener) {
+            Executor executor,
+            StateListeners stateListeners,
+            StateListeners loopStateListeners,
+            LoopTasks loopTasks,
+            Listener listener) {
+        this.loopTasks = loopTasks;
         this.executor = executor;
         this.stateListeners = stateListeners;
         this.loopStateListeners = loopStateListeners;
@@ -85,7 +92,7 @@ final class SerialCallbackExecutor {
         offer(new Batch(outputs, null));
     }
 
-    /** Runs a callback after everything that this executor has received before. Any thread may call this method. */
+    /** Runs a callback after everything submitted before it. May be called from any thread. */
     void execute(Runnable callback) {
         offer(new Batch(List.of(), callback));
     }
@@ -98,18 +105,18 @@ final class SerialCallbackExecutor {
         }
     }
 
-    /** Delivers outputs at once, on this event loop. {@link PendingCallbacks} has selected them. */
+    /** Delivers the outputs that {@link PendingCallbacks} has selected for the event loop, immediately. */
     void deliverOnEventLoop(List<SessionOutput> outputs) {
-        for (int i = 0; i < outputs.size(); i++) {
-            if (outputs.get(i) instanceof SessionOutput.StateChanged changed) {
-                loopStateListeners.notifyListeners(changed.change());
+        for (SessionOutput output : outputs) {
+            if (output instanceof SessionOutput.StateChanged changed) {
+                loopTasks.run(() -> loopStateListeners.notifyListeners(changed.change()));
             } else {
-                deliver(outputs.get(i));
+                loopTasks.run(() -> deliver(output));
             }
         }
     }
 
-    /** Reports that outputs with so many events and changes of the state follow. Only the event loop calls it. */
+    /** Announces how many events and state changes the next outputs contain. Must be called on the event loop. */
     void announce(int events) {
         if (events > 0) {
             announced.addAndGet(events);
@@ -117,8 +124,9 @@ final class SerialCallbackExecutor {
     }
 
     /**
-     * Returns a future that completes when all announced events were delivered. If a caller cancels it, a callback blocks.
-     * Then this method logs where, and later futures are complete until the next event was delivered.
+     * Returns a future that completes when all announced events have been delivered. A caller cancels it to report that
+     * a callback is blocked. This logs where the callback is stuck, and until the next event is delivered, this method
+     * returns completed futures so that other callers do not wait too.
      */
     CompletableFuture<@Nullable Void> eventsDelivered() {
         CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
@@ -133,22 +141,23 @@ final class SerialCallbackExecutor {
                 }
             });
             waiters.add(new EventWaiter(target, done));
-            wakeWaiters(); // the events can have been delivered meanwhile
+            wakeWaiters(); // the events may have been delivered in the meantime
         }
         return done;
     }
 
-    /** Logs what the callback thread does, once for each callback that blocks. */
+    /** Logs what the callback thread is doing, once per blocked callback. */
     private void reportBlocked() {
         long now = delivered.get();
         if (blockedAt.getAndSet(now) == now) {
             return;
         }
         Thread thread = runner;
-        Throwable position = new Throwable("the callback thread executes this code");
+        Throwable position = new Throwable("stack trace of the blocked callback thread");
         position.setStackTrace(thread == null ? new StackTraceElement[0] : thread.getStackTrace());
         LOG.warn(
-                "a callback blocks the callback thread; blocking calls no longer wait for watchers: thread={}",
+                "a callback is blocking the callback thread, so blocking calls now return without waiting for"
+                        + " watchers: thread={}",
                 thread == null ? "none, the executor has not started the task" : thread.getName(),
                 position);
     }
@@ -171,12 +180,12 @@ final class SerialCallbackExecutor {
         });
     }
 
-    /** Returns the number of items that were not delivered yet. */
+    /** Returns the number of items that have not been delivered yet. */
     int size() {
         return itemCount.get();
     }
 
-    /** Returns whether this thread delivers the callbacks now. */
+    /** Returns whether the calling thread is currently delivering callbacks. */
     boolean isCurrent() {
         return runner == Thread.currentThread();
     }
@@ -203,8 +212,8 @@ final class SerialCallbackExecutor {
     private void run() {
         Thread current = Thread.currentThread();
         if (starter.get() == current) {
-            // This can be the event loop, or a thread that holds a lock of a recipe.
-            runOnOwnThread("runs tasks on the thread that adds them");
+            // Callbacks must not run on the submitting thread, which may be the event loop or hold a recipe's lock.
+            runOnOwnThread("runs tasks on the submitting thread");
             return;
         }
         runner = current;
@@ -215,18 +224,21 @@ final class SerialCallbackExecutor {
             for (int i = 0; i < batch.outputs().size(); i++) {
                 SessionOutput output = batch.outputs().get(i);
                 deliver(output);
+                Thread.interrupted(); // a callback that restores its interrupt flag must not disturb the next one
                 if (output.kind() == SessionOutput.Kind.DELIVER || output.kind() == SessionOutput.Kind.STATE_CHANGED) {
                     eventDelivered();
                 }
             }
             if (batch.callback() != null) {
                 run(batch.callback());
+                Thread.interrupted();
             }
             listener.drained(itemCount.addAndGet(-batch.items()));
             done++;
             left = batchCount.decrementAndGet();
         } while (left > 0 && done < BATCHES_PER_TASK);
-        // If nothing is left, another thread may already run the next task: so remove only this thread's mark.
+        // Once the queue is empty, another thread may already have become the runner, so clear the field only if it
+        // still refers to this thread.
         RUNNER.compareAndSet(this, current, null);
         if (left > 0) {
             start();

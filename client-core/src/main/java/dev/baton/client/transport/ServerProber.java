@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Asks a server whether it accepts writes, on a separate connection and with the four-letter word {@code isro}. If the
- * server does not reply in time, the client assumes that it accepts no writes.
+ * Asks a server whether it accepts writes, by sending the four-letter word {@code isro} on a separate connection. A
+ * server that does not reply in time is assumed not to.
  */
 final class ServerProber {
     private static final long LIMIT_MILLIS = 2_000;
@@ -25,7 +25,7 @@ final class ServerProber {
         this.told = told;
     }
 
-    /** Sends the question. The consumer receives the result once, on the event loop. */
+    /** Sends the probe. The consumer receives the result once, on the event loop. */
     static void ask(HostPort host, Dialer.Setup setup, Consumer<Boolean> told) {
         ServerProber prober = new ServerProber(told);
         Dialer dialer = new Dialer(setup, new Dialer.Result() {

@@ -10,7 +10,9 @@ import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.client.event.ConnectionStateListener;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.LoopTasks;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.SerialWorker;
 import dev.baton.client.session.Completion;
 import dev.baton.client.session.HostPort;
 import dev.baton.client.session.Operation;
@@ -18,7 +20,6 @@ import dev.baton.client.session.SessionInput;
 import dev.baton.client.session.SessionMachine;
 import dev.baton.client.session.SessionOutbox;
 import dev.baton.client.session.SessionOutput;
-import dev.baton.client.session.SessionTicket;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
@@ -37,12 +38,25 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Runs one {@link SessionMachine} on one event loop. Any thread may call the public methods. Only the event loop calls
- * the others.
+ * Runs one {@link SessionMachine} on one event loop. The public methods may be called from any thread; the machine
+ * itself is only touched on the loop. A <em>turn</em> passes one or more inputs to the machine and then carries out its
+ * outputs.
  */
 public final class SessionDriver {
+    /**
+     * The lower bound of the in-flight limit for recipes and caches. They send groups of up to hundreds of requests and
+     * retry each group as a whole, so under a limit smaller than the group they would retry forever.
+     */
+    private static final int LIBRARY_LIMIT_MIN = 8_192;
+
     private static final Logger LOG = SafeLogger.of(SessionDriver.class);
     private static final long NO_TURN = -1;
+
+    /**
+     * The maximum number of tasks per turn. The loop then serves its sockets, so a flood of calls cannot delay pings.
+     */
+    private static final int TASKS_PER_TURN_MAX = 256;
+
     private static final int CALLBACK_ITEMS_MAX = 65_536;
 
     private final DriverConfig config;
@@ -53,16 +67,26 @@ public final class SessionDriver {
     private final SessionMachine machine;
     private final SessionOutbox outbox = new SessionOutbox();
     private final Semaphore credit;
-    /** For the requests of caches and recipes, which must not wait for the user's callbacks. */
+    /** A separate in-flight limit for caches and recipes, so that slow user callbacks cannot starve them. */
     private final Semaphore libraryCredit;
 
     private final StateListeners stateListeners = new StateListeners();
     private final StateListeners loopStateListeners = new StateListeners();
     private final SerialCallbackExecutor callbackExecutor;
-    private final Queue<Operation> submitted = new ConcurrentLinkedQueue<>();
+
+    /**
+     * Operations and tasks submitted by other threads. They share one queue, so that the requests of a recipe call are
+     * sent before any request that the same thread makes afterwards.
+     */
+    private final Queue<Object> submitted = new ConcurrentLinkedQueue<>();
+
+    private final LoopTasks tasks = new LoopTasks();
+
+    /** Stands in for the event loop once that has shut down with its last client. */
+    private final Executor afterLoop = new SerialWorker(BackgroundThreads::background);
+
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
     private final AtomicBoolean closeRequested = new AtomicBoolean();
-    private final AtomicBoolean ticketGiven = new AtomicBoolean();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final Connection.Owner connectionOwner = new ConnectionOwner();
     private final Runnable drainTask = this::drainSubmitted;
@@ -74,6 +98,11 @@ public final class SessionDriver {
     private @Nullable ScheduledFuture<?> timer;
     private long timerAtNanos = Long.MAX_VALUE;
     private volatile boolean readingPaused;
+
+    /** The operations that the next turn passes to the state machine. */
+    private List<Operation> outgoing = new ArrayList<>();
+
+    private boolean draining;
     private boolean inTurn;
     private long turnNanos = NO_TURN;
     private boolean released;
@@ -84,21 +113,20 @@ public final class SessionDriver {
     private volatile long timeoutNanos;
     private volatile long lastZxid;
     private volatile long leaseExpiryNanos;
-    /** The result of {@link #handOverAsync()}, which returns it once. */
-    private volatile @Nullable SessionTicket ticket;
 
-    private SessionDriver(DriverConfig config, @Nullable SessionTicket ticket) {
+    private SessionDriver(DriverConfig config) {
         this.config = config;
-        machine = new SessionMachine(config.session(), ticket);
+        machine = new SessionMachine(config.session());
         timeoutNanos = machine.timeoutNanos();
         leaseExpiryNanos = baseNanos;
         credit = new Semaphore(config.maxInFlight());
-        libraryCredit = new Semaphore(config.maxInFlight());
+        libraryCredit = new Semaphore(libraryLimit());
         Executor callbacks = config.callbackExecutor();
         callbackExecutor = new SerialCallbackExecutor(
                 callbacks == null ? CallbackThreadPool.shared() : callbacks,
                 stateListeners,
                 loopStateListeners,
+                tasks,
                 new CallbackListener());
         loop = SharedEventLoops.acquire();
         stateLog = new StateLog(loop, timeline);
@@ -110,14 +138,9 @@ public final class SessionDriver {
         });
     }
 
-    /** Creates a driver, which begins to connect. */
+    /** Creates a driver and starts connecting. */
     public static SessionDriver start(DriverConfig config) {
-        return start(config, null);
-    }
-
-    /** Creates a driver, which begins to connect, and continues the session of another process if there is a ticket. */
-    public static SessionDriver start(DriverConfig config, @Nullable SessionTicket ticket) {
-        SessionDriver driver = new SessionDriver(config, ticket);
+        SessionDriver driver = new SessionDriver(config);
         if (config.hostSource() == null) {
             driver.loop.execute(() -> driver.turn(new SessionInput.Start()));
         } else {
@@ -131,48 +154,55 @@ public final class SessionDriver {
         helper.tell(new SessionInput.Hosts(hosts));
     }
 
-    /** Returns the time on the clock of the state machine, which the deadlines of operations use. */
+    /** Returns the current time on the state machine's clock, which operation deadlines use. */
     public long nowNanos() {
         return System.nanoTime() - baseNanos;
     }
 
-    /** Accepts an operation. It fails at once if too many are in flight or the client is closed. */
+    /** Submits an operation. It fails if too many are in flight (see {@code awaitCredit}) or the client is closed. */
     public void submit(Operation operation) {
         if (!takeCredit(operation)) {
-            int maxInFlight = config.maxInFlight();
+            int maxInFlight = completion(operation).isLibraryRequest() ? libraryLimit() : config.maxInFlight();
             completion(operation).fail(new OverloadedException(context(operation), maxInFlight));
             return;
         }
-        submitted.add(operation);
+        if (!tasks.isCurrent()) {
+            submitted.add(operation);
+            scheduleDrain();
+            return;
+        }
+        // Called from one of this client's loop tasks. Bypass the queue, so that the request keeps the position of the
+        // task that made it.
+        outgoing.add(operation);
+        if (!draining) {
+            scheduleDrain();
+        }
+    }
+
+    private void scheduleDrain() {
         if (!drainScheduled.get() && drainScheduled.compareAndSet(false, true)) {
             try {
                 loop.execute(drainTask);
             } catch (RejectedExecutionException e) {
-                // first the flag, then the queue: a thread that finds the flag set has already added its operation
-                drainScheduled.set(false);
-                failSubmitted();
+                afterLoop.execute(this::drainWithoutLoop);
             }
         }
     }
 
-    /** Ends the session. The future completes on the event loop when the client is closed. */
+    /** Keeps the session lease from running out during the next third of the session timeout. */
+    public void renewLease() {
+        helper.tell(new SessionInput.RenewLease());
+    }
+
+    /** Closes the session. The future completes on the event loop once the client is closed. */
     public CompletableFuture<Void> closeAsync() {
-        return end(new SessionInput.Close());
-    }
-
-    /**
-     * Closes the client without ending the session. The future completes with the session, or with null if there is
-     * none.
-     */
-    public CompletableFuture<@Nullable SessionTicket> handOverAsync() {
-        return end(new SessionInput.HandOver())
-                .thenApply(done -> ticketGiven.compareAndSet(false, true) ? ticket : null);
-    }
-
-    private CompletableFuture<Void> end(SessionInput input) {
         if (closeRequested.compareAndSet(false, true)) {
             try {
-                loop.execute(() -> turn(input));
+                loop.execute(() -> {
+                    // Pass on earlier submissions first, so that they are sent ahead of the close request.
+                    drainSubmitted();
+                    turn(new SessionInput.Close());
+                });
             } catch (RejectedExecutionException e) {
                 closed.complete(null);
             }
@@ -186,57 +216,58 @@ public final class SessionDriver {
     }
 
     /**
-     * Adds a listener that receives each further change on the event loop, before the listeners of the application. It
-     * must be fast and never block.
+     * Adds a listener that is notified of future changes on the event loop, before the application's listeners. It must
+     * be fast and must never block.
      */
     public ListenerRegistration addRecipeListener(ConnectionStateListener listener) {
         return loopStateListeners.add(listener);
     }
 
-    /** Runs a callback on the callback thread, after all callbacks before it. */
+    /** Runs a callback on the callback thread, after all earlier callbacks. */
     public void runCallback(Runnable callback) {
         callbackExecutor.execute(callback);
     }
 
     /**
-     * Returns a future that completes when the application has received all events and changes of the state that have
-     * arrived so far.
+     * Returns a future that completes once all events and state changes received so far have been delivered to the
+     * application.
      */
     public CompletableFuture<@Nullable Void> eventsDelivered() {
         return callbackExecutor.eventsDelivered();
     }
 
     /**
-     * Runs a task on the event loop, after all tasks before it; not if the loop has ended, as it does after its last
-     * client.
+     * Runs a task on the event loop, after all tasks and operations that the calling thread has submitted before. Tasks
+     * also run after the client is closed, so that every call on a recipe gets an answer.
      */
-    public void runOnEventLoop(Runnable task) {
-        try {
-            loop.execute(task);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("the event loop has ended", e);
+    public void execute(Runnable task) {
+        if (tasks.isCurrent()) {
+            tasks.run(task);
+        } else {
+            submitted.add(task);
+            scheduleDrain();
         }
     }
 
-    /** Does the same after a time. */
-    public void runOnEventLoop(Runnable task, Duration delay) {
-        try {
-            loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("the event loop has ended", e);
-        }
+    /** Returns whether the caller is a task of {@link #execute}, or a callback that this client runs on its event loop. */
+    public boolean isOnLoop() {
+        return tasks.isCurrent();
     }
 
-    /** Waits until the threads that only this client has used have ended. The future of the end must be complete. */
+    /**
+     * Waits for the event loop to terminate if this client was its last user. Call it only after the client has closed.
+     */
     public void awaitThreads(Duration timeout) throws InterruptedException {
         if (loop.isShuttingDown() && !loop.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
-            LOG.warn("the event loop of a closed client still runs");
+            LOG.warn("the event loop of a closed client is still running");
         }
     }
 
-    /** Returns whether this thread runs callbacks of the client, or is its event loop, so that it must not wait. */
+    /**
+     * Returns whether the calling thread is the client's callback thread or event loop, and therefore must not block.
+     */
     public boolean isCallbackThread() {
-        return callbackExecutor.isCurrent() || loop.inEventLoop();
+        return callbackExecutor.isCurrent() || loop.inEventLoop() || tasks.isCurrent();
     }
 
     public ConnectionState state() {
@@ -259,7 +290,7 @@ public final class SessionDriver {
         return timeline;
     }
 
-    /** Returns the end of the session lease, on the scale of {@link System#nanoTime()}. */
+    /** Returns the {@link System#nanoTime()} at which the session lease expires. */
     public long leaseExpiryNanos() {
         return leaseExpiryNanos;
     }
@@ -270,7 +301,8 @@ public final class SessionDriver {
         if (creditOf(operation).tryAcquire()) {
             return true;
         }
-        if (!config.awaitCredit() || isCallbackThread() || completion(operation).isOfLibrary()) {
+        // Permits are released on the callback thread and the event loop, so neither may wait for one.
+        if (!config.awaitCredit() || isCallbackThread() || completion(operation).isLibraryRequest()) {
             return false;
         }
         try {
@@ -281,16 +313,22 @@ public final class SessionDriver {
         }
     }
 
-    private Semaphore creditOf(Operation operation) {
-        return completion(operation).isOfLibrary() ? libraryCredit : credit;
+    private int libraryLimit() {
+        return Math.max(config.maxInFlight(), LIBRARY_LIMIT_MIN);
     }
 
-    /** Fails the operations in the queue after the event loop has ended. */
-    private void failSubmitted() {
-        Operation operation;
-        while ((operation = submitted.poll()) != null) {
+    private Semaphore creditOf(Operation operation) {
+        return completion(operation).isLibraryRequest() ? libraryCredit : credit;
+    }
+
+    /** Runs the tasks and fails the operations that were submitted after the event loop shut down. */
+    private void drainWithoutLoop() {
+        // A loop that is shutting down rejects new tasks while it still runs its last ones, so wait until it has
+        // terminated.
+        loop.terminationFuture().awaitUninterruptibly();
+        for (Operation operation : takeSubmitted()) {
             creditOf(operation).release();
-            completion(operation).fail(new ClientClosedException(context(operation), Applied.NO));
+            tasks.run(() -> completion(operation).fail(new ClientClosedException(context(operation), Applied.NO)));
         }
     }
 
@@ -305,16 +343,35 @@ public final class SessionDriver {
     // ---- on the loop ----
 
     private void drainSubmitted() {
-        drainScheduled.set(false);
-        List<Operation> operations = new ArrayList<>();
-        Operation operation;
-        while ((operation = submitted.poll()) != null) {
-            operations.add(operation);
-        }
+        List<Operation> operations = takeSubmitted();
         if (!operations.isEmpty()) {
             step(new SessionInput.Submit(operations));
         }
         endTurn();
+    }
+
+    /** Runs the submitted tasks, and returns the submitted operations in order with those that the tasks made. */
+    private List<Operation> takeSubmitted() {
+        // Clear the flag before polling, so that a concurrent submission either is seen below or schedules a new drain.
+        drainScheduled.set(false);
+        draining = true;
+        int ran = 0;
+        Object next;
+        while (ran < TASKS_PER_TURN_MAX && (next = submitted.poll()) != null) {
+            if (next instanceof Operation operation) {
+                outgoing.add(operation);
+            } else {
+                tasks.run((Runnable) next);
+                ran++;
+            }
+        }
+        draining = false;
+        if (ran == TASKS_PER_TURN_MAX) {
+            scheduleDrain();
+        }
+        List<Operation> operations = outgoing;
+        outgoing = new ArrayList<>();
+        return operations;
     }
 
     private void turn(SessionInput input) {
@@ -323,8 +380,8 @@ public final class SessionDriver {
     }
 
     /**
-     * Passes an input to the state machine. All inputs of one turn have the time at which the turn began, since reading
-     * the clock is not free.
+     * Passes an input to the state machine. All inputs of a turn share the time at which it started, which saves
+     * reading the clock for each one.
      */
     private void step(SessionInput input) {
         if (turnNanos == NO_TURN) {
@@ -339,29 +396,31 @@ public final class SessionDriver {
 
     /** Stops the client, which cannot continue after an internal error, and fails all its operations. */
     private void stopBroken(@Nullable SessionInput input, Throwable fault) {
-        LOG.error("the client stops after an internal error: input={} state={}", input, machine.state(), fault);
+        LOG.error("stopping the client after an internal error: input={} state={}", input, machine.state(), fault);
         broken = true;
         closeRequested.set(true);
         List<Operation> submittedNow = input instanceof SessionInput.Submit submit ? submit.operations() : List.of();
-        machine.abort("stopped by an internal error of the client: " + fault, submittedNow, outbox);
+        machine.abort("the client stopped after an internal error: " + fault, submittedNow, outbox);
     }
 
-    /** Runs a part that the client can do without: a listener for metrics, or the flight recorder. */
+    /** Runs nonessential code, such as a metrics listener or the flight recorder, and logs any failure. */
     private static void optional(Runnable part) {
         try {
             part.run();
         } catch (Throwable e) {
-            LOG.warn("an optional part of the client failed: {}", e.toString());
+            LOG.warn("cannot record a JFR event or notify a request listener: {}", e.toString());
         }
     }
 
-    /** Executes the outputs of the last steps. */
+    /** Carries out the outputs of this turn's steps. */
     private void endTurn() {
+        // Carrying out an output can re-enter this method, for example when a write changes the channel's writability.
         if (inTurn) {
             return;
         }
         inTurn = true;
         try {
+            // A step encodes a limited number of bytes, so keep going while the socket accepts more.
             do {
                 sendFrames();
                 performOutputs();
@@ -424,14 +483,16 @@ public final class SessionDriver {
                 try {
                     actOnConnection(output);
                 } catch (Throwable e) {
+                    // Keep going, so that the results later in this list are still delivered before the client stops.
                     fault = e;
                 }
             }
         }
         if (failures > 1) {
-            timeline.add("and " + (failures - 1) + " more requests failed at the same moment");
+            timeline.add("and " + (failures - 1) + " more requests failed at the same time");
         }
         outbox.clearOutputs();
+        // Publish before delivering, so that a callback never reads a state older than the result it is handling.
         publish();
         deliver(callbacks);
         if (ended) {
@@ -443,10 +504,10 @@ public final class SessionDriver {
     }
 
     private void deliver(PendingCallbacks callbacks) {
-        // First: a thread that a reply wakes must know the events before it.
+        // Announce the events first: a thread woken by a reply must know how many earlier events to wait for.
         callbackExecutor.announce(callbacks.events());
-        // The callbacks of the event loop come first. They pass some calls on to the callback thread, for example
-        // changes of the state. These calls then run before the callbacks of the application.
+        // Run the event loop's callbacks next. They pass some calls on to the callback thread, such as those for state
+        // changes, and these must run before the application's own callbacks.
         callbackExecutor.deliverOnEventLoop(callbacks.onEventLoop());
         if (!callbacks.forCallbackThread().isEmpty()) {
             callbackExecutor.offer(callbacks.forCallbackThread());
@@ -479,8 +540,8 @@ public final class SessionDriver {
     }
 
     /**
-     * Adds a failure to the timeline, except refusals by the server. Of several failures at the same time, only the
-     * first one gets a line.
+     * Adds a failure to the timeline, unless it is an error reply from the server. Only the first of several
+     * simultaneous failures gets its own line. Returns false for an error reply, and true otherwise.
      */
     private boolean noteFailure(BatonException error, int before) {
         if (error instanceof ServerErrorException) {
@@ -522,13 +583,12 @@ public final class SessionDriver {
         timeoutNanos = machine.timeoutNanos();
         lastZxid = machine.lastZxid();
         leaseExpiryNanos = baseNanos + machine.leaseExpiryNanos();
-        ticket = machine.handedOver();
         state = machine.state();
     }
 
     /**
-     * Stops reading while callbacks are too slow, so that results do not fill the memory. Replies to pings are read in
-     * any case, so that the session lives.
+     * Stops reading while callbacks are falling behind, so that results do not fill the heap. Reading continues while a
+     * ping is outstanding, which keeps the session alive.
      */
     private void balanceReading() {
         readingPaused = callbackExecutor.size() > CALLBACK_ITEMS_MAX;
@@ -539,6 +599,8 @@ public final class SessionDriver {
 
     private void scheduleTimer() {
         long due = machine.nextDeadlineNanos();
+        // Do not reschedule a timer that fires before the new deadline. Most deadlines only move later, and firing
+        // early is harmless.
         if (released || due >= timerAtNanos || due == Long.MAX_VALUE) {
             return;
         }
@@ -561,6 +623,10 @@ public final class SessionDriver {
             if (timer != null) {
                 timer.cancel(false);
             }
+            // Pausing reads sets this flag without scheduling a task, and the loop may shut down before the pause is
+            // over. Clear it, or later submissions would never be drained.
+            drainScheduled.set(false);
+            scheduleDrain();
             SharedEventLoops.release(loop);
             closed.complete(null);
         }
@@ -589,7 +655,8 @@ public final class SessionDriver {
 
         @Override
         public void readingPaused() {
-            // Threads that submit operations need not wake the event loop: it reads the queue after the pause.
+            // Mark a drain as scheduled, so that threads that submit operations do not wake the event loop. It drains
+            // the queue after the pause anyway.
             drainScheduled.set(true);
         }
 
@@ -599,7 +666,7 @@ public final class SessionDriver {
         }
     }
 
-    /** Receives the progress of the callbacks. */
+    /** Releases in-flight permits and resumes reading as callbacks complete. */
     private final class CallbackListener implements SerialCallbackExecutor.Listener {
         @Override
         public void completing(Operation operation) {
@@ -609,7 +676,7 @@ public final class SessionDriver {
         @Override
         public void drained(int itemsLeft) {
             if (readingPaused && itemsLeft < CALLBACK_ITEMS_MAX / 2) {
-                runOnEventLoop(SessionDriver.this::endTurn);
+                scheduleDrain(); // reading resumes at the end of the turn that this triggers
             }
         }
     }

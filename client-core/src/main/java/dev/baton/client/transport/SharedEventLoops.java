@@ -31,7 +31,7 @@ final class SharedEventLoops {
         int clients;
     }
 
-    /** Creates a group with one event loop. Netty 4.1 has only these types, and Netty 4.2 has them, too. */
+    /** Creates a group with one event loop, using the only types that both Netty 4.1 and 4.2 have. */
     @SuppressWarnings("deprecation")
     private static EventLoopGroup newGroup() {
         return Epoll.isAvailable() ? new EpollEventLoopGroup(1, THREADS) : new NioEventLoopGroup(1, THREADS);
@@ -39,7 +39,7 @@ final class SharedEventLoops {
 
     private SharedEventLoops() {}
 
-    /** Returns the event loop for one more client. The client must pass it to {@link #release} once. */
+    /** Returns an event loop for a new client, which must pass it to {@link #release} exactly once. */
     static EventLoop acquire() {
         LOCK.lock();
         try {
@@ -58,7 +58,7 @@ final class SharedEventLoops {
         }
     }
 
-    /** Ends the use of an event loop by one client. The loop ends with its last client. */
+    /** Releases a client's event loop. The loop shuts down when its last client releases it. */
     static void release(EventLoop loop) {
         LOCK.lock();
         try {
@@ -79,10 +79,10 @@ final class SharedEventLoops {
     }
 
     /**
-     * Returns whether timers of an event loop are precise to microseconds. The selector of the JDK counts in
-     * milliseconds, and spins for shorter times.
+     * Returns whether event loop timers have microsecond precision. The JDK's selector works in milliseconds and spins
+     * for shorter delays.
      */
-    static boolean timesFinely() {
+    static boolean hasPreciseTimers() {
         return Epoll.isAvailable();
     }
 }

@@ -6,36 +6,41 @@ import dev.baton.client.event.ConnectionStateListener;
 import dev.baton.client.event.ConnectionStateReason;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 
-/** Listeners for the connection's state. One object serves the event loop, and another one the callback thread. */
+/** A set of connection state listeners. A client has one for the event loop and one for the callback thread. */
 final class StateListeners {
     private static final Logger LOG = SafeLogger.of(StateListeners.class);
 
-    private final List<Entry> entries = new CopyOnWriteArrayList<>();
+    /**
+     * A linked set, because every lock object in use has a listener, so adding and removing one must take constant
+     * time.
+     */
+    private final Set<Entry> entries = Collections.synchronizedSet(new LinkedHashSet<>());
 
     /** The last change that the listeners have received. Only the thread that calls them uses it. */
     private ConnectionStateChange last = new ConnectionStateChange(
             ConnectionState.CONNECTING, ConnectionState.CONNECTING, ConnectionStateReason.NEW_SESSION_SOUGHT, "", 0, 0);
 
-    /** Adds a listener, which receives each further change. */
+    /** Adds a listener that receives only future changes. */
     ListenerRegistration add(ConnectionStateListener listener) {
-        Entry entry = new Entry(listener, new AtomicBoolean(), entries);
+        Entry entry = new Entry(listener);
         entries.add(entry);
         return entry;
     }
 
     /**
-     * Adds a listener, which receives the current state first.
+     * Adds a listener that receives the current state first.
      *
      * @param callbackThread runs tasks on the thread that calls {@link #notifyListeners}
      */
     ListenerRegistration add(ConnectionStateListener listener, Executor callbackThread) {
-        Entry entry = new Entry(listener, new AtomicBoolean(), entries);
+        Entry entry = new Entry(listener);
         callbackThread.execute(() -> {
             entries.add(entry);
             entry.onStateChange(new ConnectionStateChange(
@@ -49,11 +54,20 @@ final class StateListeners {
 
     void notifyListeners(ConnectionStateChange change) {
         last = change;
-        entries.forEach(entry -> entry.onStateChange(change));
+        // Iterate over a copy, because listeners run without the lock and may add or remove others.
+        for (Entry entry : entries.toArray(new Entry[0])) {
+            entry.onStateChange(change);
+        }
     }
 
-    private record Entry(ConnectionStateListener listener, AtomicBoolean closed, List<Entry> home)
-            implements ListenerRegistration {
+    private final class Entry implements ListenerRegistration {
+        private final ConnectionStateListener listener;
+        private final AtomicBoolean closed = new AtomicBoolean();
+
+        Entry(ConnectionStateListener listener) {
+            this.listener = listener;
+        }
+
         void onStateChange(ConnectionStateChange change) {
             if (closed.get()) {
                 return;
@@ -73,7 +87,7 @@ final class StateListeners {
         }
 
         void remove() {
-            home.removeIf(entry -> entry.closed == closed);
+            entries.remove(this);
         }
     }
 }

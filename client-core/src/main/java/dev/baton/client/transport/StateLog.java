@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Logs the states of a connection. An operator needs to know when a session is lost, and when no server answers for
- * some seconds. These lines are warnings.
+ * Logs connection state changes. A lost session and several seconds without any server are logged as warnings, because
+ * operators need to know about them.
  */
 final class StateLog {
     static final long WARNING_DELAY_SECONDS = 5;
@@ -22,7 +22,7 @@ final class StateLog {
     private final ScheduledExecutorService loop;
     private final Timeline timeline;
 
-    // Only the event loop uses these, after the constructor.
+    // After construction, the following fields are confined to the event loop.
     private @Nullable ScheduledFuture<?> warnings;
     private long waitedSeconds;
 
@@ -32,14 +32,14 @@ final class StateLog {
         expectServer();
     }
 
-    /** Logs a change of the state. Only the event loop calls this method. */
+    /** Logs a state change. Must be called on the event loop. */
     void changed(ConnectionStateChange change) {
         timeline.add(change);
         ConnectionState state = change.state();
         if (state == ConnectionState.LOST) {
-            LOG.warn("the session is lost, with its locks, leaderships and ephemeral znodes: {}", change);
+            LOG.warn("the session is lost, along with its locks, leaderships and ephemeral znodes: {}", change);
         } else if (state == ConnectionState.AUTH_FAILED) {
-            LOG.warn("the server refused the credentials, and the client does not connect again: {}", change);
+            LOG.warn("the server rejected the credentials, so the client will not reconnect: {}", change);
         } else {
             LOG.info("session state: {}", change);
         }
@@ -61,8 +61,8 @@ final class StateLog {
 
     private void warn() {
         LOG.warn(
-                "no server has answered for {} s, and requests wait until their timeout. Check the servers and their"
-                        + " addresses. state={} last event: {}",
+                "no server has responded for {} s; requests will wait until they time out. Check the servers and"
+                        + " their addresses. state={} last event: {}",
                 waitedSeconds,
                 timeline.lastChange().change().state(),
                 timeline.lastEvent());

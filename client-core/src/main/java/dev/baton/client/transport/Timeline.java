@@ -9,7 +9,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** The most recent events of a connection. It is thread-safe. The client writes to it rarely. */
+/** A client's most recent connection events. Thread-safe, and rarely written. */
 public final class Timeline {
     /** The maximum number of entries. */
     public static final int ENTRIES_MAX = 128;
@@ -30,7 +30,7 @@ public final class Timeline {
     /** One event. */
     public record Entry(Instant at, String what) {}
 
-    /** A change of the connection's state, or the first state. */
+    /** A connection state change, or the initial state, with its time. */
     public record TimedChange(Instant at, ConnectionStateChange change) {}
 
     void add(ConnectionStateChange change) {
@@ -61,7 +61,7 @@ public final class Timeline {
         }
     }
 
-    /** Returns the last change of the connection's state. */
+    /** Returns the most recent connection state change. */
     public TimedChange lastChange() {
         return lastChange;
     }

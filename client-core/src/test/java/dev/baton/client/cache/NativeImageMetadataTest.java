@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the metadata for native images: it names all classes that the code finds by name, and no missing ones. */
+/** Checks that the native image metadata lists every class that is loaded by name, and none that does not exist. */
 class NativeImageMetadataTest {
     private static final Pattern TYPE = Pattern.compile("\"type\": \"([^\"]+)\"");
     /** Native images support {@link java.util.ServiceLoader} without metadata, so the pattern does not contain it. */
@@ -39,9 +39,7 @@ class NativeImageMetadataTest {
         }
     }
 
-    /**
-     * Caffeine finds the classes of a cache and of its entries by name. The names depend on the options of the cache.
-     */
+    /** Caffeine loads its cache and entry classes by name, and the names depend on the cache's options. */
     @Test
     void theClassesThatTheNearCacheIsMadeOfAreNamed() throws Exception {
         Map<String, ?> cache = NearCache.emptyStore(1 << 20).asMap();

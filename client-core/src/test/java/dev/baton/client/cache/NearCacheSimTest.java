@@ -63,7 +63,6 @@ class NearCacheSimTest {
         assertThat(totals.requests).isGreaterThan(10 * SEEDS);
         assertThat(totals.breaks).isGreaterThan(SEEDS);
         assertThat(totals.losses).isGreaterThan(SEEDS / 2);
-        assertThat(totals.confirmations).isGreaterThan(SEEDS);
     }
 
     private static final class Totals {
@@ -71,7 +70,6 @@ class NearCacheSimTest {
         int requests;
         int breaks;
         int losses;
-        int confirmations;
     }
 
     private record Node(long czxid, long mzxid, int version) {
@@ -84,7 +82,7 @@ class NearCacheSimTest {
         }
     }
 
-    /** A request of the client: how the server executes it, and how it ends without a reply. */
+    /** A client request: how the server executes it, and how it fails if there is no reply. */
     private record Request(Supplier<Runnable> serve, Runnable expire) {}
 
     private static final class World implements NearCache.Source {
@@ -201,8 +199,8 @@ class NearCacheSimTest {
         }
 
         /**
-         * Checks that the result is a state of the tree, and not older than the results of reads that ended before this
-         * one began.
+         * Checks that the result is a state of the tree, and no older than the result of any read that completed before
+         * this one began.
          */
         void check(String path, int floor, Optional<CachedNode> node) {
             List<Long> states = history.get(path);
@@ -281,8 +279,7 @@ class NearCacheSimTest {
         // ---- the client ----
 
         /**
-         * Breaks the connection. Replies and events in flight are lost. The client repeats reads without a reply, in
-         * their order.
+         * Breaks the connection. Replies and events in flight are lost. The client retries unanswered reads in order.
          */
         void breakConnection() {
             totals.breaks++;
@@ -353,16 +350,8 @@ class NearCacheSimTest {
         }
 
         @Override
-        public CompletableFuture<Optional<Stat>> existsAsync(String path) {
-            totals.confirmations++;
-            CompletableFuture<Optional<Stat>> result = new CompletableFuture<>();
-            return ask(
-                    () -> {
-                        Optional<Stat> stat =
-                                Optional.ofNullable(tree.get(path)).map(Node::stat);
-                        return () -> result.complete(stat);
-                    },
-                    result);
+        public ListenerRegistration addAuthListener(Runnable listener) {
+            return () -> {};
         }
 
         @Override
@@ -398,7 +387,7 @@ class NearCacheSimTest {
         }
 
         @Override
-        public <T> T await(CompletableFuture<T> future) {
+        public <T> T await(String path, CompletableFuture<T> future) {
             return future.join();
         }
 

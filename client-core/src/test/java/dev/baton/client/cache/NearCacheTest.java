@@ -8,12 +8,13 @@ import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.client.event.ConnectionStateListener;
 import dev.baton.client.event.ConnectionStateReason;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.event.Watcher;
 import dev.baton.client.stream.Freshness.Level;
 import dev.baton.data.Stat;
+import dev.baton.data.WatchEventType;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -29,19 +30,23 @@ class NearCacheTest {
         final List<ConnectionStateListener> listeners = new ArrayList<>();
         final List<Runnable> later = new ArrayList<>();
         boolean connected = true;
+        Watcher watcher = event -> {};
+        Runnable afterReply = () -> {};
 
         @Override
         public CompletableFuture<NodeData> getDataAsync(String path) {
+            afterReply.run();
             return CompletableFuture.completedFuture(new NodeData(new byte[NODE_BYTES], stat()));
         }
 
         @Override
-        public CompletableFuture<Optional<Stat>> existsAsync(String path) {
-            return CompletableFuture.completedFuture(Optional.of(stat()));
+        public ListenerRegistration addAuthListener(Runnable listener) {
+            return () -> {};
         }
 
         @Override
         public CompletableFuture<ListenerRegistration> watchBelowAsync(String path, Watcher watcher) {
+            this.watcher = watcher;
             watches.add(new CompletableFuture<>());
             return watches.get(watches.size() - 1);
         }
@@ -68,7 +73,7 @@ class NearCacheTest {
         }
 
         @Override
-        public <T> T await(CompletableFuture<T> future) {
+        public <T> T await(String path, CompletableFuture<T> future) {
             return future.join();
         }
 
@@ -141,6 +146,20 @@ class NearCacheTest {
             source.later.get(0).run();
             source.watches.get(1).complete(() -> {});
             assertThat(cache.freshness().level()).isEqualTo(Level.LIVE);
+        }
+    }
+
+    @Test
+    void aReplyIsNotCachedIfAnEventHasOvertakenIt() throws InterruptedException {
+        try (NearCache cache =
+                NearCache.on(source, "/r", NearCache.DEFAULT_BYTES_MAX).start()) {
+            source.watches.get(0).complete(() -> {});
+            source.afterReply =
+                    () -> source.watcher.onEvent(new WatchedEvent(WatchEventType.NODE_DATA_CHANGED, "/r/x", 10));
+
+            assertThat(cache.get("/r/x")).isPresent();
+
+            assertThat(cache.getStale("/r/x")).isEmpty();
         }
     }
 }

@@ -79,6 +79,6 @@ class ErrorAdviceTest {
                 .hasMessageContaining(
                         "the parent of the znode does not exist; use CreateOptions.DEFAULT.withParents()");
         assertThat(new NoNodeException(new ErrorContext("multi", "/locks/a/1", 7), 0))
-                .hasMessageContaining("If it is the fence of a lock, the lock is lost");
+                .hasMessageContaining("If this operation is a lock's fence, the lock is lost");
     }
 }

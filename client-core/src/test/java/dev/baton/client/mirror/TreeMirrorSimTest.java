@@ -253,7 +253,7 @@ class TreeMirrorSimTest {
             Stat stat = node == null || failed ? null : stat(ask.path(), node);
             byte[] data = stat != null && ask.what() == What.DATA ? node.data : null;
             List<String> names = stat != null && ask.what() == What.CHILDREN ? children(ask.path()) : List.of();
-            toClient.add(new TreeMirrorInput.Answer(ask, stat, data, names, zxid, failed));
+            toClient.add(new TreeMirrorInput.Answer(ask, stat, data, names, zxid, failed, false));
         }
 
         Stat stat(String path, ServerNode node) {
@@ -305,7 +305,7 @@ class TreeMirrorSimTest {
                     : path.equals(ROOT) || path.startsWith(ROOT + "/");
         }
 
-        /** The last change that the mirror has reported for a path is no deletion if the copy has it. */
+        /** If the copy contains a path, the last change that the mirror reported for it must not be a deletion. */
         void checkChangesLeadToTheCopy() {
             Set<String> paths = new HashSet<>();
             for (StreamItem item : items) {

@@ -16,8 +16,11 @@ import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireRecord;
 import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.Create2;
+import dev.baton.wire.op.EmptyResponse;
 import dev.baton.wire.op.GetChildren2;
 import dev.baton.wire.op.GetData;
+import dev.baton.wire.op.Multi;
+import dev.baton.wire.op.MultiResult;
 import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.op.OpResponse;
@@ -37,6 +40,9 @@ final class MachineRig {
     static final int TIMEOUT_MILLIS = 9_000;
     static final long SESSION = 0x1234_0000_0001L;
     static final byte[] PASSWORD = "0123456789abcdef".getBytes(java.nio.charset.StandardCharsets.US_ASCII);
+
+    static final Multi.Response CHECKED =
+            new Multi.Response(List.of(MultiResult.success(OpCode.CHECK, EmptyResponse.INSTANCE)));
 
     final SessionMachine machine;
     final SessionOutbox out = new SessionOutbox();
@@ -64,11 +70,7 @@ final class MachineRig {
     }
 
     MachineRig(SessionConfig config) {
-        this(config, null);
-    }
-
-    MachineRig(SessionConfig config, SessionTicket ticket) {
-        machine = new SessionMachine(config, ticket);
+        machine = new SessionMachine(config);
     }
 
     static SessionConfig config(String... hosts) {
@@ -140,7 +142,7 @@ final class MachineRig {
         accept();
     }
 
-    /** Lets time pass until the next attempt begins, or the client has ended. */
+    /** Advances time until the next connection attempt begins or the client has terminated. */
     void awaitDial() {
         int before = dials.size();
         for (int i = 0;
@@ -262,6 +264,12 @@ final class MachineRig {
         frame(new ReplyHeader(to.xid(), zxid, code.code()));
     }
 
+    /** Answers the quorum check that must be the only outstanding request. */
+    void answerQuorumCheck(long zxid) {
+        assertThat(sent).extracting(Sent::op).containsExactly(OpCode.MULTI);
+        reply(nextSent(), zxid, CHECKED);
+    }
+
     void pong(long zxid) {
         frame(new ReplyHeader(ReservedXids.PING, zxid, 0));
     }
@@ -278,7 +286,7 @@ final class MachineRig {
         step(new SessionInput.Deadline());
     }
 
-    /** Lets time pass, with all deadlines on the way. */
+    /** Advances time, firing all deadlines along the way. */
     void pass(long millis) {
         long end = now + millis * MILLI;
         while (machine.nextDeadlineNanos() <= end) {

@@ -10,7 +10,8 @@ import dev.baton.wire.op.SetWatches2;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks that the client can register any number of watches again, without a frame that is too large for the server.
@@ -18,18 +19,20 @@ import org.junit.jupiter.api.Test;
 class ManyWatchesTest {
     private static final int COUNT = 200_000;
 
-    @Test
-    void twoHundredThousandWatchesGoInBoundedRequestsEachOnce() {
+    @ParameterizedTest
+    @ValueSource(ints = {1_024, 0xFFFFF})
+    void twoHundredThousandWatchesGoInBoundedRequestsEachOnce(int maxFrameBytes) {
         WatchRegistry registry = new WatchRegistry();
         for (int i = 0; i < COUNT; i++) {
             registry.add(Table.values()[i % Table.values().length], "/some/where/äöü/node-" + i, event -> {});
         }
-        List<OpRequest> requests = WatchBatches.of(registry, 42);
+        List<OpRequest> requests = WatchBatches.of(registry, 42, maxFrameBytes);
         List<String> paths = new ArrayList<>();
         for (OpRequest request : requests) {
             WireWriter writer = new WireWriter();
             request.writeTo(writer);
-            assertThat(writer.size()).isLessThan(WatchBatches.BATCH_BYTES_MAX + 64);
+            assertThat(2 * Integer.BYTES + writer.size())
+                    .isLessThanOrEqualTo(Math.min(maxFrameBytes, ServerFeatures.ACCEPTED_BYTES_MIN));
             if (request instanceof SetWatches2.Request all) {
                 paths.addAll(all.dataWatches());
                 paths.addAll(all.existWatches());

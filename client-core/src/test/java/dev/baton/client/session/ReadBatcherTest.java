@@ -128,6 +128,7 @@ class ReadBatcherTest {
     void aServerThatDoesNotKnowThemGetsNoMore() {
         List<Probe> reads = submit(get("/a"), get("/b"));
         rig.refuse(rig.nextSent(), 5, ErrorCode.UNIMPLEMENTED);
+        rig.pong(5);
 
         for (Probe read : reads) {
             rig.reply(rig.nextSent(), 5, MachineRig.data());
@@ -157,21 +158,6 @@ class ReadBatcherTest {
         again.forEach(sent -> rig.reply(sent, 5, MachineRig.data()));
         assertThat(reads).allMatch(read -> read.result() instanceof GetData.Response);
         assertThat(behindAWatch.isOpen()).isFalse();
-    }
-
-    @Test
-    void readsThatAreAskedForOnceMoreAreAnsweredBeforeTheSessionIsHandedOver() {
-        List<Probe> reads = submit(get("/a"), get("/b"));
-        Sent sent = rig.nextSent();
-        rig.step(new SessionInput.HandOver());
-
-        oversized(sent, 5, 0x200000);
-        assertThat(reads).allMatch(Probe::isOpen);
-        rig.reply(rig.nextSent(), 5, MachineRig.data());
-        rig.reply(rig.nextSent(), 5, MachineRig.data());
-
-        assertThat(reads).allMatch(read -> read.result() instanceof GetData.Response);
-        assertThat(rig.machine.state()).isEqualTo(ConnectionState.CLOSED);
     }
 
     @Test

@@ -16,8 +16,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks parallel attempts to connect, changes of the list of servers, moves without failed requests, read-only
- * servers, and SASL at the beginning of a connection.
+ * Checks parallel connection attempts, server list changes, moving without failing requests, read-only servers, and
+ * SASL at the start of a connection.
  */
 class RebalancerTest {
     private static List<HostPort> hosts(String... names) {
@@ -73,6 +73,7 @@ class RebalancerTest {
         rig.awaitDial();
         rig.up();
         rig.accept();
+        rig.answerQuorumCheck(4);
         rig.get("/next");
         assertThat(rig.nextSent().op()).isEqualTo(OpCode.GET_DATA);
     }

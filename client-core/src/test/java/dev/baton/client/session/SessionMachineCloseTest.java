@@ -21,7 +21,7 @@ import dev.baton.wire.session.ConnectResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Checks that a closed client ends its session, if it finds a server within the close timeout. */
+/** Checks that closing a client closes its session, provided that it reaches a server within the close timeout. */
 class SessionMachineCloseTest {
     private static final long CLOSE_TIMEOUT = MachineRig.config().closeTimeoutNanos();
 
@@ -187,23 +187,13 @@ class SessionMachineCloseTest {
         assertThat(rig.machine.nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
-    /** Another process left the session, with ephemeral znodes that no other client would delete. */
     @Test
-    void aSessionThatWasTakenOverIsEndedBeforeItWasEverConnected() {
-        SessionTicket ticket = new SessionTicket(SESSION, PASSWORD, 99);
-        MachineRig early = new MachineRig(MachineRig.config(), ticket);
-        early.step(new SessionInput.Hosts(List.of(new HostPort("b", 2181))));
-        early.close();
-        early.start();
-        assertThat(early.dials).hasSize(1);
-        early.up();
-        early.accept();
-        early.reply(early.nextSent(), 100, EmptyResponse.INSTANCE);
-        assertThat(states(early)).containsExactly(ConnectionState.CLOSED);
-
-        MachineRig nowhere = new MachineRig(config(false, false, List.of()), ticket);
-        nowhere.close();
-        assertThat(nowhere.log).containsExactly("state CLOSED");
+    void aClientThatIsClosedBeforeItKnowsItsHostsNeverConnects() {
+        MachineRig rig = new MachineRig(config(false, false, List.of()));
+        rig.close();
+        rig.step(new SessionInput.Hosts(List.of(new HostPort("b", 2181))));
+        rig.start();
+        assertThat(rig.log).containsExactly("state CLOSED");
     }
 
     @Test
@@ -227,7 +217,6 @@ class SessionMachineCloseTest {
         rig.pass(100);
         long due = rig.machine.nextDeadlineNanos();
         rig.close();
-        rig.step(new SessionInput.HandOver());
         assertThat(rig.dials).hasSize(2);
         assertThat(rig.machine.nextDeadlineNanos()).isEqualTo(due);
         rig.up();
@@ -321,7 +310,7 @@ class SessionMachineCloseTest {
         assertThat(states(rig)).endsWith(ConnectionState.SUSPENDED, ConnectionState.CLOSED);
     }
 
-    /** A read-only server would not end the session. */
+    /** A read-only server could not close the session. */
     @Test
     void aServerThatTakesWritesIsAskedFor() {
         MachineRig rig =
@@ -357,7 +346,7 @@ class SessionMachineCloseTest {
                 .containsExactly(ConnectionState.CONNECTED, ConnectionState.SUSPENDED, ConnectionState.CLOSED);
     }
 
-    /** The server has ended the session, and only the reply was lost. So the client does not report a lost session. */
+    /** The server closed the session and only the reply was lost, so the client does not report a lost session. */
     @Test
     void aBreakBehindTheEndOfTheSessionIsNoLossOfIt() {
         MachineRig rig = MachineRig.connected("a", "b");

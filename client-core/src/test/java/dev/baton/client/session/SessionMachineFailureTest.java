@@ -81,6 +81,7 @@ class SessionMachineFailureTest {
         rig.down("cut");
         rig.up();
         rig.accept();
+        rig.answerQuorumCheck(9); // the new server may not have applied the create yet
         MachineRig.Sent listing = rig.nextSent();
         assertThat(listing.request()).isEqualTo(new GetChildren.Request("/l", false));
         assertThat(rig.sent).as("nothing overtakes a create in doubt").isEmpty();
@@ -102,6 +103,7 @@ class SessionMachineFailureTest {
         rig.down("cut");
         rig.up();
         rig.accept();
+        rig.answerQuorumCheck(9);
         rig.reply(rig.nextSent(), 9, new GetChildren.Response(List.of("other")));
         assertThat(rig.sent).extracting(s -> s.op()).containsExactly(OpCode.CREATE2, OpCode.GET_DATA);
         rig.reply(rig.nextSent(), 10, new Create2.Response("/l/x", MachineRig.stat(10)));
@@ -116,13 +118,16 @@ class SessionMachineFailureTest {
         rig.reconnect();
         rig.sent.clear();
         rig.reconnect();
+        rig.answerQuorumCheck(9);
         rig.reply(rig.nextSent(), 9, new GetChildren.Response(List.of(ID + "n-1")));
         rig.sent.clear();
         rig.reconnect();
+        rig.answerQuorumCheck(9);
         rig.reply(rig.nextSent(), 9, new GetChildren.Response(List.of(ID + "n-1")));
         rig.refuse(rig.nextSent(), 9, ErrorCode.NO_NODE);
         rig.sent.clear();
         rig.reconnect();
+        rig.answerQuorumCheck(9);
         rig.refuse(rig.nextSent(), 9, ErrorCode.NO_NODE);
         assertThat(rig.nextSent().op()).isEqualTo(OpCode.CREATE2);
         assertThat(create.isOpen()).isTrue();
@@ -138,6 +143,7 @@ class SessionMachineFailureTest {
         MachineRig.Probe behind = rig.get("/behind");
         rig.sent.clear();
         rig.reconnect();
+        rig.answerQuorumCheck(9);
         rig.refuse(rig.nextSent(), 9, ErrorCode.NO_AUTH);
         create.error(OutcomeUnknownException.class);
         rig.reply(rig.nextSent(), 9, MachineRig.data());

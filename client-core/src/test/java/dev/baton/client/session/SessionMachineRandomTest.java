@@ -40,8 +40,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks the machine with a model of a server and of a network that fails at random. Each operation ends exactly once,
- * and its result agrees with what the server did. Writes take effect in order. An event comes before the result that
+ * Checks the machine against a model server and a randomly failing network. Each operation completes exactly once, with
+ * a result that matches what the server did. Writes take effect in order, and an event arrives before any result that
  * shows its change.
  */
 class SessionMachineRandomTest {
@@ -119,7 +119,7 @@ class SessionMachineRandomTest {
         boolean dialling;
         boolean up;
         long attempt;
-        /** The last attempt before the close. Later connections only end the session. */
+        /** The last attempt before the close. Later connections only close the session. */
         long lastOfUsers = Long.MAX_VALUE;
 
         final Deque<byte[]> toServer = new ArrayDeque<>();
@@ -343,6 +343,9 @@ class SessionMachineRandomTest {
                 String path = create.path() + String.format("%010d", applied.size());
                 children.add(path.substring(3));
                 return new Create2.Response(path, MachineRig.stat(zxid));
+            }
+            if (request instanceof Multi.Request) {
+                return MachineRig.CHECKED;
             }
             if (request instanceof GetChildren.Request) {
                 return new GetChildren.Response(List.copyOf(children));

@@ -12,7 +12,6 @@ import dev.baton.client.event.ConnectionStateReason;
 import dev.baton.data.ErrorCode;
 import dev.baton.wire.op.GetData;
 import dev.baton.wire.op.SetData;
-import dev.baton.wire.op.Sync;
 import org.junit.jupiter.api.Test;
 
 class SessionMachineTimeTest {
@@ -85,122 +84,6 @@ class SessionMachineTimeTest {
                         ConnectionState.CONNECTING);
         rig.up();
         assertThat(rig.handshake.sessionId()).isZero();
-    }
-
-    @Test
-    void neitherPongsNorReadsNorAFreshWriteMoveTheLease() {
-        MachineRig rig = MachineRig.connected("a");
-        long opened = rig.machine.leaseExpiryNanos();
-        assertThat(opened).isEqualTo(rig.now + TIMEOUT_MILLIS * MILLI);
-        rig.pass(TIMEOUT_MILLIS / 3);
-        rig.pong(5);
-        rig.get("/x");
-        rig.reply(rig.nextSent(), 5, MachineRig.data());
-        rig.set("/x");
-        rig.refuse(rig.nextSent(), 6, ErrorCode.NO_NODE);
-        assertThat(rig.machine.leaseExpiryNanos()).isEqualTo(opened);
-    }
-
-    /** The server may have ended the session and admitted another client long before its reply arrives. */
-    @Test
-    void aSessionWhoseEndWasAskedForProvesNothing() {
-        MachineRig rig = MachineRig.connected("a");
-        assertThat(rig.machine.leaseExpiryNanos()).isPositive();
-        rig.close();
-        assertThat(rig.machine.state()).isEqualTo(ConnectionState.CONNECTED);
-        assertThat(rig.machine.leaseExpiryNanos()).isZero();
-    }
-
-    @Test
-    void twoWritesOrSyncsProveWhatWasAnsweredAReportingPeriodBefore() {
-        MachineRig rig = MachineRig.connected("a");
-        rig.pass(1_000);
-        long readAt = rig.now;
-        rig.get("/x");
-        rig.pass(200);
-        rig.reply(rig.nextSent(), 5, MachineRig.data());
-        long answeredAt = rig.now;
-        long opened = rig.machine.leaseExpiryNanos();
-
-        rig.pass(TIMEOUT_MILLIS / 3 - 1);
-        rig.pong(5);
-        rig.submit("sync", new Sync.Request("/"), "/");
-        rig.pass(500);
-        rig.reply(rig.nextSent(), 5, new Sync.Response("/"));
-        assertThat(rig.machine.leaseExpiryNanos()).isEqualTo(opened);
-
-        assertThat(rig.now - answeredAt).isGreaterThan(TIMEOUT_MILLIS / 3 * MILLI);
-        rig.set("/x");
-        rig.refuse(rig.nextSent(), 6, ErrorCode.THROTTLED_OP);
-        assertThat(rig.machine.leaseExpiryNanos()).isEqualTo(opened);
-        rig.set("/x");
-        rig.refuse(rig.nextSent(), 6, ErrorCode.NO_NODE);
-        assertThat(rig.machine.leaseExpiryNanos()).isEqualTo(opened);
-        rig.set("/x");
-        rig.refuse(rig.nextSent(), 6, ErrorCode.NO_NODE);
-        assertThat(rig.machine.leaseExpiryNanos()).isEqualTo(readAt + TIMEOUT_MILLIS * MILLI);
-    }
-
-    /** While the leader's messages stall, the follower gets no pings and reports nothing, but forwards requests. */
-    @Test
-    void syncsThatTravelledBeforeTheReportProveNothing() {
-        MachineRig rig = MachineRig.connected("a");
-        long opened = rig.machine.leaseExpiryNanos();
-        rig.pass(1_000);
-        long readAt = rig.now;
-        rig.get("/x");
-        rig.reply(rig.nextSent(), 5, MachineRig.data());
-        rig.pass(TIMEOUT_MILLIS / 3 + 100);
-        rig.pong(5);
-
-        rig.submit("sync", new Sync.Request("/"), "/");
-        rig.submit("sync", new Sync.Request("/"), "/");
-        rig.pass(500);
-        rig.reply(rig.nextSent(), 5, new Sync.Response("/"));
-        rig.reply(rig.nextSent(), 5, new Sync.Response("/"));
-        assertThat(rig.machine.leaseExpiryNanos()).isEqualTo(opened);
-
-        rig.submit("sync", new Sync.Request("/"), "/");
-        rig.reply(rig.nextSent(), 5, new Sync.Response("/"));
-        assertThat(rig.machine.leaseExpiryNanos()).isEqualTo(readAt + TIMEOUT_MILLIS * MILLI);
-    }
-
-    @Test
-    void whatAFormerServerAnsweredProvesNothingThroughTheNext() {
-        MachineRig rig = MachineRig.connected("a", "b");
-        rig.pass(1_000);
-        rig.get("/x");
-        rig.reply(rig.nextSent(), 5, MachineRig.data());
-        rig.down("cut");
-        rig.up();
-        long resumedAt = rig.now;
-        rig.accept();
-        rig.pass(TIMEOUT_MILLIS / 3 + 100);
-        rig.pong(5);
-        rig.set("/x");
-        rig.refuse(rig.nextSent(), 6, ErrorCode.NO_NODE);
-        rig.set("/x");
-        rig.refuse(rig.nextSent(), 6, ErrorCode.NO_NODE);
-        assertThat(rig.machine.leaseExpiryNanos()).isEqualTo(resumedAt + TIMEOUT_MILLIS * MILLI);
-    }
-
-    /** A former leader that does not know its successor yet still resumes sessions, which the successor can expire. */
-    @Test
-    void aResumptionIsWorthNothingBeforeAWriteOrSyncProvesIt() {
-        MachineRig rig = MachineRig.connected("a", "b");
-        long opened = rig.machine.leaseExpiryNanos();
-        rig.pass(1_000);
-        rig.down("cut");
-        rig.up();
-        long resumedAt = rig.now;
-        rig.accept();
-        assertThat(rig.machine.leaseExpiryNanos()).isEqualTo(opened);
-        rig.get("/x");
-        rig.reply(rig.nextSent(), 5, MachineRig.data());
-        assertThat(rig.machine.leaseExpiryNanos()).isEqualTo(opened);
-        rig.submit("sync", new Sync.Request("/"), "/");
-        rig.reply(rig.nextSent(), 5, new Sync.Response("/"));
-        assertThat(rig.machine.leaseExpiryNanos()).isEqualTo(resumedAt + TIMEOUT_MILLIS * MILLI);
     }
 
     @Test

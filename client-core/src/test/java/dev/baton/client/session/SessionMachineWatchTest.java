@@ -2,6 +2,8 @@ package dev.baton.client.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.client.error.Applied;
+import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.event.Watcher;
 import dev.baton.client.session.WatchUpdate.Kind;
@@ -14,6 +16,7 @@ import dev.baton.wire.op.EmptyResponse;
 import dev.baton.wire.op.Exists;
 import dev.baton.wire.op.GetChildren2;
 import dev.baton.wire.op.OpCode;
+import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.op.RemoveWatches;
 import dev.baton.wire.op.SetWatches;
 import dev.baton.wire.op.SetWatches2;
@@ -126,6 +129,88 @@ class SessionMachineWatchTest {
         assertThat(rig.nextSent().op()).isEqualTo(OpCode.GET_DATA);
     }
 
+    /** The ping reply would otherwise hide the changes up to its zxid from the next server. */
+    @Test
+    void aPingReplyThatOvertakesTheReRegistrationDoesNotAdvanceItsZxid() {
+        MachineRig rig = MachineRig.connected("a", "b");
+        rig.watchData("/data", seen);
+        rig.reply(rig.nextSent(), 5, MachineRig.data());
+        rig.reconnect();
+        for (int i = 0; i < 5 && rig.pings == 0; i++) {
+            rig.toNextDeadline();
+        }
+        assertThat(rig.pings).isOne();
+        rig.pong(9);
+        rig.sent.clear();
+        rig.reconnect();
+        assertThat(rig.nextSent().request())
+                .isEqualTo(new SetWatches.Request(5, List.of("/data"), List.of(), List.of()));
+    }
+
+    @Test
+    void theZxidOfAReRegistrationAdvancesOnlyAfterAllItsRequestsAreAnswered() {
+        MachineRig rig = MachineRig.connected("a", "b");
+        for (String name : List.of("/a", "/b")) {
+            rig.watchData(name + "x".repeat(WatchBatches.BATCH_BYTES_MAX / 2), seen);
+            rig.reply(rig.nextSent(), 5, MachineRig.data());
+        }
+        rig.reply(reregister(rig).get(0), 9, EmptyResponse.INSTANCE);
+
+        List<MachineRig.Sent> again = reregister(rig);
+        assertThat(again).extracting(SessionMachineWatchTest::relativeZxid).containsExactly(5L, 5L);
+        again.forEach(batch -> rig.reply(batch, 10, EmptyResponse.INSTANCE));
+        rig.get("/other");
+        rig.reply(rig.nextSent(), 11, MachineRig.data());
+
+        assertThat(reregister(rig))
+                .extracting(SessionMachineWatchTest::relativeZxid)
+                .containsExactly(11L, 11L);
+    }
+
+    /** The path is so long that the client blames the closed connections on the size of the request. */
+    @Test
+    void watchesAreReRegisteredHoweverOftenTheConnectionBreaksDuringIt() {
+        MachineRig rig = MachineRig.connected("a", "b");
+        String path = "/" + "x".repeat(WatchBatches.BATCH_BYTES_MAX);
+        rig.watchData(path, seen);
+        rig.reply(rig.nextSent(), 5, MachineRig.data());
+        for (int i = 0; i < 2 * ServerFeatures.CLOSES_MAX; i++) {
+            rig.reconnect();
+            assertThat(rig.nextSent().request())
+                    .isEqualTo(new SetWatches.Request(5, List.of(path), List.of(), List.of()));
+        }
+    }
+
+    @Test
+    void aRemovalThatTimesOutIsUnknownAndItsLateReplyRemovesTheWatcher() {
+        MachineRig rig = MachineRig.connected("a", "b");
+        rig.watchData("/a", seen);
+        rig.reply(rig.nextSent(), 5, MachineRig.data());
+        MachineRig.Probe removal = new MachineRig.Probe("remove");
+        OpRequest request = new RemoveWatches.Request("/a", WatcherType.DATA.code());
+        rig.submit(Operation.of(request, "/a", "/a", rig.now + 10 * MachineRig.MILLI, removal)
+                .withWatch(WatchUpdate.removeAll(WatcherType.DATA)));
+        MachineRig.Sent sent = rig.nextSent();
+        rig.pass(20);
+        assertThat(removal.error(DeadlineExceededException.class).applied()).isEqualTo(Applied.UNKNOWN);
+
+        rig.reply(sent, 5, EmptyResponse.INSTANCE);
+        rig.reconnect();
+        assertThat(rig.sent).as("no watch is left to re-register").isEmpty();
+    }
+
+    private static List<MachineRig.Sent> reregister(MachineRig rig) {
+        rig.reconnect();
+        while (rig.machine.hasUnsent()) {
+            rig.step(new SessionInput.Writable(true));
+        }
+        return List.of(rig.nextSent(), rig.nextSent());
+    }
+
+    private static long relativeZxid(MachineRig.Sent sent) {
+        return ((SetWatches.Request) sent.request()).relativeZxid();
+    }
+
     @Test
     void lastingWatchesNeedTheNewerRequest() {
         MachineRig rig = MachineRig.connected("a", "b");
@@ -181,6 +266,7 @@ class SessionMachineWatchTest {
         rig.answerHandshake(ConnectResponse.expired(false));
         rig.up();
         rig.accept();
+        rig.answerQuorumCheck(8);
         assertThat(rig.sent).isEmpty();
         rig.event(WatchEventType.NODE_CREATED, "/p", 9);
         assertThat(seen.events).isEmpty();

@@ -50,7 +50,7 @@ class SilentHandshakeTest {
                 .containsExactly("connect a", "disconnect", "connect b", "disconnect", "connect c", "state CONNECTED");
     }
 
-    /** The session timeout is 9 s. So an attempt to one of three servers may take 3 s at most. */
+    /** The session timeout is 9 s, so an attempt on one of three servers may take at most 3 s. */
     @ParameterizedTest
     @CsvSource({"700, 700", "1000, 1750", "2000, 4250", "2900, 5150"})
     void serversThatAreAllSlowAreReached(long slowMillis, long withinMillis) {
@@ -109,8 +109,8 @@ class SilentHandshakeTest {
     }
 
     /**
-     * All servers are frozen for some time. No attempt exceeds its limit, and the client tries all servers again and
-     * again.
+     * All servers are frozen for a while. No attempt exceeds its timeout, and the client keeps cycling through the
+     * servers.
      */
     @Test
     void frozenServersAreAskedAgain() {
@@ -133,10 +133,10 @@ class SilentHandshakeTest {
     }
 
     /**
-     * Connects the machine. Each server accepts each connection at once.
+     * Connects the machine. Every server accepts connections immediately.
      *
-     * @param slow the time until the reply to a handshake, by host; 0 if absent
-     * @return the nanoseconds from now to the session
+     * @param slow the handshake delay by host; 0 if absent
+     * @return the nanoseconds until the session is established
      */
     private static long connect(MachineRig rig, Map<String, Long> slow) {
         long begun = rig.now;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares names of hosts with a certificate, without sockets. */
+/** Matches host names against a certificate, without sockets. */
 @Timeout(60)
 class TlsEnginesTest {
     private static final int BUFFER_BYTES = 1 << 17;

@@ -52,13 +52,13 @@ class CallbackThreadPoolTest {
             });
             assertThat(done.await(30, TimeUnit.SECONDS)).isTrue();
         }
-        // The pool wakes another thread if the first one has reported the end of its task but does not look for work
-        // yet. Some more threads run if they lose their processors at this point.
+        // The pool wakes another thread if the first has reported its task as done but is not yet polling for work. A
+        // few more threads run if they are descheduled at that point.
         assertThat(used).as("of 1,000 without any reuse").hasSizeLessThanOrEqualTo(50);
     }
 
     /**
-     * Many threads add tasks, tasks add tasks, and threads fall asleep in the pauses. A lost wake-up would leave a task
+     * Many threads add tasks, tasks add tasks, and pool threads go idle in between. A lost wake-up would strand a task
      * in the queue.
      */
     @Test

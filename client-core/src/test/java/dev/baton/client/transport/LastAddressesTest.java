@@ -12,7 +12,7 @@ class LastAddressesTest {
     private static final String HOST = "zk1";
     private static final List<InetAddress> ADDRESSES = List.of(InetAddress.getLoopbackAddress());
 
-    /** The text of the failure, or an empty text for none. */
+    /** The failure message, or an empty string for none. */
     private String failure = "";
 
     private final LastAddresses lookup = new LastAddresses(host -> {
@@ -27,7 +27,7 @@ class LastAddressesTest {
         lookup.addressesOf(HOST);
         failure = "zk1: Temporary failure in name resolution";
         assertThat(lookup.addressesOf(HOST)).isEqualTo(ADDRESSES);
-        failure = HOST; // Java repeats a failure without its reason.
+        failure = HOST; // The JDK rethrows a cached lookup failure without its reason.
         assertThat(lookup.addressesOf(HOST)).isEqualTo(ADDRESSES);
         failure = "zk1: Name or service not known";
         assertThatThrownBy(() -> lookup.addressesOf(HOST)).hasMessage(failure);

@@ -49,7 +49,7 @@ class StateLogTest {
     }
 
     private List<String> warnings() {
-        // Clients of earlier tests may still log their ends, on other threads.
+        // Clients from earlier tests may still be logging their shutdown on other threads.
         String thread = Thread.currentThread().getName();
         List<String> warnings = List.copyOf(lines.list).stream()
                 .filter(line ->
@@ -69,7 +69,7 @@ class StateLogTest {
         assertThat(warnings())
                 .singleElement()
                 .satisfies(line -> assertThat(line)
-                        .contains("no server has answered for 5 s", "state=CONNECTING", "zk1:2181: refused"));
+                        .contains("no server has responded for 5 s", "state=CONNECTING", "zk1:2181: refused"));
         pass(61);
         assertThat(warnings())
                 .singleElement()

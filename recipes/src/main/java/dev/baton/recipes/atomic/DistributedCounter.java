@@ -2,56 +2,61 @@ package dev.baton.recipes.atomic;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
+import dev.baton.client.internal.Futures;
 import dev.baton.recipes.internal.node.BatchedNodeUpdater;
+import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.node.NodeWatch;
-import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.node.MalformedValueException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongUnaryOperator;
 
 /**
- * A number in a znode, which many clients change. Thread-safe. It needs no closing.
+ * An atomic counter stored in a znode and shared by many clients. It is thread-safe and does not need to be closed.
  *
  * <pre>{@code
  * DistributedCounter orders = DistributedCounter.on(client, "/counters/orders");
  * long number = orders.incrementAndGet();
  * }</pre>
  *
- * <p>The data are those of Curator's {@code DistributedAtomicLong} (eight bytes, big-endian), or of its
- * {@code SharedCount} and {@code DistributedAtomicInteger} (four bytes). The number is zero if the znode does not exist
+ * <p>The data format is that of Curator's {@code DistributedAtomicLong} (eight bytes, big-endian), or of its
+ * {@code SharedCount} and {@code DistributedAtomicInteger} (four bytes). The value is zero if the znode does not exist
  * or has no data.
  *
  * <ul>
- *   <li><b>Guarantee:</b> a change that the client reports was made exactly once. The results of {@code addAndGet} are
- *       unique among all clients that only add positive numbers.
- *   <li><b>The connection breaks</b> before the reply: the client finds out whether the ensemble made the change, and
- *       otherwise repeats it. If another client has changed the number since, the call fails with
+ *   <li><b>Guarantee:</b> an update that is reported as successful was applied exactly once. The results of
+ *       {@code addAndGet} are unique across clients, as long as they only add positive numbers.
+ *   <li><b>If the connection is lost</b> before the reply arrives, the client checks whether the update was applied,
+ *       and retries if it was not. If another client has changed the value in the meantime, the call fails with
  *       {@link dev.baton.client.error.OutcomeUnknownException}.
- *   <li><b>Other clients change the number at the same time:</b> the client repeats the change after short random
- *       pauses until the timeout. Then the call fails with {@link dev.baton.client.error.DeadlineExceededException},
- *       and nothing was changed.
- *   <li><b>Concurrent calls of one object</b> share a write.
- *   <li><b>The data have another length:</b> calls fail with {@link MalformedValueException}. {@code set} replaces such
- *       data.
- *   <li><b>The client is closed:</b> calls fail with {@link dev.baton.client.error.ClientClosedException}, or with an
- *       unknown outcome if a write was under way.
+ *   <li><b>If other clients update the value concurrently</b>, the client retries with a short random backoff until the
+ *       timeout. The call then fails with {@link dev.baton.client.error.DeadlineExceededException}, having changed
+ *       nothing.
+ *   <li><b>If another client deletes and recreates the znode</b> between a call's read and its write (normally one
+ *       round trip apart), and the new znode has the same version, the write overwrites its data and the call fails
+ *       with {@link dev.baton.client.error.OutcomeUnknownException}.
+ *   <li><b>Concurrent calls on the same instance</b> are batched into one write.
+ *   <li><b>If the data has the wrong length</b>, calls fail with {@link MalformedValueException}. {@code set}
+ *       overwrites such data.
+ *   <li><b>If the client is closed</b>, calls fail with {@link dev.baton.client.error.ClientClosedException}, or with
+ *       an unknown outcome if a write was in flight.
  * </ul>
  *
- * <p>Each change ends after the {@linkplain BatonClient#withTimeout timeout of the client}.
+ * <p>Each update is limited by the {@linkplain BatonClient#withTimeout client's timeout}.
  */
 public final class DistributedCounter {
     private final BatchedNodeUpdater updater;
     private final Format format;
 
-    /** The format of the number in the znode. */
+    /** How the value is encoded in the znode. */
     public enum Format {
         /** Eight bytes, as in Curator's {@code DistributedAtomicLong}. */
         LONG(Long.BYTES),
         /**
-         * Four bytes, as in Curator's {@code SharedCount}. Changes to a larger number fail with
+         * Four bytes, as in Curator's {@code SharedCount}. An update that overflows fails with
          * {@link ArithmeticException}.
          */
         INT(Integer.BYTES);
@@ -89,8 +94,9 @@ public final class DistributedCounter {
         return on(client, path, Format.LONG);
     }
 
-    /** Returns the counter at a path, with a format. Sends no request. */
+    /** Returns the counter at a path, with the given format. Sends no request. */
     public static DistributedCounter on(BatonClient client, String path, Format format) {
+        Objects.requireNonNull(format, "format");
         return new DistributedCounter(client, path, format);
     }
 
@@ -103,109 +109,118 @@ public final class DistributedCounter {
         return updater.path();
     }
 
-    /** Reads the number. The result includes every change that any client has completed before this call. */
-    public long get() throws InterruptedException {
-        return RecipeUtils.await(client(), this::getAsync);
+    /**
+     * Reads the current value, which reflects every update that any client completed before this call. On a read-only
+     * server, the value is only as recent as that server's data. Apache ZooKeeper can return a stale value shortly
+     * after a leader change.
+     */
+    public long get() {
+        return updater.context().awaitRead("get", path(), this::getAsync);
     }
 
-    /** Does the same as {@link #get} and returns a future. */
+    /** Asynchronous version of {@link #get}. */
     @CheckReturnValue
     public CompletableFuture<Long> getAsync() {
-        return updater.callbacks()
-                .unwrappedResult(NodeWatch.readAsync(client(), path()).thenApply(this::decode));
+        return updater.context()
+                .call(() -> NodeWatch.readEvenIfReadOnlyAsync(client(), path()).thenApply(this::decode));
     }
 
     /**
-     * Adds to the number.
+     * Atomically adds to the value.
      *
-     * @return the new number
-     * @throws ArithmeticException if the new number is too large or too small for the format
+     * @return the new value
+     * @throws ArithmeticException if the new value overflows the format
      */
-    public long addAndGet(long delta) throws InterruptedException {
-        return RecipeUtils.await(client(), () -> addAndGetAsync(delta));
+    public long addAndGet(long delta) {
+        return updater.context().awaitWrite("addAndGet", path(), () -> addAndGetAsync(delta));
     }
 
-    /** Does the same as {@link #addAndGet(long)} and returns a future. */
+    /** Asynchronous version of {@link #addAndGet(long)}. */
     @CheckReturnValue
     public CompletableFuture<Long> addAndGetAsync(long delta) {
         return change("add", number -> Math.addExact(number, delta));
     }
 
-    /** Adds one to the number, as {@link #addAndGet} does, and returns the new number. */
-    public long incrementAndGet() throws InterruptedException {
+    /** Atomically increments the value and returns the new value. See {@link #addAndGet}. */
+    public long incrementAndGet() {
         return addAndGet(1);
     }
 
-    /** Does the same as {@link #incrementAndGet} and returns a future. */
+    /** Asynchronous version of {@link #incrementAndGet}. */
     @CheckReturnValue
     public CompletableFuture<Long> incrementAndGetAsync() {
         return addAndGetAsync(1);
     }
 
-    /** Replaces the number, whatever it is. */
-    public void set(long value) throws InterruptedException {
-        RecipeUtils.await(client(), () -> setAsync(value));
+    /** Sets the value unconditionally. */
+    public void set(long value) {
+        updater.context().awaitWrite("set", path(), () -> setAsync(value));
     }
 
-    /** Does the same as {@link #set(long)} and returns a future. */
+    /** Asynchronous version of {@link #set(long)}. */
     @CheckReturnValue
     public CompletableFuture<Void> setAsync(long value) {
         byte[] data = format.encode(value);
-        return updater.callbacks()
-                .unwrappedResult(updater.change(
+        return updater.context()
+                .call(() -> Futures.mapped(
+                        updater.change(
                                 "set",
                                 snapshot -> data,
-                                NodeUpdate.WriteIdentity.REPEATABLE,
-                                client().operationTimeout())
-                        .thenApply(outcome -> null));
+                                NodeUpdate.WriteIdentity.DISTINCT,
+                                client().operationTimeout()),
+                        outcome -> null));
     }
 
     /**
-     * Replaces the number by the result of a function.
+     * Atomically replaces the value with the result of a function.
      *
-     * @param function the client can call it several times, on a separate thread. The call fails with what the function
-     *     throws
-     * @return the new number
+     * @param function may be called several times, on a separate thread. If it throws an exception, the call fails with
+     *     that exception
+     * @return the new value
      */
-    public long updateAndGet(LongUnaryOperator function) throws InterruptedException {
-        return RecipeUtils.await(client(), () -> updateAndGetAsync(function));
+    public long updateAndGet(LongUnaryOperator function) {
+        return updater.context().awaitWrite("updateAndGet", path(), () -> updateAndGetAsync(function));
     }
 
-    /** Does the same as {@link #updateAndGet(LongUnaryOperator)} and returns a future. */
+    /** Asynchronous version of {@link #updateAndGet(LongUnaryOperator)}. */
     @CheckReturnValue
     public CompletableFuture<Long> updateAndGetAsync(LongUnaryOperator function) {
-        return updater.callbacks()
-                .unwrappedResult(updater.changeByUser("update", edit(function), client().operationTimeout())
-                        .thenApply(this::valueAfter));
+        Objects.requireNonNull(function, "function");
+        return updater.context()
+                .call(() -> Futures.mapped(
+                        updater.changeByUser("update", edit(function), client().operationTimeout()), this::valueAfter));
     }
 
     /**
-     * Replaces the number if it is the expected one.
+     * Atomically sets the value if it equals the expected value.
      *
-     * @return whether the number was the expected one
+     * @return whether the value was the expected one
      */
-    public boolean compareAndSet(long expected, long value) throws InterruptedException {
-        return RecipeUtils.await(client(), () -> compareAndSetAsync(expected, value));
+    public boolean compareAndSet(long expected, long value) {
+        return updater.context().awaitWrite("compareAndSet", path(), () -> compareAndSetAsync(expected, value));
     }
 
-    /** Does the same as {@link #compareAndSet(long, long)} and returns a future. */
+    /** Asynchronous version of {@link #compareAndSet(long, long)}. */
     @CheckReturnValue
     public CompletableFuture<Boolean> compareAndSetAsync(long expected, long value) {
         byte[] data = format.encode(value);
-        return updater.callbacks()
-                .unwrappedResult(updater.change(
+        return updater.context()
+                .call(() -> Futures.mapped(
+                        updater.change(
                                 "compareAndSet",
                                 snapshot -> decode(snapshot) == expected ? data : null,
                                 NodeUpdate.WriteIdentity.AMBIGUOUS,
-                                client().operationTimeout())
-                        .thenApply(BatchedNodeUpdater.Outcome::written));
+                                client().operationTimeout()),
+                        BatchedNodeUpdater.Outcome::written));
     }
 
-    private CompletableFuture<Long> change(String verb, LongUnaryOperator function) {
-        return updater.callbacks()
-                .unwrappedResult(updater.change(
-                                verb, edit(function), NodeUpdate.WriteIdentity.AMBIGUOUS, client().operationTimeout())
-                        .thenApply(this::valueAfter));
+    /** Applies a function that runs no user code. */
+    CompletableFuture<Long> change(String verb, LongUnaryOperator function) {
+        return updater.context()
+                .call(() -> Futures.mapped(
+                        updater.change(
+                                verb, edit(function), NodeUpdate.WriteIdentity.AMBIGUOUS, client().operationTimeout()),
+                        this::valueAfter));
     }
 
     private NodeUpdate.Change edit(LongUnaryOperator function) {
@@ -223,8 +238,9 @@ public final class DistributedCounter {
         }
         if (data.length != format.bytes) {
             throw new MalformedValueException(
-                    RecipeUtils.context("count", path(), client()),
-                    "a counter of the format " + format + " has " + format.bytes + " bytes, not " + data.length,
+                    Failures.context("count", path(), client()),
+                    "expected " + format.bytes + " bytes for a counter in format " + format + ", but found "
+                            + data.length,
                     null);
         }
         return format.decode(data);

@@ -2,26 +2,37 @@ package dev.baton.recipes.atomic;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
+import dev.baton.client.CreateOptions;
+import dev.baton.client.Incubating;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.RecipeContext.Timer;
+import dev.baton.client.error.Applied;
+import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.OutcomeUnknownException;
+import dev.baton.client.error.UnimplementedException;
 import dev.baton.client.event.ConnectionState;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.Durations;
+import dev.baton.data.CreateMode;
 import dev.baton.recipes.internal.node.BatchedNodeUpdater;
+import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.NodeCleaner;
 import dev.baton.recipes.internal.node.NodeUpdate;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.node.SerialExecutor;
+import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
+import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the rate of an action for all clients together. Thread-safe. It needs no closing.
+ * A rate limiter shared by all clients that use the same path. It is thread-safe and does not need to be closed.
  *
  * <pre>{@code
  * DistributedRateLimiter mails = DistributedRateLimiter.on(client, "/rates/mails", Rate.perSecond(100));
@@ -29,43 +40,45 @@ import org.jspecify.annotations.Nullable;
  * send(mail);
  * }</pre>
  *
- * <p>Each process takes a batch of permits with one write and gives them to its callers. Unused permits expire after a
- * period.
+ * <p>Each process reserves a batch of permits with one write and hands them out to its callers. Unused permits expire
+ * after one period.
  *
  * <ul>
- *   <li><b>Guarantee:</b> in any span of time, all processes together take at most {@code rate * time + burst} permits
- *       from the ensemble. A process can give out one batch late.
- *   <li><b>Clocks:</b> the limiter uses the leader's clock, which it learns from the times of writes, and the monotonic
- *       clock of the process. The time of day of the process has no effect. If the leader's clock jumps, or another
- *       leader has a different clock, each process can once take one burst more, and no caller waits longer.
- *   <li><b>The connection breaks:</b> the process gives out the rest of its batch. Further calls wait for the
- *       connection. A batch whose reply is lost is not used.
- *   <li><b>The client is closed:</b> calls fail with {@link dev.baton.client.error.ClientClosedException} when the
+ *   <li><b>Guarantee:</b> in any time span, all processes together reserve at most {@code rate * time + burst} permits
+ *       from the ensemble. Each process can hand out one batch later than it was reserved.
+ *   <li><b>Clocks:</b> the limiter uses the leader's clock, which it estimates from the timestamps of writes, and the
+ *       process's monotonic clock. The local wall clock has no effect. If the leader's clock jumps, or a new leader has
+ *       a different clock, each process can take one extra burst, once, and no caller waits longer.
+ *   <li><b>If the connection is lost</b>, the process hands out the rest of its batch, and further calls wait for the
+ *       reconnection. A batch whose reply is lost is discarded.
+ *   <li><b>If the client is closed</b>, calls fail with {@link dev.baton.client.error.ClientClosedException} once the
  *       batch is used up.
+ *   <li><b>If the limiter is idle</b> until a full burst is available again, the client that wrote last deletes the
+ *       znode a few seconds later, provided that a limiter created it. If that client exits first, the server removes
+ *       the znode if it supports TTL nodes.
  * </ul>
  */
+@Incubating
 public final class DistributedRateLimiter {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
-    /** The time that a connected ensemble has to reply to a call with a shorter timeout. */
+    /** The minimum time that a connected client waits for a reply, even if the call's timeout is shorter. */
     private static final long REPLY_MICROS_MIN = 1_000_000;
 
+    private final RecipeContext context;
     private final BatchedNodeUpdater updater;
     private final Rate rate;
     private final LeaderClock clock = new LeaderClock(() -> TimeUnit.NANOSECONDS.toMicros(System.nanoTime()));
     private final Gcra gcra;
 
-    private final SerialExecutor serial = new SerialExecutor();
-
-    // only tasks of serial use these
     private final Deque<Waiter> waiters = new ArrayDeque<>();
     private long permits;
     private long validFromMicros;
     private long validUntilMicros;
     private boolean requesting;
-    private @Nullable ScheduledFuture<?> timer;
+    private Timer timer = Timer.NONE;
 
-    /** A call that waits for a permit. All times are of the monotonic clock. */
+    /** A call that is waiting for a permit. All times are from the monotonic clock. */
     private record Waiter(long sinceMicros, long deadlineMicros, CompletableFuture<Void> result) {
         long endMicros(boolean connected) {
             return connected ? Math.max(deadlineMicros, sinceMicros + REPLY_MICROS_MIN) : deadlineMicros;
@@ -73,28 +86,28 @@ public final class DistributedRateLimiter {
     }
 
     /** A rate limit. Immutable. All clients of a path must use the same rate. */
+    @Incubating
     public static final class Rate {
         private final int permits;
         private final Duration period;
 
         private Rate(int permits, Duration period) {
-            RecipeUtils.positive(period);
-            if (permits < 1) {
-                throw new IllegalArgumentException("permits is " + permits + "; it must be positive");
-            }
+            Arguments.between("period", period, Duration.ofMillis(1), Duration.ofDays(10_000));
+            Arguments.atLeast("permits", permits, 1);
             this.permits = permits;
             this.period = period;
         }
 
         /**
-         * Returns a rate of so many permits for each period. Clients can take as many at once after an idle time: the
-         * burst. A process takes a tenth of them with one write: a batch.
+         * Returns a rate of the given number of permits per period. This number is also the burst size, which is how
+         * many permits clients can take at once after being idle. A process reserves a tenth of them per write, as one
+         * batch.
          */
         public static Rate of(int permits, Duration period) {
             return new Rate(permits, period);
         }
 
-        /** Returns a rate of so many permits for each second, see {@link #of}. */
+        /** Returns a rate of the given number of permits per second. See {@link #of}. */
         public static Rate perSecond(int permits) {
             return of(permits, Duration.ofSeconds(1));
         }
@@ -117,11 +130,12 @@ public final class DistributedRateLimiter {
 
         @Override
         public String toString() {
-            return permits + " in " + period;
+            return permits + " per " + Durations.format(period);
         }
     }
 
     private DistributedRateLimiter(BatchedNodeUpdater updater, Rate rate) {
+        this.context = updater.context();
         this.updater = updater;
         this.rate = rate;
         this.gcra = new Gcra(rate, clock);
@@ -129,32 +143,42 @@ public final class DistributedRateLimiter {
 
     /** Returns the limiter at a path. Sends no request. */
     public static DistributedRateLimiter on(BatonClient client, String path, Rate rate) {
+        Objects.requireNonNull(rate, "rate");
         return new DistributedRateLimiter(new BatchedNodeUpdater(client, path), rate);
     }
 
     /**
-     * Takes a permit, as soon as there is one.
+     * Acquires a permit, waiting if necessary.
      *
-     * @param timeout the longest wait for a permit; zero to take only a permit that is free now. A connected client
-     *     waits for a reply of the ensemble for up to one second, even if the timeout is shorter
-     * @throws RateExceededException at once, if no permit becomes free before the timeout
+     * @param timeout the maximum time to wait for a permit; zero to take one only if it is available now. A connected
+     *     client waits up to one second for the ensemble's reply, even if the timeout is shorter
+     * @throws RateExceededException immediately, if no permit will become available before the timeout
      * @throws DeadlineExceededException if the ensemble did not reply in time
      */
     public void acquire(Duration timeout) throws InterruptedException {
-        RecipeUtils.await(updater.client(), () -> acquireAsync(timeout));
+        context.await(() -> acquireAsync(timeout));
     }
 
-    /** Does the same as {@link #acquire} and returns a future. */
+    /** Asynchronous version of {@link #acquire}. */
     @CheckReturnValue
     public CompletableFuture<Void> acquireAsync(Duration timeout) {
+        Arguments.notNegative("timeout", timeout);
         CompletableFuture<Void> result = new CompletableFuture<>();
         long since = clock.monotonicMicros();
-        long deadline = since + TimeUnit.NANOSECONDS.toMicros(RecipeTimer.boundedNanos(timeout));
-        serial.execute(() -> {
+        long deadline = since + TimeUnit.NANOSECONDS.toMicros(RecipeContext.nanos(timeout));
+        result.whenComplete((done, error) -> {
+            if (result.isCancelled()) {
+                context.execute(() -> {
+                    waiters.removeIf(waiter -> waiter.result() == result);
+                    serve();
+                });
+            }
+        });
+        return context.call(() -> {
             waiters.add(new Waiter(since, deadline, result));
             serve();
+            return result;
         });
-        return updater.callbacks().result(result);
     }
 
     private void serve() {
@@ -170,26 +194,26 @@ public final class DistributedRateLimiter {
         }
     }
 
-    /** Ends the calls whose timeout has passed, and sets a timer for the next one. */
+    /** Fails the calls that have timed out, and sets a timer for the next deadline. */
     private void endExpired() {
-        RecipeUtils.cancel(timer);
-        timer = null;
+        timer.cancel();
+
         boolean connected = updater.client().state() == ConnectionState.CONNECTED;
         long now = clock.monotonicMicros();
         waiters.removeIf(waiter -> {
             boolean expired = waiter.endMicros(connected) <= now;
             if (expired) {
                 waiter.result()
-                        .completeExceptionally(RecipeUtils.deadlineExceeded(
-                                RecipeUtils.context("acquire", updater.path(), updater.client()), updater.client()));
+                        .completeExceptionally(Failures.deadlineExceeded(
+                                Failures.context("acquire", updater.path(), updater.client()), updater.client()));
             }
             return expired;
         });
         waiters.stream()
                 .mapToLong(waiter -> waiter.endMicros(connected))
                 .min()
-                .ifPresent(next -> timer = RecipeTimer.afterNanos(
-                        TimeUnit.MICROSECONDS.toNanos(next - now), () -> serial.execute(this::serve)));
+                .ifPresent(
+                        next -> timer = context.scheduleNanos(TimeUnit.MICROSECONDS.toNanos(next - now), this::serve));
     }
 
     private void grant(Waiter waiter) {
@@ -200,36 +224,101 @@ public final class DistributedRateLimiter {
             return;
         }
         permits--;
-        if (waitMicros == 0) {
-            waiter.result().complete(null);
-        } else {
-            var unused = RecipeTimer.afterNanos(
-                    TimeUnit.MICROSECONDS.toNanos(waitMicros),
-                    () -> waiter.result().complete(null));
+        if (waitMicros > 0) {
+            grantLater(waiter.result(), waitMicros);
+        } else if (!waiter.result().complete(null)) {
+            permits++;
         }
+    }
+
+    /** Completes a call when its permit becomes valid, unless it is cancelled or the client is closed first. */
+    private void grantLater(CompletableFuture<Void> result, long waitMicros) {
+        BatonClient client = updater.client();
+        long batch = validFromMicros;
+        var due = context.scheduleNanos(TimeUnit.MICROSECONDS.toNanos(waitMicros), () -> result.complete(null));
+        Runnable failIfClosed = () -> {
+            if (client.state().isFinal()) {
+                result.completeExceptionally(
+                        new ClientClosedException(Failures.context("acquire", updater.path(), client), Applied.NO));
+            }
+        };
+        var states = context.addStateListener(change -> failIfClosed.run());
+        failIfClosed.run();
+        result.whenComplete((done, error) -> {
+            due.cancel();
+            states.close();
+            if (result.isCancelled()) {
+                context.execute(() -> {
+                    // Reuse the cancelled call's permit only within the same batch. Adding it to a later batch would
+                    // exceed the burst.
+                    if (validFromMicros == batch && !requesting) {
+                        permits++;
+                        serve();
+                    }
+                });
+            }
+        });
     }
 
     private void fail(long waitMicros, Waiter waiter) {
         waiter.result()
                 .completeExceptionally(new RateExceededException(
-                        RecipeUtils.context("acquire", updater.path(), updater.client()),
+                        Failures.context("acquire", updater.path(), updater.client()),
                         Duration.ofNanos(waitMicros * 1_000)));
     }
 
-    /** Takes the next batch from the ensemble, unless it would come too late for all waiting calls. */
+    /** Reserves the next batch from the ensemble, unless it would come too late for all waiting calls. */
     private void requestBatch() {
         requesting = true;
         long[] from = new long[1];
         long begun = clock.monotonicMicros();
         boolean learning = !clock.isKnown();
         long latest = waiters.stream().mapToLong(Waiter::deadlineMicros).max().orElse(begun);
-        updater.change(
-                        "acquire",
-                        snapshot -> learning ? snapshot.bytes() : advance(snapshot, latest, from),
-                        NodeUpdate.WriteIdentity.REPEATABLE,
-                        REQUEST_TIMEOUT)
-                .whenComplete((outcome, error) -> serial.execute(
+        NodeUpdate.Change take = new NodeUpdate.Change() {
+            @Override
+            public byte @Nullable [] apply(NodeSnapshot snapshot) {
+                return learning ? gcra.unchanged(snapshot) : advance(snapshot, latest, from);
+            }
+
+            @Override
+            public boolean noOpHoldsForLaterStates() {
+                return true; // a newer state can only have fewer permits left, so a rejection needs no write
+            }
+
+            @Override
+            public Duration timeToLive() {
+                return gcra.timeToLive();
+            }
+        };
+        updater.change("acquire", take, NodeUpdate.WriteIdentity.REPEATABLE, REQUEST_TIMEOUT)
+                .thenCompose(outcome -> learning ? CompletableFuture.completedFuture(outcome) : outlastTtl(outcome))
+                .whenComplete((outcome, error) -> context.execute(
                         () -> batchReceived(outcome, error, new BatchRequest(learning, latest, begun, from[0]))));
+    }
+
+    /**
+     * Keeps the znode alive for a batch that is reserved beyond its TTL, which happens after a long wait or a change of
+     * rate. A TTL cannot be changed, but the server does not remove a znode that has a child.
+     */
+    private CompletableFuture<BatchedNodeUpdater.Outcome> outlastTtl(BatchedNodeUpdater.Outcome outcome) {
+        Duration ttl = Gcra.timeToLiveOf(outcome.node());
+        Duration needed = Gcra.cappedTimeToLive(gcra.timeUntilExpiry(outcome.node()));
+        if (!outcome.written() || ttl == null || needed.compareTo(ttl) <= 0) {
+            return CompletableFuture.completedFuture(outcome);
+        }
+        CreateOptions options =
+                CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL_WITH_TTL).withTtl(needed);
+        return Requests.retry(
+                        updater.client(),
+                        REQUEST_TIMEOUT,
+                        () -> updater.client().createAsync(ZnodePath.child(updater.path(), "reserved-"), null, options))
+                .handle((created, error) -> {
+                    if (error != null) {
+                        // Ignore a server without TTL support: the limiter's znode then has no TTL and cannot expire.
+                        Failures.ignoring(UnimplementedException.class, error);
+                    }
+                    return outcome;
+                });
     }
 
     /** The state of the limiter when it requested a batch. */
@@ -253,9 +342,15 @@ public final class DistributedRateLimiter {
         }
         if (outcome.written()) {
             clock.learn(request.begunMicros(), outcome.node().mtimeMillis());
+            deleteOnExpiry(outcome.node());
         }
         if (!request.learning() && outcome.written()) {
-            addBatch(request.fromMicros());
+            // If the znode expired and was recreated between the read and the write, this write has overwritten the
+            // record of another client's batch, and must not grant a second one.
+            if (!outcome.before().exists()
+                    || outcome.before().czxid() == outcome.node().czxid()) {
+                addBatch(request.fromMicros());
+            }
         } else if (!request.learning()) {
             long wait = Math.max(0, request.fromMicros() - clock.monotonicMicros());
             waiters.removeIf(waiter -> {
@@ -269,7 +364,18 @@ public final class DistributedRateLimiter {
         serve();
     }
 
-    /** Calls that have time left continue to wait if the failure is temporary. */
+    /**
+     * Deletes the znode on expiry unless a client writes it again, because Apache ZooKeeper disables TTLs by default.
+     */
+    private void deleteOnExpiry(NodeSnapshot node) {
+        if (Gcra.timeToLiveOf(node) != null) {
+            long leftNanos = RecipeContext.nanos(gcra.timeUntilExpiry(node));
+            NodeCleaner.of(context)
+                    .deleteLater(context.serverPath(updater.path()), NodeCleaner.Fingerprint.of(node), leftNanos);
+        }
+    }
+
+    /** Handles a failed request. If the failure is transient, calls that have time left keep waiting. */
     private void failed(Throwable cause) {
         if (!(cause instanceof DeadlineExceededException) && !(cause instanceof OutcomeUnknownException)) {
             waiters.forEach(waiter -> waiter.result().completeExceptionally(cause));

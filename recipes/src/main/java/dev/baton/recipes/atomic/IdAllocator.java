@@ -2,18 +2,21 @@ package dev.baton.recipes.atomic;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.OutcomeUnknownException;
-import dev.baton.client.internal.ClientHooks;
-import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.node.SerialExecutor;
+import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.SafeLogger;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
- * Gives out numbers that are unique among all clients. It reserves them in blocks, so that most calls send no request.
+ * Generates numeric ids that are unique across all clients. Ids are reserved in blocks, so most calls send no request.
  * Thread-safe.
  *
  * <pre>{@code
@@ -21,32 +24,57 @@ import org.jspecify.annotations.Nullable;
  * long id = ids.next();
  * }</pre>
  *
- * <p><b>Guarantee:</b> no two calls of any clients get the same number. The numbers of one object increase. Among all
- * clients they are only roughly in order. Some are never used: the rest of a block when its process ends, and a whole
- * block when the reply to its reservation is lost. The allocator reserves the next block in the background when a
- * quarter of the present one is left.
+ * <p><b>Guarantee:</b> no two calls get the same id, on any client. The ids from one instance are increasing, but
+ * across clients they are only roughly ordered. There can be gaps: the rest of a block is lost when its process exits,
+ * and a whole block when the reply to its reservation is lost. The allocator reserves the next block in the background
+ * when a quarter of the current one is left.
  *
- * <p>The znode is that of a {@link DistributedCounter}: the number of ids that clients have reserved.
+ * <p>The znode is a {@link DistributedCounter} that holds the number of ids reserved so far. If it is deleted or
+ * restored from a backup, different clients can get duplicate ids. An allocator that detects this logs a warning and
+ * continues after its own highest id.
  */
 public final class IdAllocator {
+    private static final Logger LOG = SafeLogger.of(IdAllocator.class);
     private static final int BLOCK_SIZE_DEFAULT = 1_000;
     private static final int LOW_DIVISOR = 4;
 
     private final DistributedCounter counter;
-    private final Callbacks callbacks;
+    private final RecipeContext context;
     private final int blockSize;
-    private final SerialExecutor serial = new SerialExecutor();
 
-    // only tasks of serial use these
     private final Deque<CompletableFuture<Long>> waiting = new ArrayDeque<>();
-    private long last;
-    private long end;
+
+    /**
+     * The current block. Callers take ids from it on their own thread, which is far cheaper than going through the
+     * event loop.
+     */
+    private volatile Block block = new Block(0, 0);
+
+    /** The number of calls queued on the event loop. Later calls must not overtake them. */
+    private final AtomicInteger queued = new AtomicInteger();
+
     private @Nullable Long nextBlockEnd;
     private boolean reserving;
 
+    /** The ids after {@code start}, up to and including {@code end}. */
+    private record Block(AtomicLong last, long end) {
+        Block(long start, long end) {
+            this(new AtomicLong(start), end);
+        }
+
+        OptionalLong take() {
+            long before = last.getAndUpdate(id -> id < end ? id + 1 : id);
+            return before < end ? OptionalLong.of(before + 1) : OptionalLong.empty();
+        }
+
+        long remaining() {
+            return end - last.get();
+        }
+    }
+
     private IdAllocator(BatonClient client, String path, int blockSize) {
-        this.counter = DistributedCounter.on(ClientHooks.onEventLoop(client), path);
-        this.callbacks = Callbacks.of(client);
+        this.counter = DistributedCounter.on(RecipeContext.of(client).client(), path);
+        this.context = RecipeContext.of(client);
         this.blockSize = blockSize;
     }
 
@@ -61,40 +89,57 @@ public final class IdAllocator {
      * @param blockSize the number of ids in a block, at least 1. Clients can use different sizes for the same path
      */
     public static IdAllocator on(BatonClient client, String path, int blockSize) {
-        if (blockSize < 1) {
-            throw new IllegalArgumentException("blockSize is " + blockSize + "; it must be at least 1");
-        }
+        Arguments.atLeast("blockSize", blockSize, 1);
         return new IdAllocator(client, path, blockSize);
     }
 
     /**
-     * Returns the next id; the first one is 1. If it has to reserve a block, it waits for
-     * {@link BatonClient#operationTimeout()} at most, and then fails as {@link DistributedCounter#addAndGet} does.
-     * After an unknown outcome it reserves another block.
+     * Returns the next id, starting at 1. If a block has to be reserved first, the call waits at most
+     * {@link BatonClient#operationTimeout()} and then fails like {@link DistributedCounter#addAndGet}. If the outcome
+     * of a reservation is unknown, it reserves another block.
      */
-    public long next() throws InterruptedException {
-        return RecipeUtils.await(counter.client(), this::nextAsync);
+    public long next() {
+        return context.awaitRead("next id", counter.path(), this::nextAsync);
     }
 
-    /** Does the same as {@link #next} and returns a future. */
+    /** Asynchronous version of {@link #next}. */
     @CheckReturnValue
     public CompletableFuture<Long> nextAsync() {
-        CompletableFuture<Long> result = new CompletableFuture<>();
-        serial.execute(() -> {
+        Block current = block;
+        OptionalLong id = queued.get() == 0 ? current.take() : OptionalLong.empty();
+        if (id.isPresent()) {
+            if (current.end() - id.getAsLong() == blockSize / LOW_DIVISOR) {
+                // The block is running low, so have serve() reserve the next one in the background.
+                context.execute(this::serve);
+            }
+            return CompletableFuture.completedFuture(id.getAsLong());
+        }
+        queued.incrementAndGet();
+        return context.call(() -> {
+            CompletableFuture<Long> result = new CompletableFuture<>();
             waiting.add(result);
-            serve();
+            context.execute(this::serve);
+            return result;
         });
-        return callbacks.result(result);
     }
 
     private void serve() {
-        while (!waiting.isEmpty() && (last < end || beginNextBlock())) {
-            waiting.remove().complete(++last);
+        while (!waiting.isEmpty() && (block.remaining() > 0 || beginNextBlock())) {
+            if (waiting.element().isDone()) { // a cancelled call leaves its id to the next one
+                dequeue();
+            } else {
+                block.take().ifPresent(id -> dequeue().complete(id));
+            }
         }
-        boolean low = end - last <= blockSize / LOW_DIVISOR;
+        boolean low = block.remaining() <= blockSize / LOW_DIVISOR;
         if (!reserving && nextBlockEnd == null && (low || !waiting.isEmpty())) {
             reserve();
         }
+    }
+
+    private CompletableFuture<Long> dequeue() {
+        queued.decrementAndGet();
+        return waiting.remove();
     }
 
     private boolean beginNextBlock() {
@@ -102,16 +147,16 @@ public final class IdAllocator {
         if (next == null) {
             return false;
         }
-        last = next - blockSize;
-        end = next;
+        block = new Block(next - blockSize, next);
         nextBlockEnd = null;
         return true;
     }
 
     private void reserve() {
         reserving = true;
-        counter.addAndGetAsync(blockSize)
-                .whenComplete((blockEnd, error) -> serial.execute(() -> {
+        long reserved = block.end();
+        counter.change("add", number -> Math.addExact(atLeast(reserved, number), blockSize))
+                .whenComplete((blockEnd, error) -> context.execute(() -> {
                     reserving = false;
                     if (error == null) {
                         nextBlockEnd = blockEnd;
@@ -124,9 +169,26 @@ public final class IdAllocator {
                 }));
     }
 
+    /**
+     * Skips the ids that this allocator has already reserved, which would be repeated if the counter went backwards.
+     */
+    private long atLeast(long reserved, long number) {
+        if (reserved == 0 || number >= reserved) {
+            return number;
+        }
+        LOG.warn(
+                "the counter of an id allocator went backwards because it was deleted, overwritten or restored,"
+                        + " so other clients may allocate duplicate ids. Set it above all ids in use path={} counter={}"
+                        + " reserved={}",
+                counter.path(),
+                number,
+                reserved);
+        return reserved;
+    }
+
     private void failAll(Throwable error) {
         while (!waiting.isEmpty()) {
-            waiting.remove().completeExceptionally(error);
+            dequeue().completeExceptionally(error);
         }
     }
 

@@ -4,15 +4,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Estimates the leader's time of day. It learns from the times that the leader gives to writes, and uses this machine's
- * monotonic clock in between. The time of day of this machine has no effect. Thread-safe.
+ * Estimates the leader's wall-clock time from the timestamps that the leader assigns to writes, and extrapolates with
+ * the local monotonic clock in between. The local wall clock has no effect. Confined to the event loop.
  */
 final class LeaderClock {
     private static final long MTIME_MICROS = 1_000;
 
     private final LongSupplier monotonicMicros;
 
-    // guarded by this
     private boolean known;
     private long offsetMicros;
 
@@ -25,24 +24,25 @@ final class LeaderClock {
         return monotonicMicros.getAsLong();
     }
 
-    /** Returns whether the clock has learned a time. */
-    synchronized boolean isKnown() {
+    /** Returns whether there is an estimate yet. */
+    boolean isKnown() {
         return known;
     }
 
     /** Returns the leader's time, in microseconds since the epoch. */
-    synchronized long micros() {
+    long micros() {
         return monotonicMicros.getAsLong() + offsetMicros;
     }
 
     /**
-     * Learns from a write whose reply has arrived now. The estimate changes only as far as the leader's time
-     * contradicts it. So a slow write does no harm, and the clock follows at once if a person sets the leader's clock.
+     * Updates the estimate from a write whose reply has just arrived. The estimate moves only as far as the leader's
+     * timestamp contradicts it, so a slow write does no harm, yet the estimate follows immediately if someone sets the
+     * leader's clock.
      *
      * @param begunMicros the monotonic time at which the client sent the write
-     * @param mtimeMillis the time that the leader gave to the write
+     * @param mtimeMillis the timestamp that the leader assigned to the write
      */
-    synchronized void learn(long begunMicros, long mtimeMillis) {
+    void learn(long begunMicros, long mtimeMillis) {
         long mtime = TimeUnit.MILLISECONDS.toMicros(mtimeMillis);
         long least = mtime - monotonicMicros.getAsLong();
         long most = mtime + MTIME_MICROS - begunMicros;
@@ -50,8 +50,8 @@ final class LeaderClock {
         known = true;
     }
 
-    /** Learns that a leader has given this time to a write of any client, so that it cannot be earlier now. */
-    synchronized void atLeast(long mtimeMillis) {
+    /** Records the timestamp of any client's write as a lower bound for the leader's current time. */
+    void atLeast(long mtimeMillis) {
         if (known) {
             offsetMicros =
                     Math.max(offsetMicros, TimeUnit.MILLISECONDS.toMicros(mtimeMillis) - monotonicMicros.getAsLong());

@@ -1,12 +1,15 @@
 package dev.baton.recipes.atomic;
 
+import dev.baton.client.Incubating;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.RecipeException;
+import dev.baton.client.internal.Durations;
 import java.io.Serial;
 import java.time.Duration;
 
-/** No permit becomes free before the timeout. The call has taken no permit. */
+/** Thrown when no permit will become available before the timeout. The call has not consumed a permit. */
+@Incubating
 public final class RateExceededException extends RecipeException {
     @Serial
     private static final long serialVersionUID = 1L;
@@ -14,11 +17,15 @@ public final class RateExceededException extends RecipeException {
     private final Duration retryAfter;
 
     RateExceededException(ErrorContext context, Duration retryAfter) {
-        super("the rate limit is reached; a permit becomes free in " + retryAfter, context, Applied.NO, null);
+        super(
+                "rate limit exceeded; the next permit is available in " + Durations.format(retryAfter),
+                context,
+                Applied.NO,
+                null);
         this.retryAfter = retryAfter;
     }
 
-    /** Returns the time after which a permit can be free, from the failure on. */
+    /** Returns how long after the failure a permit may become available. */
     public Duration retryAfter() {
         return retryAfter;
     }

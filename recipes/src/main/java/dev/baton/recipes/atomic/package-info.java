@@ -1,17 +1,17 @@
 /**
- * Recipes that count: {@link dev.baton.recipes.atomic.DistributedCounter},
+ * Counters and related recipes: {@link dev.baton.recipes.atomic.DistributedCounter},
  * {@link dev.baton.recipes.atomic.IdAllocator}, {@link dev.baton.recipes.atomic.DistributedRateLimiter}, and
- * {@link dev.baton.recipes.atomic.IdempotentExecutor}, which runs a task once.
+ * {@link dev.baton.recipes.atomic.IdempotentExecutor}, which runs a task once per key.
  *
  * <pre>{@code
  * DistributedCounter orders = DistributedCounter.on(client, "/counters/orders");
- * long number = orders.add(1);
+ * long number = orders.incrementAndGet();
  * }</pre>
  *
- * <p>A change writes the znode only if its version is the one that the client has read. If other clients were faster,
- * the client repeats the change after a pause. If the connection breaks before the reply, the version and the data show
- * in most cases whether the ensemble made the change. Otherwise the call fails with
- * {@link dev.baton.client.error.OutcomeUnknownException}. The client never risks to count twice.
+ * <p>Updates use optimistic locking: the znode is written only if its version is still the one that the client read,
+ * and on a conflict the client backs off and retries. If the connection is lost before the reply arrives, the version
+ * and data usually reveal whether the update was applied. If they do not, the call fails with
+ * {@link dev.baton.client.error.OutcomeUnknownException}. The client never risks counting twice.
  */
 @NullMarked
 package dev.baton.recipes.atomic;

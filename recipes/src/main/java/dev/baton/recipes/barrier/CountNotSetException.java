@@ -5,7 +5,7 @@ import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.RecipeException;
 import java.io.Serial;
 
-/** A client counted a latch down, or read its count, but no client has set a count yet. Nothing was changed. */
+/** Thrown when a latch is counted down or read before any client has set its count. Nothing was changed. */
 public final class CountNotSetException extends RecipeException {
     @Serial
     private static final long serialVersionUID = 1L;

@@ -2,10 +2,12 @@ package dev.baton.recipes.barrier;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
+import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.Futures;
 import dev.baton.recipes.internal.node.BatchedNodeUpdater;
+import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.node.NodeWatch;
-import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.node.MalformedValueException;
 import java.nio.ByteBuffer;
@@ -14,7 +16,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A latch that opens when clients have counted it down to zero. Thread-safe. It needs no closing.
+ * A latch that opens when clients have counted it down to zero. It is thread-safe and does not need to be closed.
  *
  * <pre>{@code
  * DistributedCountDownLatch loaded = DistributedCountDownLatch.on(client, "/latches/loaded", 3);
@@ -24,22 +26,22 @@ import java.util.concurrent.CompletableFuture;
  *
  * <ul>
  *   <li><b>Guarantee:</b> {@code await} returns true only after the ensemble has confirmed a count of zero. A latch
- *       with neither a stored nor an initial count is closed, and clients cannot count it down:
+ *       with neither a stored nor an initial count stays shut, and counting it down fails with
  *       {@link CountNotSetException}.
- *   <li><b>The connection breaks, or the session is lost:</b> {@code await} continues after the reconnection. The count
+ *   <li><b>If the connection is lost or the session expires</b>, {@code await} continues after reconnecting. The count
  *       is persistent.
- *   <li><b>The reply is lost:</b> as for a {@link dev.baton.recipes.atomic.DistributedCounter}. A call never counts
- *       twice.
- *   <li><b>The client is closed:</b> calls fail with {@link dev.baton.client.error.ClientClosedException}.
+ *   <li><b>If a reply is lost</b>, the latch behaves like a {@link dev.baton.recipes.atomic.DistributedCounter}. A call
+ *       never counts twice.
+ *   <li><b>If the client is closed</b>, calls fail with {@link dev.baton.client.error.ClientClosedException}.
  * </ul>
  *
- * <p>The data of the znode are the count in eight bytes, big-endian, as in a {@code DistributedCounter}. Each change
- * ends after the {@linkplain BatonClient#withTimeout timeout of the client}.
+ * <p>The znode stores the count as eight big-endian bytes, like a {@code DistributedCounter}. Each update is limited by
+ * the {@linkplain BatonClient#withTimeout client's timeout}.
  */
 public final class DistributedCountDownLatch {
     private final BatchedNodeUpdater updater;
 
-    /** The count while the znode has none. */
+    /** The count to assume while none is stored in the znode. */
     private final OptionalLong initialCount;
 
     private DistributedCountDownLatch(BatonClient client, String path, OptionalLong initialCount) {
@@ -55,40 +57,33 @@ public final class DistributedCountDownLatch {
     /**
      * Returns the latch at a path, with an initial count. Sends no request.
      *
-     * @param count the count until a client counts down or calls {@link #setCount}. All clients must use the same
-     *     number
+     * @param count the count until a client counts down or calls {@link #setCount}. All clients must use the same value
      */
     public static DistributedCountDownLatch on(BatonClient client, String path, long count) {
-        return new DistributedCountDownLatch(client, path, OptionalLong.of(checked(count)));
-    }
-
-    private static long checked(long count) {
-        if (count < 0) {
-            throw new IllegalArgumentException("count is " + count + "; it must not be negative");
-        }
-        return count;
+        return new DistributedCountDownLatch(client, path, OptionalLong.of(Arguments.atLeast("count", count, 0)));
     }
 
     private BatonClient client() {
         return updater.client();
     }
 
-    /** Sets the count, whatever it is. */
-    public void setCount(long count) throws InterruptedException {
-        RecipeUtils.await(client(), () -> setCountAsync(count));
+    /** Sets the count unconditionally. */
+    public void setCount(long count) {
+        updater.context().awaitWrite("setCount", updater.path(), () -> setCountAsync(count));
     }
 
-    /** Does the same as {@link #setCount(long)} and returns a future. */
+    /** Asynchronous version of {@link #setCount(long)}. */
     @CheckReturnValue
     public CompletableFuture<Void> setCountAsync(long count) {
-        byte[] data = encode(checked(count));
-        return updater.callbacks()
-                .unwrappedResult(updater.change(
+        byte[] data = encode(Arguments.atLeast("count", count, 0));
+        return updater.context()
+                .call(() -> Futures.mapped(
+                        updater.change(
                                 "set count",
                                 snapshot -> data,
-                                NodeUpdate.WriteIdentity.REPEATABLE,
-                                client().operationTimeout())
-                        .thenApply(outcome -> null));
+                                NodeUpdate.WriteIdentity.DISTINCT,
+                                client().operationTimeout()),
+                        outcome -> null));
     }
 
     /**
@@ -97,34 +92,33 @@ public final class DistributedCountDownLatch {
      * @return the new count
      * @throws CountNotSetException if no client has set a count
      */
-    public long countDown() throws InterruptedException {
-        return RecipeUtils.await(client(), () -> countDownAsync());
+    public long countDown() {
+        return updater.context().awaitWrite("countDown", updater.path(), () -> countDownAsync());
     }
 
-    /** Does the same as {@link #countDown()} and returns a future. */
+    /** Asynchronous version of {@link #countDown()}. */
     @CheckReturnValue
     public CompletableFuture<Long> countDownAsync() {
         return countDownAsync(1);
     }
 
-    /** Counts down by a number. Otherwise as {@link #countDown()}. */
-    public long countDown(long number) throws InterruptedException {
-        return RecipeUtils.await(client(), () -> countDownAsync(number));
+    /** Like {@link #countDown()}, but counts down by the given amount. */
+    public long countDown(long number) {
+        return updater.context().awaitWrite("countDown", updater.path(), () -> countDownAsync(number));
     }
 
-    /** Does the same as {@link #countDown(long)} and returns a future. */
+    /** Asynchronous version of {@link #countDown(long)}. */
     @CheckReturnValue
     public CompletableFuture<Long> countDownAsync(long number) {
-        if (number < 1) {
-            throw new IllegalArgumentException("number is " + number + "; it must be positive");
-        }
-        return updater.callbacks()
-                .unwrappedResult(updater.change(
+        Arguments.atLeast("number", number, 1);
+        return updater.context()
+                .call(() -> Futures.mapped(
+                        updater.change(
                                 "count down",
                                 snapshot -> countedDown(snapshot, number),
                                 NodeUpdate.WriteIdentity.AMBIGUOUS,
-                                client().operationTimeout())
-                        .thenApply(outcome -> ByteBuffer.wrap(outcome.after()).getLong()));
+                                client().operationTimeout()),
+                        outcome -> ByteBuffer.wrap(outcome.after()).getLong()));
     }
 
     private byte[] countedDown(NodeSnapshot snapshot, long number) {
@@ -135,12 +129,12 @@ public final class DistributedCountDownLatch {
         byte[] data = snapshot.bytes();
         if (data.length == 0) {
             return initialCount.orElseThrow(
-                    () -> new CountNotSetException(RecipeUtils.context(operation, updater.path(), client())));
+                    () -> new CountNotSetException(Failures.context(operation, updater.path(), client())));
         }
         if (data.length != Long.BYTES) {
             throw new MalformedValueException(
-                    RecipeUtils.context(operation, updater.path(), client()),
-                    "a latch has " + Long.BYTES + " bytes, not " + data.length,
+                    Failures.context(operation, updater.path(), client()),
+                    "expected " + Long.BYTES + " bytes for a latch, but found " + data.length,
                     null);
         }
         return ByteBuffer.wrap(data).getLong();
@@ -149,36 +143,35 @@ public final class DistributedCountDownLatch {
     /**
      * Reads the count.
      *
-     * @throws CountNotSetException if no client has set a count; such a latch is closed
+     * @throws CountNotSetException if no client has set a count; such a latch blocks its waiters
      */
-    public long getCount() throws InterruptedException {
-        return RecipeUtils.await(client(), this::getCountAsync);
+    public long getCount() {
+        return updater.context().awaitRead("getCount", updater.path(), this::getCountAsync);
     }
 
-    /** Does the same as {@link #getCount} and returns a future. */
+    /** Asynchronous version of {@link #getCount}. */
     @CheckReturnValue
     public CompletableFuture<Long> getCountAsync() {
-        return updater.callbacks()
-                .unwrappedResult(NodeWatch.readAsync(client(), updater.path())
+        return updater.context()
+                .call(() -> NodeWatch.readEvenIfReadOnlyAsync(client(), updater.path())
                         .thenApply(snapshot -> countOf(snapshot, "get the count")));
     }
 
     /**
      * Waits until the count is zero.
      *
-     * @return false if the count is not zero after the timeout
+     * @return false if the count has not reached zero when the timeout expires
      */
     @CheckReturnValue
     public boolean await(Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(client(), () -> awaitAsync(timeout));
+        return updater.context().await(() -> awaitAsync(timeout));
     }
 
-    /** Does the same as {@link #await} and returns a future. */
+    /** Asynchronous version of {@link #await}. */
     @CheckReturnValue
     public CompletableFuture<Boolean> awaitAsync(Duration timeout) {
-        RecipeUtils.positive(timeout);
-        var zero = NodeWatch.awaitAsync(client(), updater.path(), this::isOpen, true);
-        return updater.callbacks().result(RecipeUtils.endsInTime(zero, timeout));
+        Arguments.positive(timeout);
+        return updater.context().call(() -> NodeWatch.awaitCondition(client(), updater.path(), this::isOpen, timeout));
     }
 
     private boolean isOpen(NodeSnapshot snapshot) {

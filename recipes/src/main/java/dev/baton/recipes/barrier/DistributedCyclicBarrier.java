@@ -2,15 +2,16 @@ package dev.baton.recipes.barrier;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
+import dev.baton.client.Incubating;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.OutcomeUnknownException;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.ClientHooks;
-import dev.baton.recipes.internal.node.Callbacks;
+import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.node.NodeWatch;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -18,11 +19,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A barrier at which a fixed number of parties meet, in one phase after another. Thread-safe. It needs no closing.
+ * A reusable barrier at which a fixed number of parties wait for each other, phase after phase. It is thread-safe and
+ * does not need to be closed.
  *
  * <pre>{@code
  * DistributedCyclicBarrier step = DistributedCyclicBarrier.on(client, "/barriers/step", 3);
@@ -30,31 +31,33 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <ul>
- *   <li><b>Guarantee:</b> a phase ends when the ensemble has stored the arrival of each party once.
- *   <li><b>The connection breaks, or the session is lost:</b> {@code await} continues after the reconnection. An
- *       arrival counts even if its process fails afterwards.
- *   <li><b>The reply to an arrival is lost:</b> the client finds its id in the znode. If two phases have ended
- *       meanwhile, the call fails with {@link dev.baton.client.error.OutcomeUnknownException}.
- *   <li><b>The timeout ends, or the caller cancels the future:</b> the client removes the arrival, unless the phase has
- *       ended. If it cannot find out, the call fails with {@link dev.baton.client.error.OutcomeUnknownException}.
- *   <li><b>The client is closed:</b> the call fails with {@link dev.baton.client.error.ClientClosedException}. The
- *       arrival stays.
+ *   <li><b>Guarantee:</b> a phase completes when the ensemble has recorded one arrival for each party.
+ *   <li><b>If the connection is lost or the session expires</b>, {@code await} continues after reconnecting. An arrival
+ *       counts even if its process crashes afterwards.
+ *   <li><b>If the reply to an arrival is lost</b>, the client looks for its id in the znode. If two phases have
+ *       completed in the meantime, the call fails with {@link dev.baton.client.error.OutcomeUnknownException}.
+ *   <li><b>If the timeout expires or the caller cancels the future</b>, the client withdraws the arrival, unless the
+ *       phase has completed. If it cannot tell, the call fails with
+ *       {@link dev.baton.client.error.OutcomeUnknownException}.
+ *   <li><b>If the client is closed</b>, the call fails with {@link dev.baton.client.error.ClientClosedException}. The
+ *       arrival still counts.
  * </ul>
  *
- * <p>The data of the znode are a line of text. It contains the number of the phase, the ids of its arrivals, a dash,
- * and the ids of the phase before. The client that completes a phase writes the next one.
+ * <p>The znode contains one line of text: the phase number, the ids of the arrivals in that phase, a dash, and the ids
+ * from the previous phase. The client that completes a phase writes the next one.
  */
+@Incubating
 public final class DistributedCyclicBarrier {
     private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(30);
 
+    private final RecipeContext context;
     private final BatonClient client;
-    private final Callbacks callbacks;
     private final String path;
     private final int parties;
 
     /**
-     * The data of the znode. The ids of the phase before show a client whose reply was lost whether its arrival was
-     * counted.
+     * The contents of the znode. The ids from the previous phase tell a client whose reply was lost whether its arrival
+     * was counted.
      */
     private record State(long phase, List<String> arrived, List<String> before) {
         static State of(NodeSnapshot snapshot) {
@@ -88,7 +91,7 @@ public final class DistributedCyclicBarrier {
             return phase > itsPhase + 1 ? null : false;
         }
 
-        /** Returns whether a phase has ended with an arrival; null if the data do not show it. */
+        /** Returns whether a phase has completed with the given arrival; null if the data does not show it. */
         @Nullable
         Boolean hasEndedWith(String id, long itsPhase, boolean certain) {
             if (phase <= itsPhase) {
@@ -108,8 +111,8 @@ public final class DistributedCyclicBarrier {
     }
 
     private DistributedCyclicBarrier(BatonClient client, String path, int parties) {
-        this.client = ClientHooks.onEventLoop(client);
-        this.callbacks = Callbacks.of(client);
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
         this.path = path;
         this.parties = parties;
     }
@@ -117,44 +120,52 @@ public final class DistributedCyclicBarrier {
     /**
      * Returns the barrier at a path. Sends no request.
      *
-     * @param parties the number of parties, 1 to 1,000. All clients must use the same number
+     * @param parties the number of parties, from 1 to 1,000. All clients must use the same number
      */
     public static DistributedCyclicBarrier on(BatonClient client, String path, int parties) {
-        if (parties < 1 || parties > 1_000) {
-            throw new IllegalArgumentException("parties is " + parties + "; it must be 1 to 1000");
-        }
-        return new DistributedCyclicBarrier(client, RecipeUtils.path(path), parties);
+        Arguments.between("parties", parties, 1, 1_000);
+        return new DistributedCyclicBarrier(client, Arguments.path(path), parties);
     }
 
     /**
      * Arrives at the barrier and waits until all parties have arrived.
      *
-     * @return the number of the phase that has ended; the first one is 0
-     * @throws DeadlineExceededException if a party is missing after the timeout
+     * @return the number of the completed phase, starting at 0
+     * @throws DeadlineExceededException if a party is still missing when the timeout expires
      */
     public long await(Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(client, () -> awaitAsync(timeout));
+        return context.await(() -> awaitAsync(timeout));
     }
 
-    /** Does the same as {@link #await} and returns a future. */
+    /** Asynchronous version of {@link #await}. */
     @CheckReturnValue
     public CompletableFuture<Long> awaitAsync(Duration timeout) {
-        Arrival arrival = new Arrival(RecipeUtils.positive(timeout));
-        arrival.store();
-        return callbacks.result(arrival.result);
+        Arrival arrival = new Arrival(Arguments.positive(timeout));
+        return context.call(() -> {
+            arrival.store();
+            return arrival.result;
+        });
     }
 
-    /** One call of {@link #await}: stores the arrival, waits for the end of its phase, and removes it after a timeout. */
+    /**
+     * One call to {@link #await}. It records the arrival, waits for the phase to complete, and withdraws on timeout.
+     */
     private final class Arrival implements NodeUpdate.Change {
         private final String id = UUID.randomUUID().toString();
         private final CompletableFuture<Long> result = new CompletableFuture<>();
         private final Duration timeout;
 
         /** The phase in which the client last tried to arrive. */
-        private volatile long phase;
+        private long phase;
 
         /** Whether the client knows that the ensemble has stored the arrival, and has not tried to remove it. */
-        private volatile boolean certain;
+        private boolean certain;
+
+        /**
+         * Whether the phase has ended or the client has started to withdraw this arrival. From then on, a phase can end
+         * without the arrival.
+         */
+        private boolean decided;
 
         Arrival(Duration timeout) {
             this.timeout = timeout;
@@ -168,44 +179,70 @@ public final class DistributedCyclicBarrier {
         }
 
         @Override
-        public @Nullable Boolean isMadeIn(NodeSnapshot later) {
+        public @Nullable Boolean isAppliedIn(NodeSnapshot later) {
             return State.of(later).wasCounted(id, phase);
         }
 
         void store() {
-            long deadline = System.nanoTime() + RecipeTimer.boundedNanos(timeout);
-            NodeUpdate.runAsync(client, "arrive", path, this, NodeUpdate.WriteIdentity.DISTINCT, timeout)
+            long deadline = System.nanoTime() + RecipeContext.nanos(timeout);
+            Duration limit = Waits.allowingReplies(client, timeout);
+            // A cancelled call must not arrive late, because that could complete the phase for the others.
+            BatonClient view = context.clientUntil(result::isCancelled);
+            NodeUpdate.runAsync(view, "arrive", path, this, NodeUpdate.WriteIdentity.DISTINCT, limit)
                     .whenComplete((settled, error) -> {
                         Throwable cause = error == null ? null : CallbackFuture.unwrapped(error);
                         if (cause instanceof OutcomeUnknownException) {
                             remove(false);
                         } else if (cause instanceof DeadlineExceededException) {
-                            timeOut("this client could not arrive");
+                            timeOut("this client could not register its arrival");
                         } else if (cause != null) {
                             result.completeExceptionally(cause);
                         } else {
-                            awaitEnd(Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
+                            awaitEnd(
+                                    settled.after().czxid(),
+                                    Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
                         }
                     });
         }
 
-        private void awaitEnd(Duration left) {
-            var phaseEnd = NodeWatch.awaitAsync(
-                    client, path, snapshot -> State.of(snapshot).phase() > phase, false);
-            // When the client begins to remove the arrival, the phase can end without it.
-            AtomicBoolean decided = new AtomicBoolean();
+        /**
+         * Returns whether the phase has completed with this arrival. Throws if the znode no longer records the arrival.
+         */
+        private boolean hasEnded(NodeSnapshot snapshot, long czxid) {
+            State state = State.of(snapshot);
+            // A new or restored znode reuses the phase numbers, and its phase would end without this party.
+            if (snapshot.czxid() != czxid || Boolean.FALSE.equals(state.wasCounted(id, phase))) {
+                throw new OutcomeUnknownException(
+                        Failures.context("await barrier", path, client),
+                        "the barrier was deleted or restored, and has no record of this arrival");
+            }
+            return state.phase() > phase;
+        }
+
+        private void awaitEnd(long czxid, Duration left) {
+            var phaseEnd = NodeWatch.awaitAsync(client, path, snapshot -> hasEnded(snapshot, czxid), false);
+
             phaseEnd.whenComplete((open, error) -> {
-                if (decided.compareAndSet(false, true)) {
-                    RecipeUtils.forward(phaseEnd.thenApply(ended -> phase), result);
+                if (!decided) {
+                    decided = true;
+                    if (error == null) {
+                        result.complete(phase);
+                    } else {
+                        // If the client was closed, the arrival stays in the znode and still counts.
+                        Throwable cause = CallbackFuture.unwrapped(error);
+                        result.completeExceptionally(
+                                Failures.isFinal(cause) ? Failures.afterUnknownWrite(cause) : cause);
+                    }
                 }
             });
             Runnable leave = () -> {
-                if (decided.compareAndSet(false, true)) {
+                if (!decided) {
+                    decided = true;
                     phaseEnd.cancel(false);
                     remove(true);
                 }
             };
-            RecipeUtils.onTimeout(result, left, leave);
+            context.onTimeout(result, left, leave);
             result.whenComplete((ended, error) -> leave.run());
         }
 
@@ -219,10 +256,12 @@ public final class DistributedCyclicBarrier {
             NodeUpdate.Change removal = snapshot -> {
                 State state = State.of(snapshot);
                 if (!state.arrived().contains(id)) {
-                    // The client may still create the parents and then arrive late. An existing znode prevents that.
-                    return stored || snapshot.exists() ? null : state.bytes();
+                    // The pending arrival can still be written: it may be creating the parent znodes, or belong to a
+                    // session that the client has given up before the server has. Write the znode, so that it fails.
+                    return stored ? null : state.bytes();
                 }
-                certain = false; // an attempt whose reply was lost can have succeeded
+                // From here on the arrival may be gone, even if the reply to this removal is lost.
+                certain = false;
                 return state.without(id).bytes();
             };
             NodeUpdate.runAsync(client, "leave", path, removal, NodeUpdate.WriteIdentity.REPEATABLE, REMOVAL_TIMEOUT)
@@ -234,18 +273,18 @@ public final class DistributedCyclicBarrier {
                             result.complete(phase);
                         } else if (met != null) {
                             timeOut("not all parties have arrived");
-                        } else if (error != null && RecipeUtils.isFinal(CallbackFuture.unwrapped(error))) {
-                            result.completeExceptionally(CallbackFuture.unwrapped(error));
+                        } else if (error != null && Failures.isFinal(CallbackFuture.unwrapped(error))) {
+                            result.completeExceptionally(Failures.afterUnknownWrite(CallbackFuture.unwrapped(error)));
                         } else {
                             result.completeExceptionally(new OutcomeUnknownException(
-                                    RecipeUtils.context("await barrier", path, client),
-                                    "the client could not remove its arrival"));
+                                    Failures.context("await barrier", path, client),
+                                    "the client could not withdraw its arrival"));
                         }
                     });
         }
 
         private void timeOut(String missing) {
-            result.completeExceptionally(RecipeUtils.waitedTooLong("await barrier", path, client, missing, timeout));
+            result.completeExceptionally(Failures.waitedTooLong("await barrier", path, client, missing, timeout));
         }
     }
 

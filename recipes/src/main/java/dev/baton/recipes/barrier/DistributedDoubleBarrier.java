@@ -2,14 +2,16 @@ package dev.baton.recipes.barrier;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.DeadlineExceededException;
-import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.client.internal.Arguments;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A barrier with which a number of clients begin together and end together. Thread-safe. It needs no closing.
+ * A barrier that lets a fixed number of clients start and finish a computation together. It is thread-safe and does not
+ * need to be closed.
  *
  * <pre>{@code
  * DistributedDoubleBarrier race = DistributedDoubleBarrier.on(client, "/barriers/race", 4);
@@ -20,20 +22,21 @@ import java.util.concurrent.CompletableFuture;
  * }</pre>
  *
  * <ul>
- *   <li><b>Guarantee:</b> {@code enter} returns only after all members were present at one moment since the call.
- *   <li><b>The connection breaks:</b> waiting continues. <b>The session is lost:</b> the client creates its znode again
- *       in the next session.
- *   <li><b>The timeout ends, or the caller cancels the future:</b> the client removes its znode. Other members that
- *       have counted it may have entered.
- *   <li><b>A reply is lost, or a person deletes the znode:</b> the client looks for the znode and creates it again if
+ *   <li><b>Guarantee:</b> {@code enter} returns only if, at some point since the call, all members were present at the
+ *       same time.
+ *   <li><b>If the connection is lost</b>, waiting continues. <b>If the session expires</b>, the client recreates its
+ *       znode in the next session.
+ *   <li><b>If the timeout expires or the caller cancels the future</b>, the client removes its znode. Other members
+ *       that have already counted it may have entered.
+ *   <li><b>If a reply is lost, or someone deletes the znode</b>, the client looks for the znode and recreates it if
  *       necessary.
- *   <li><b>The client is closed:</b> calls fail with {@link dev.baton.client.error.ClientClosedException}.
+ *   <li><b>If the client is closed</b>, calls fail with {@link dev.baton.client.error.ClientClosedException}.
  * </ul>
  *
- * <p>The znodes are those of Curator's {@code DistributedDoubleBarrier}: each member has an ephemeral znode with a
- * unique name below the barrier's path. When the last member arrives, it creates the znode {@code ready}, and the
- * others enter. The data of {@code ready} say up to which zxid the members were counted, so that a later member does
- * not enter by it.
+ * <p>The znode layout is that of Curator's {@code DistributedDoubleBarrier}: each member has a uniquely named ephemeral
+ * znode under the barrier's path. The last member to arrive creates the znode {@code ready}, which lets the others
+ * enter. {@code ready} stores the zxid up to which members were counted, so that it does not admit a member that
+ * arrives later.
  */
 public final class DistributedDoubleBarrier {
     private final BatonClient client;
@@ -52,29 +55,27 @@ public final class DistributedDoubleBarrier {
      * @param members the number of members, at least 1. All clients must use the same number
      */
     public static DistributedDoubleBarrier on(BatonClient client, String path, int members) {
-        if (members < 1) {
-            throw new IllegalArgumentException("members is " + members + "; it must be at least 1");
-        }
-        return new DistributedDoubleBarrier(client, RecipeUtils.path(path), members);
+        Objects.requireNonNull(client, "client");
+        Arguments.atLeast("members", members, 1);
+        return new DistributedDoubleBarrier(client, Arguments.path(path), members);
     }
 
     /**
-     * Enters the barrier and waits until all members have entered. An interrupt removes the entry.
+     * Enters the barrier and waits until all members have entered. An interrupt withdraws the entry.
      *
-     * @throws DeadlineExceededException if a member is missing after the timeout
+     * @throws DeadlineExceededException if a member is still missing when the timeout expires
      */
     @CheckReturnValue
     public DoubleBarrierEntry enter(Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(client, () -> enterAsync(timeout), DoubleBarrierEntry::close);
+        return RecipeContext.of(client).await(() -> enterAsync(timeout));
     }
 
-    /** Does the same as {@link #enter} and returns a future. */
+    /** Asynchronous version of {@link #enter}. */
     @CheckReturnValue
     public CompletableFuture<DoubleBarrierEntry> enterAsync(Duration timeout) {
-        return Callbacks.of(client)
-                .result(
-                        DoubleBarrierEntry.enter(client, path, members, RecipeUtils.positive(timeout)),
-                        DoubleBarrierEntry::close);
+        Arguments.positive(timeout);
+        return RecipeContext.of(client)
+                .call(() -> DoubleBarrierEntry.enter(client, path, members, timeout), DoubleBarrierEntry::close);
     }
 
     @Override

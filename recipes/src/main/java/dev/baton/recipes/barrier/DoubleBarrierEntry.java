@@ -3,15 +3,17 @@ package dev.baton.recipes.barrier;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeChildren;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoNodeException;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.ClientHooks;
-import dev.baton.recipes.internal.node.Callbacks;
+import dev.baton.client.internal.Futures;
 import dev.baton.recipes.internal.node.EphemeralNode;
+import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.MaintainedNode;
 import dev.baton.recipes.internal.node.NodeWatch;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.node.Requests;
+import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
@@ -20,12 +22,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The membership of this client in a {@link DistributedDoubleBarrier}, from {@code enter} to {@link #leave}.
- * Thread-safe.
+ * This client's membership in a {@link DistributedDoubleBarrier}, from {@code enter} until {@link #leave}. Thread-safe.
  */
 public final class DoubleBarrierEntry implements AutoCloseable {
     private static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofMillis(200);
@@ -33,31 +33,34 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     private static final int COUNTS_PER_SESSION_TIMEOUT = 3;
     private static final long COUNT_NANOS_MIN = 100_000_000;
 
+    private final RecipeContext context;
     private final BatonClient client;
-    private final Callbacks callbacks;
     private final String path;
     private final int members;
     private final String name = UUID.randomUUID().toString();
     private final ReadyNode ready;
     private final CompletableFuture<DoubleBarrierEntry> entered = new CompletableFuture<>();
     private final CompletableFuture<Void> left = new CompletableFuture<>();
-    private final AtomicBoolean awaiting = new AtomicBoolean();
-    private volatile EphemeralNode node;
+
+    /** Completes when this member starts to wait for others to enter. */
+    private final CompletableFuture<Boolean> awaiting = new CompletableFuture<>();
+
+    private EphemeralNode node;
     private volatile long fencingToken;
 
-    /** The zxid at which this client saw all members; 0 before. */
-    private volatile long completeZxid;
+    /** The zxid at which this client saw all members present; 0 until then. */
+    private long completeZxid;
 
-    /** The attempts of this client to create {@code ready}, one after the other. The future never fails. */
-    private volatile CompletableFuture<@Nullable Void> announcing = CompletableFuture.completedFuture(null);
+    /** The chain of this client's attempts to create {@code ready}. The future never fails. */
+    private CompletableFuture<@Nullable Void> announcing = CompletableFuture.completedFuture(null);
 
-    /** Whether {@code ready} admits all members that were present then. */
-    private volatile boolean announced;
+    /** Whether {@code ready} is known to admit all the members that this client counted. */
+    private boolean announced;
 
     @SuppressWarnings("NullAway.Init") // enter() sets the node
     private DoubleBarrierEntry(BatonClient client, String path, int members) {
-        this.client = ClientHooks.onEventLoop(client);
-        this.callbacks = Callbacks.of(client);
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
         this.path = path;
         this.members = members;
         this.ready = new ReadyNode(this.client, path, ZnodePath.child(path, name));
@@ -73,11 +76,9 @@ public final class DoubleBarrierEntry implements AutoCloseable {
         };
         entry.node = EphemeralNode.brief(client, ZnodePath.child(path, entry.name), new byte[0], listener)
                 .start();
-        RecipeUtils.onTimeout(
-                entry.entered,
-                timeout,
-                () -> entry.entered.completeExceptionally(RecipeUtils.waitedTooLong(
-                        "enter barrier", path, client, "not all members have entered", timeout)));
+        Runnable giveUp = () -> entry.entered.completeExceptionally(
+                Failures.waitedTooLong("enter barrier", path, client, "not all members have entered", timeout));
+        Waits.onWaitTimeout(client, entry.entered, timeout, () -> entry.awaiting.thenRun(giveUp), giveUp);
         entry.node.established().whenComplete((done, error) -> {
             if (error != null) {
                 entry.entered.completeExceptionally(CallbackFuture.unwrapped(error));
@@ -92,7 +93,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
         return entry.entered;
     }
 
-    /** Returns the zxid that created the znode of this member. Members that enter later have larger ones. */
+    /** Returns the zxid that created this member's znode. Members that enter later have larger tokens. */
     public long fencingToken() {
         return fencingToken;
     }
@@ -108,10 +109,10 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Counts the members. The last one to arrive sees all others, because its listing is not older than its own znode,
-     * and creates {@code ready}. Other members that see all enter as well. They create {@code ready} only if it does
-     * not exist after a while, or before they leave. The reason is that a failed write costs the server as much as a
-     * successful one.
+     * Counts the members. The last one to arrive sees all the others, because its listing is at least as recent as its
+     * own znode, and creates {@code ready}. Other members that see everyone enter as well, but create {@code ready}
+     * only if it is still missing after a while, or before they leave. This avoids a burst of failing writes, each of
+     * which costs the server as much as a successful one.
      */
     private void count(long own) {
         client.getChildrenAsync(path).whenComplete((children, error) -> {
@@ -123,11 +124,12 @@ public final class DoubleBarrierEntry implements AutoCloseable {
                 return;
             }
             completeZxid = children.stat().pzxid();
+            // If the latest change to the children is the creation of our znode, we are the last to arrive.
             if (completeZxid == own) {
                 announceReady();
             } else {
-                var timer = RecipeTimer.after(ANNOUNCEMENT_TIMEOUT, this::checkReady);
-                left.whenComplete((done, failure) -> timer.cancel(false));
+                var timer = context.schedule(ANNOUNCEMENT_TIMEOUT, this::checkReady);
+                left.whenComplete((done, failure) -> timer.cancel());
                 entered.complete(this);
             }
         });
@@ -144,8 +146,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Creates {@code ready} if necessary. Each member that has entered is responsible for it, because others may still
-     * wait for it.
+     * Creates {@code ready} if necessary. Every member that has entered is responsible for it, because others may still
+     * be waiting for it.
      */
     private void announceReady() {
         if (announced || left.isDone()) {
@@ -162,7 +164,9 @@ public final class DoubleBarrierEntry implements AutoCloseable {
             } else if (certain) {
                 onAnnounced();
             } else {
-                awaitReady(); // another member creates it, or the next count tries again
+                // The announcement may have failed. Wait for another member to create ready, or for the next recount to
+                // retry.
+                awaitReady();
             }
             return null;
         });
@@ -174,7 +178,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     private void awaitReady() {
-        if (entered.isDone() || !awaiting.compareAndSet(false, true)) {
+        if (entered.isDone() || !awaiting.complete(true)) {
             return;
         }
         var readiness = ready.await(fencingToken);
@@ -190,42 +194,51 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Counts again from time to time: the members that should create {@code ready} may have failed. Their znodes stay
-     * until their sessions end.
+     * Recounts periodically, because the members that should create {@code ready} may have crashed. Their znodes remain
+     * until their sessions expire, so no watch would report that.
      */
     private void countAgainLater() {
         long period = client.sessionTimeout().toNanos() / COUNTS_PER_SESSION_TIMEOUT;
-        var timer = RecipeTimer.afterNanos(Math.max(COUNT_NANOS_MIN, period), () -> {
+        var timer = context.scheduleNanos(Math.max(COUNT_NANOS_MIN, period), () -> {
             if (!entered.isDone()) {
                 count(fencingToken);
                 countAgainLater();
             }
         });
-        entered.whenComplete((done, error) -> timer.cancel(false));
+        entered.whenComplete((done, error) -> timer.cancel());
     }
 
     /**
      * Leaves the barrier and waits until all members have left.
      *
-     * @return false if a member is still present after the timeout. This client has left in any case
+     * @return false if a member is still present when the timeout expires. This client has left either way
      */
     public boolean leave(Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(client, () -> leaveAsync(timeout));
+        context.checkMayBlock();
+        return Futures.await(leaveAsync(timeout)); // an interrupted member still leaves, without waiting
     }
 
-    /** Does the same as {@link #leave} and returns a future. */
+    /** Asynchronous version of {@link #leave}. */
     @CheckReturnValue
     public CompletableFuture<Boolean> leaveAsync(Duration timeout) {
-        RecipeUtils.positive(timeout);
+        Arguments.positive(timeout);
+        return context.call(() -> depart(timeout));
+    }
+
+    private CompletableFuture<Boolean> depart(Duration timeout) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         CompletableFuture<Remains> departure = new CompletableFuture<>();
-        CompletableFuture<NodeChildren> inside = RecipeUtils.retry(timeout, () -> client.getChildrenAsync(path));
+        CompletableFuture<Boolean> blocked = new CompletableFuture<>();
+        CompletableFuture<NodeChildren> inside = Requests.retry(client, timeout, () -> client.getChildrenAsync(path));
         CompletableFuture<Void> gone = removeNode();
         inside.whenComplete((children, error) -> gone.whenComplete((done, ignored) -> {
             if (error == null || error instanceof NoNodeException) {
                 Set<String> others = error == null ? membersOf(children.names()) : new TreeSet<>();
                 others.remove(name);
                 awaitGone(others, departure);
+                if (!others.isEmpty()) {
+                    blocked.complete(true);
+                }
             } else {
                 departure.completeExceptionally(error);
             }
@@ -234,16 +247,17 @@ public final class DoubleBarrierEntry implements AutoCloseable {
             if (error != null) {
                 result.completeExceptionally(CallbackFuture.unwrapped(error));
             } else if (remains.onlyReady()) {
-                RecipeUtils.forward(RecipeUtils.retry(cleanUpLimit(), () -> ready.remove(remains.version())), result);
+                Futures.forward(Requests.retry(client, cleanUpLimit(), () -> ready.remove(remains.version())), result);
             } else {
                 result.complete(null);
             }
         });
 
-        // After a timeout, this member still removes ready: the znode of a dead member ends with its session.
+        // Keep waiting in the background after a timeout, so that ready is still removed once the session of a dead
+        // member has expired.
         result.whenComplete(
-                (done, error) -> RecipeUtils.onTimeout(departure, cleanUpLimit(), () -> departure.cancel(false)));
-        return callbacks.result(RecipeUtils.endsInTime(result, timeout));
+                (done, error) -> context.onTimeout(departure, cleanUpLimit(), () -> departure.cancel(false)));
+        return Waits.completesWithin(client, result, blocked, timeout);
     }
 
     /**
@@ -268,8 +282,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Waits until the others have left. The member with the first name then removes {@code ready}. If it does not, all
-     * members try.
+     * Waits until the others have left. The member whose name sorts first then removes {@code ready}. If it fails to,
+     * all members try.
      */
     private void awaitGone(Set<String> others, CompletableFuture<Remains> departure) {
         if (departure.isDone()) {
@@ -283,7 +297,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
             }
             return complete;
         });
-        RecipeUtils.forward(waiting.thenApply(Remains::of), departure);
+        Futures.forward(waiting.thenApply(Remains::of), departure);
         departure.whenComplete((remains, error) -> waiting.cancel(false));
     }
 
@@ -292,17 +306,17 @@ public final class DoubleBarrierEntry implements AutoCloseable {
         return allGone && (cleansUp || !Remains.of(snapshot).onlyReady());
     }
 
-    /** Gives the member with the first name some time to remove {@code ready}. */
+    /** Gives the member whose name sorts first some time to remove {@code ready}. */
     private void cleanUpLater(NodeSnapshot snapshot, CompletableFuture<Remains> departure) {
         if (Remains.of(snapshot).onlyReady()) {
-            var timer = RecipeTimer.after(CLEANUP_TIMEOUT, () -> cleanUpIfNecessary(departure));
-            departure.whenComplete((done, error) -> timer.cancel(false));
+            var timer = context.schedule(CLEANUP_TIMEOUT, () -> cleanUpIfNecessary(departure));
+            departure.whenComplete((done, error) -> timer.cancel());
         }
     }
 
     /**
-     * Looks again before it removes {@code ready}: the next round may need it by now. Then the waiter reports the
-     * change soon.
+     * Checks again before removing {@code ready}, because the next round may need it by now. In that case, the watch
+     * will shortly report the change.
      */
     private void cleanUpIfNecessary(CompletableFuture<Remains> departure) {
         client.getChildrenAsync(path).whenComplete((children, error) -> {
@@ -324,19 +338,24 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     /** Leaves the barrier without waiting for the others. */
     @Override
     public void close() {
-        if (!left.isDone()) {
-            cleanUpAfter(removeNode());
-        }
-    }
-
-    /** Removes {@code ready} if no member is left. A member that left earlier kept it if it saw this member. */
-    private void cleanUpAfter(CompletableFuture<Void> removal) {
-        removal.thenCompose(done -> RecipeUtils.retry(
-                cleanUpLimit(), () -> client.getChildrenAsync(path).thenCompose(this::cleanUp)));
+        context.execute(() -> {
+            if (!left.isDone()) {
+                cleanUpAfter(removeNode());
+            }
+        });
     }
 
     /**
-     * Returns the time after which the client no longer removes {@code ready}, which ends with its creator's session.
+     * Removes {@code ready} if no member is left. A member that left earlier will have kept it if it saw this member.
+     */
+    private void cleanUpAfter(CompletableFuture<Void> removal) {
+        removal.thenCompose(done -> Requests.retry(
+                client, cleanUpLimit(), () -> client.getChildrenAsync(path).thenCompose(this::cleanUp)));
+    }
+
+    /**
+     * Returns how long the client keeps trying to remove {@code ready}, which in any case disappears with its creator's
+     * session.
      */
     private Duration cleanUpLimit() {
         return client.sessionTimeout().multipliedBy(2);
@@ -347,12 +366,11 @@ public final class DoubleBarrierEntry implements AutoCloseable {
         return now.onlyReady() ? ready.remove(now.version()) : CompletableFuture.completedFuture(null);
     }
 
-    /**
-     * Removes the znode of this member. Before that, it creates {@code ready} if other members may still wait for it.
-     */
+    /** Removes this member's znode, first creating {@code ready} if other members may still be waiting for it. */
     private CompletableFuture<Void> removeNode() {
         if (left.isDone() || announced || !entered.isDone() || entered.isCompletedExceptionally()) {
-            // The server executes the removal after the listing, which therefore shows all members of this round.
+            // The znode can be deleted immediately. When leaving, the listing of the members has already been sent, and
+            // the server executes it first, so it still shows all members of this round.
             left.complete(null);
             return node.closeAsync();
         }
@@ -361,7 +379,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
                     if (!there) {
                         announceReady();
                     }
-                    // This can take several requests. None succeeds after the removal of this znode.
+                    // Wait for the announcement. It can take several requests, none of which can succeed once our znode
+                    // is gone.
                     return announcing;
                 })
                 .thenCompose(done -> {

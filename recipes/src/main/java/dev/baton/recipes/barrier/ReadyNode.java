@@ -8,8 +8,8 @@ import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.data.CreateMode;
+import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.NodeWatch;
-import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.wire.path.ZnodePath;
@@ -19,14 +19,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The znode {@code ready} of a {@link DistributedDoubleBarrier}, which shows waiting members that all have arrived.
+ * The {@code ready} znode of a {@link DistributedDoubleBarrier}, which announces to waiting members that everyone has
+ * arrived.
  *
- * <p>Its data contain the zxid up to which a member has counted the others. So a {@code ready} of an earlier round does
- * not admit members that arrived later. Curator's clients write no data: their {@code ready} counts for members that
- * arrived before it.
+ * <p>It stores the zxid up to which a member has counted the others, so a {@code ready} left over from an earlier round
+ * does not admit members that arrived later. Curator clients write no data; their {@code ready} admits the members that
+ * arrived before it was created.
  *
- * <p>Each announcement also writes the barrier's znode. Its version distinguishes announcements. A client that removes
- * {@code ready} checks the version at which it saw no members, so that it never removes a later announcement.
+ * <p>Each announcement also writes the barrier's znode, whose version thus distinguishes announcements. A client that
+ * removes {@code ready} checks the version at which it saw no members, so that it never removes a later announcement.
  */
 final class ReadyNode {
     static final String NAME = "ready";
@@ -56,7 +57,7 @@ final class ReadyNode {
         return (COMPLETE_AT + Long.toHexString(completeZxid)).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Returns whether a znode with these data and this czxid admits members that arrived up to a zxid. */
+    /** Returns whether a znode with this data and czxid admits the members that arrived up to the given zxid. */
     static boolean admits(long zxid, byte @Nullable [] data, long czxid) {
         String text = data == null ? "" : new String(data, StandardCharsets.UTF_8);
         if (!text.startsWith(COMPLETE_AT)) {
@@ -83,10 +84,11 @@ final class ReadyNode {
     }
 
     /**
-     * Admits all members that arrived up to a zxid, at which all were present. The transaction checks the znode of this
-     * member: otherwise it could create {@code ready} after the last member has left, and the znode would stay.
+     * Admits all members that arrived up to a zxid at which everyone was present. The transaction checks this member's
+     * znode, because otherwise it could create {@code ready} after the last member has left, and nobody would remove
+     * it.
      *
-     * @return whether it is certain that the znode exists; fails if the server refuses the request
+     * @return a future of whether the znode is certain to exist; it fails if the server rejects the request
      */
     CompletableFuture<Boolean> announce(long completeZxid) {
         Transaction first = whilePresent().setData(barrier, NO_DATA).create(path, bytes(completeZxid), EPHEMERAL);
@@ -97,7 +99,7 @@ final class ReadyNode {
         return client.transaction().check(member);
     }
 
-    /** Commits an announcement. The result is false if a request failed for a reason that can pass. */
+    /** Commits an announcement. The result is false if a request failed for a transient reason. */
     private static CompletableFuture<Boolean> commit(
             Transaction announcement, Supplier<CompletableFuture<Boolean>> onConflict) {
         return announcement.commitAsync().thenApply(done -> true).exceptionallyCompose(wrapped -> {
@@ -105,15 +107,14 @@ final class ReadyNode {
             if (error instanceof NodeExistsException || error instanceof BadVersionException) {
                 return onConflict.get();
             }
-            return RecipeUtils.failureOf(error) == NodeFailure.REFUSED
+            return Failures.failureOf(error) == NodeFailure.REFUSED
                     ? CompletableFuture.failedFuture(error)
                     : CompletableFuture.completedFuture(false);
         });
     }
 
     /**
-     * Keeps an existing znode if it admits the members. Otherwise replaces it, unless another announcement comes in
-     * between.
+     * Keeps an existing znode if it admits the members. Otherwise replaces it, unless another announcement intervenes.
      */
     private CompletableFuture<Boolean> replace(long completeZxid) {
         var parent = client.existsAsync(barrier);

@@ -1,11 +1,12 @@
 /**
- * Barriers: {@link dev.baton.recipes.barrier.DistributedBarrier} stops all clients until a client removes it. With a
- * {@link dev.baton.recipes.barrier.DistributedDoubleBarrier}, a number of clients begin and end together. A
- * {@link dev.baton.recipes.barrier.DistributedCountDownLatch} opens when clients have counted it down. At a
- * {@link dev.baton.recipes.barrier.DistributedCyclicBarrier}, the same number of clients meet again and again.
+ * Barriers and latches. A {@link dev.baton.recipes.barrier.DistributedBarrier} blocks all clients until one removes it.
+ * A {@link dev.baton.recipes.barrier.DistributedDoubleBarrier} lets a number of clients start and finish together. A
+ * {@link dev.baton.recipes.barrier.DistributedCountDownLatch} opens when clients have counted it down. A
+ * {@link dev.baton.recipes.barrier.DistributedCyclicBarrier} lets a fixed number of clients wait for each other
+ * repeatedly.
  *
- * <p>A barrier opens only after the client has read the state from the ensemble. Events alone never open it, so
- * duplicate and late events do no harm.
+ * <p>A barrier opens only after the client has read its state from the ensemble. A watch event alone never opens it, so
+ * duplicate and late events are harmless.
  */
 @NullMarked
 package dev.baton.recipes.barrier;

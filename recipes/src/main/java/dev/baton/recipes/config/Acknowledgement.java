@@ -1,11 +1,14 @@
 package dev.baton.recipes.config;
 
+import dev.baton.client.Incubating;
+
 /**
- * The last message of an instance about the version that it received.
+ * An instance's latest report on the version that it received.
  *
  * @param instance the instance
- * @param number the number of the version, 0 if the instance has not received any
+ * @param number the version number, or 0 if the instance has not received a version
  * @param applied whether the instance has applied the version
- * @param message the error of an instance that failed to apply the version; otherwise empty
+ * @param message the error if the instance failed to apply the version; otherwise empty
  */
+@Incubating
 public record Acknowledgement(ConfigInstance instance, long number, boolean applied, String message) {}

@@ -1,26 +1,29 @@
 package dev.baton.recipes.config;
 
+import dev.baton.client.Incubating;
+import dev.baton.client.internal.Arguments;
 import java.util.List;
 
 /**
  * The acknowledgements of all instances that see a version.
  *
- * @param number the number of the version
- * @param all one for each instance that is present and sees the version, in the order of ids
+ * @param number the version number
+ * @param all one acknowledgement for each live instance that sees the version, sorted by id
  */
+@Incubating
 public record Acknowledgements(long number, List<Acknowledgement> all) {
     public Acknowledgements {
         all = List.copyOf(all);
     }
 
-    /** Returns those of the instances that have applied the version. */
+    /** Returns the acknowledgements of the instances that have applied the version. */
     public List<Acknowledgement> applied() {
         return all.stream()
                 .filter(one -> one.number() == number && one.applied())
                 .toList();
     }
 
-    /** Returns those of the instances that have failed to apply the version. */
+    /** Returns the acknowledgements of the instances that have failed to apply the version. */
     public List<Acknowledgement> failed() {
         return all.stream()
                 .filter(one -> one.number() == number && !one.applied())
@@ -28,10 +31,11 @@ public record Acknowledgements(long number, List<Acknowledgement> all) {
     }
 
     /**
-     * Returns whether at least this fraction of the instances, 0 to 1, has applied the version. False if there is no
-     * instance.
+     * Returns whether at least the given fraction of the instances, from 0 to 1, has applied the version. Returns false
+     * if there are no instances.
      */
     public boolean isApplied(double fraction) {
+        Arguments.fraction("fraction", fraction);
         return !all.isEmpty() && applied().size() >= Math.ceil(fraction * all.size() - 1e-9);
     }
 }

@@ -1,16 +1,20 @@
 package dev.baton.recipes.config;
 
+import dev.baton.client.Incubating;
+import dev.baton.client.internal.Arguments;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The instances that see a version during a roll-out.
+ * The instances that see a version during a rollout.
  *
- * @param labels an instance needs one of these labels; empty for all instances
- * @param percent the percentage of these instances. A stable hash selects them, so an instance in 5 percent is in 20
- *     percent too
+ * @param labels an instance must have one of these labels; empty to match all instances
+ * @param percent the percentage of the matching instances. They are selected by a stable hash, so an instance that is
+ *     in the first 5 percent is also in the first 20 percent
  */
+@Incubating
 public record Audience(Set<String> labels, int percent) {
     private static final int PARTS_PER_PERCENT = 100;
 
@@ -19,19 +23,17 @@ public record Audience(Set<String> labels, int percent) {
 
     public Audience {
         labels = Collections.unmodifiableSet(new TreeSet<>(labels));
-        if (percent < 0 || percent > 100) {
-            throw new IllegalArgumentException("percent is " + percent + "; it must be 0 to 100");
-        }
+        Arguments.between("percent", percent, 0, 100);
     }
 
-    /** Returns a percentage of all instances. */
+    /** Returns an audience of the given percentage of all instances. */
     public static Audience percent(int percent) {
         return new Audience(Set.of(), percent);
     }
 
-    /** Returns the instances that have one of these labels. */
+    /** Returns an audience of the instances that have one of the given labels. */
     public static Audience labelled(String... labels) {
-        return new Audience(Set.of(labels), 100);
+        return new Audience(Set.copyOf(Arguments.notBlank("label", List.of(labels))), 100);
     }
 
     /** Returns whether an instance belongs to the audience. The path of the configuration is part of the hash. */
@@ -41,8 +43,8 @@ public record Audience(Set<String> labels, int percent) {
     }
 
     /**
-     * Returns the place of an instance, 0 to 9,999. It is always the same for a key and an instance, and all places are
-     * equally likely. An instance belongs to the first {@code n} ten-thousandths if its place is below {@code n}.
+     * Returns an instance's bucket, from 0 to 9,999. It is stable for a given key and instance, and uniformly
+     * distributed. An instance belongs to the first {@code n} ten-thousandths if its bucket is below {@code n}.
      */
     static int placeOf(String key, String instance) {
         long hash = 0xcbf29ce484222325L;

@@ -1,19 +1,21 @@
 package dev.baton.recipes.config;
 
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.client.Incubating;
+import dev.baton.client.internal.Arguments;
 import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * An instance that takes part in roll-outs.
+ * An application instance that takes part in rollouts.
  *
- * @param id unique among all instances; must be a valid segment of a path
- * @param labels select the instance for an {@link Audience}, for example its zone or {@code canary}
+ * @param id the instance's id, which must be unique and a valid path segment
+ * @param labels the labels by which an {@link Audience} can select the instance, for example its zone or {@code canary}
  */
+@Incubating
 public record ConfigInstance(String id, Set<String> labels) {
     public ConfigInstance {
-        RecipeUtils.name("instance id", id);
+        Arguments.name("instance id", id);
         labels = Collections.unmodifiableSet(new TreeSet<>(labels));
     }
 

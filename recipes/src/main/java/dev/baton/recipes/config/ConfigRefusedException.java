@@ -7,8 +7,8 @@ import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store did not publish a version. The validator rejected it, another version is being rolled out, the requested
- * version does not exist, or the znode has other data. The message says which.
+ * Thrown when the store refuses to publish a version because the validator rejected it, another version is being rolled
+ * out, the requested version does not exist, or the znode contains unexpected data. The message says which.
  */
 public final class ConfigRefusedException extends RecipeException {
     @Serial

@@ -3,17 +3,17 @@ package dev.baton.recipes.config;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of the znode {@code current}.
+ * The contents of the {@code current} znode.
  *
  * @param current the active version
- * @param last the largest number of any version so far
+ * @param last the highest version number so far
  * @param staged the version that is being rolled out, or null
  */
 record ConfigState(
         ConfigVersion current, long last, @Nullable StagedVersion staged) {
     static final ConfigState NONE = new ConfigState(ConfigVersion.NONE, 0, null);
 
-    /** Returns the version for an instance; for null the active version. */
+    /** Returns the version that an instance should see, or the active version if the instance is null. */
     ConfigVersion versionFor(String path, @Nullable ConfigInstance instance) {
         return isStagedFor(path, instance) && staged != null ? staged.version() : current;
     }
@@ -22,7 +22,7 @@ record ConfigState(
         return staged != null && instance != null && staged.audience().includes(path, instance);
     }
 
-    /** Returns the same state, but the next version gets a larger number than this one. */
+    /** Returns a copy whose next version number is greater than the given one. */
     ConfigState after(long number) {
         return number <= last ? this : new ConfigState(current, number, staged);
     }

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes a {@link ConfigState} as JSON: the active version with up to two more members, {@code last} and
- * {@code staged}. A reader that knows only versions sees the active version.
+ * Reads and writes a {@link ConfigState} as JSON: the active version plus up to two more fields, {@code last} and
+ * {@code staged}. A reader that only understands versions sees the active version.
  */
 final class ConfigStateJson {
     private ConfigStateJson() {}
@@ -48,9 +48,9 @@ final class ConfigStateJson {
     }
 
     /**
-     * Reads a state. Without data there is no version.
+     * Reads a state. Empty data yields a state with no version.
      *
-     * @throws IOException if the data are not a state
+     * @throws IOException if the data is not a valid state
      */
     static ConfigState read(byte[] json) throws IOException {
         if (json.length == 0) {
@@ -66,7 +66,7 @@ final class ConfigStateJson {
         }
     }
 
-    /** The members beside those of the active version. */
+    /** The fields other than those of the active version. */
     private static final class Extras implements VersionJson.Others {
         long last;
 
@@ -128,9 +128,9 @@ final class ConfigStateJson {
     }
 
     /**
-     * Reads the acknowledgement of an instance.
+     * Reads an instance's acknowledgement.
      *
-     * @throws IOException if the data are not an acknowledgement
+     * @throws IOException if the data is not a valid acknowledgement
      */
     static Acknowledgement readAcknowledgement(String id, byte[] json) throws IOException {
         long number = 0;

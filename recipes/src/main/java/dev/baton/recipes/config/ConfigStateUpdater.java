@@ -2,46 +2,48 @@ package dev.baton.recipes.config;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.BadVersionException;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.ClientClosedException;
+import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
 import dev.baton.client.error.OutcomeUnknownException;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.internal.Futures;
 import dev.baton.data.CreateMode;
-import dev.baton.recipes.internal.node.Callbacks;
+import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.NodeWatch;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the znode {@code current} by compare-and-set, and repeats that after conflicts. One transaction writes a new
- * version to this znode and to the history.
+ * Updates the {@code current} znode by compare-and-set, retrying on conflicts. A new version is written to this znode
+ * and to the history in one transaction. Confined to the event loop.
  */
 final class ConfigStateUpdater {
-    /** The assumed time of one publication, for the pause after a conflict. */
+    /** The assumed duration of one publication, which scales the backoff after a conflict. */
     private static final long PUBLICATION_NANOS = 1_000_000;
 
     private static final Duration FUNCTION_MARGIN = Duration.ofMillis(100);
 
-    /** The position of the create of the new version in the transaction. */
+    /** The index in the transaction of the operation that creates the new version. */
     private static final int VERSION_INDEX = 2;
 
+    private final RecipeContext context;
     private final BatonClient client;
-    private final Callbacks callbacks;
     private final String path;
     private final VersionHistory history;
 
@@ -55,9 +57,9 @@ final class ConfigStateUpdater {
     record Next(@Nullable ConfigState state, ConfigVersion version, boolean isNew) {}
 
     ConfigStateUpdater(BatonClient client, String path) {
-        this.client = ClientHooks.onEventLoop(client);
-        this.callbacks = Callbacks.of(client);
-        this.path = RecipeUtils.path(path);
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
+        this.path = Arguments.path(path);
         this.history = new VersionHistory(this.client, ZnodePath.child(path, "versions"));
     }
 
@@ -65,8 +67,8 @@ final class ConfigStateUpdater {
         return client;
     }
 
-    Callbacks callbacks() {
-        return callbacks;
+    RecipeContext context() {
+        return context;
     }
 
     String path() {
@@ -85,16 +87,20 @@ final class ConfigStateUpdater {
         return ZnodePath.child(path, "acks");
     }
 
-    /** Returns the exception for calls that still wait when the client is closed. */
+    /** Returns the exception for calls that are still pending when the client is closed. */
     ClientClosedException closed() {
-        return new ClientClosedException(context(), Applied.NO);
+        return new ClientClosedException(errorContext(), Applied.NO);
     }
 
     CompletableFuture<ConfigState> readAsync() {
-        return RecipeUtils.unwrapFailures(NodeWatch.readAsync(client, current()).thenCompose(this::stateOf));
+        return Futures.unwrapFailures(
+                NodeWatch.readEvenIfReadOnlyAsync(client, current()).thenCompose(this::stateOf));
     }
 
-    /** Returns the state of the znode. If another client has deleted or emptied it, the history has the last state. */
+    /**
+     * Returns the state stored in the znode, or the last state in the history if another client has deleted or emptied
+     * it.
+     */
     private CompletableFuture<ConfigState> stateOf(NodeSnapshot snapshot) {
         return snapshot.bytes().length == 0 ? history.lastState() : CompletableFuture.completedFuture(parse(snapshot));
     }
@@ -106,37 +112,77 @@ final class ConfigStateUpdater {
      *     times; a new version must get the same id each time
      */
     CompletableFuture<ConfigVersion> change(Duration timeout, Function<ConfigState, Next> change) {
-        CompletableFuture<ConfigVersion> result = new CompletableFuture<>();
-        long deadline = System.nanoTime() + RecipeTimer.boundedNanos(RecipeUtils.positive(timeout));
-        attempt(new Attempt(change, deadline, result, new AtomicLong()), 1);
-        RecipeUtils.onTimeout(
-                result,
-                timeout.plus(FUNCTION_MARGIN),
-                () -> result.completeExceptionally(
-                        new OutcomeUnknownException(context(), "a function of the caller has not returned")));
-        return result;
+        return change(timeout, change, late -> {});
     }
 
-    /**
-     * A change that has not ended.
-     *
-     * @param taken the largest number that another version in the history unexpectedly has
-     */
-    private record Attempt(
-            Function<ConfigState, Next> change,
-            long deadline,
-            CompletableFuture<ConfigVersion> result,
-            AtomicLong taken) {
+    /** Changes the state, and passes the version to {@code undo} if it is committed after the caller has given up. */
+    CompletableFuture<ConfigVersion> change(
+            Duration timeout, Function<ConfigState, Next> change, Consumer<ConfigVersion> undo) {
+        context.checkOnLoop();
+        long deadline = System.nanoTime() + RecipeContext.nanos(Arguments.positive(timeout));
+        Attempt attempt = new Attempt(change, undo, deadline);
+        attempt(attempt, 1);
+        // Requests have their own timeouts. This one covers the caller's functions, and can also come first after a
+        // pause.
+        context.onTimeout(
+                attempt.result,
+                timeout.plus(FUNCTION_MARGIN),
+                () -> fail(
+                        attempt,
+                        new DeadlineExceededException(
+                                errorContext(),
+                                "the timeout expired. Check the connection, and whether a validator or an update function blocks")));
+        return attempt.result;
+    }
+
+    /** A change in progress. */
+    private static final class Attempt {
+        final Function<ConfigState, Next> change;
+        final Consumer<ConfigVersion> undo;
+        final long deadline;
+        final CompletableFuture<ConfigVersion> result = new CompletableFuture<>();
+
+        /** Whether a write is in flight. */
+        boolean writing;
+
+        /** The last write that may or may not have been applied. */
+        @Nullable
+        Next unresolved;
+
+        /** The highest version number that was unexpectedly found in the history. */
+        long taken;
+
+        Attempt(Function<ConfigState, Next> change, Consumer<ConfigVersion> undo, long deadline) {
+            this.change = change;
+            this.undo = undo;
+            this.deadline = deadline;
+        }
+
+        void committed(ConfigVersion version) {
+            if (!result.complete(version)) {
+                undo.accept(version);
+            }
+        }
+
         /** Returns the timeout of the next request. */
         Duration requestTimeout() {
-            return RecipeUtils.requestLimit(deadline - System.nanoTime());
+            return Requests.requestLimit(deadline - System.nanoTime());
         }
     }
 
+    /**
+     * Returns the client to use for a call's writes. It sends nothing once the call has timed out or been cancelled.
+     */
+    private BatonClient clientFor(Attempt attempt) {
+        return context.clientUntil(attempt.result::isDone).withTimeout(attempt.requestTimeout());
+    }
+
     private void attempt(Attempt attempt, int number) {
+        if (attempt.result.isDone()) {
+            return;
+        }
         NodeWatch.readAsync(client, current(), attempt.requestTimeout())
-                .thenCompose(snapshot -> stateOf(snapshot)
-                        .thenAcceptAsync(now -> propose(attempt, number, snapshot, now), RecipeTimer::background))
+                .thenCompose(snapshot -> stateOf(snapshot).thenAccept(now -> propose(attempt, number, snapshot, now)))
                 .whenComplete((done, error) -> {
                     if (error != null) {
                         retry(attempt, number, CallbackFuture.unwrapped(error));
@@ -145,25 +191,56 @@ final class ConfigStateUpdater {
     }
 
     private void propose(Attempt attempt, int number, NodeSnapshot snapshot, ConfigState now) {
-        try {
-            commit(
+        if (attempt.result.isDone()) {
+            return;
+        }
+        // Until its number is used, a retry competes with an unresolved version for it, so only one can succeed.
+        Next lost = attempt.unresolved;
+        if (lost != null && lost.isNew() && now.last() >= lost.version().number()) {
+            findOut(
                     attempt,
                     number,
-                    snapshot,
-                    attempt.change().apply(now.after(attempt.taken().get())));
-        } catch (Throwable refused) {
-            attempt.result().completeExceptionally(refused);
+                    lost.version(),
+                    () -> failAsUnknown(
+                            attempt,
+                            "the reply was lost, and version " + lost.version().number()
+                                    + " is no longer in the history"));
+            return;
         }
+        ConfigState state = now.after(attempt.taken);
+        // The change calls the user's validator and update function.
+        context.offload(() -> attempt.change.apply(state))
+                .thenAccept(next -> commit(attempt, number, snapshot, next))
+                .whenComplete((done, refused) -> {
+                    if (refused != null) {
+                        endWithoutWrite(
+                                attempt, number, snapshot, () -> fail(attempt, CallbackFuture.unwrapped(refused)));
+                    }
+                });
+    }
+
+    /**
+     * Completes a change that writes nothing, once a quorum has confirmed the state on which it is based. Without a
+     * write, there is no version check to reveal that a deposed leader answered the read.
+     */
+    private void endWithoutWrite(Attempt attempt, int number, NodeSnapshot basis, Runnable end) {
+        NodeWatch.readConfirmedAsync(clientFor(attempt), current(), true).whenComplete((confirmed, error) -> {
+            if (error == null && confirmed.equals(basis)) {
+                end.run();
+            } else {
+                retry(attempt, number, error);
+            }
+        });
     }
 
     private void commit(Attempt attempt, int number, NodeSnapshot snapshot, Next next) {
         ConfigState state = next.state();
         if (state == null) {
-            attempt.result().complete(next.version());
+            endWithoutWrite(attempt, number, snapshot, () -> attempt.result.complete(next.version()));
             return;
         }
         byte[] json = ConfigStateJson.write(state);
-        Transaction change = client.withTimeout(attempt.requestTimeout()).transaction();
+        Transaction change = clientFor(attempt).transaction();
         change = snapshot.exists()
                 ? change.setData(current(), json, snapshot.version())
                 : change.create(current(), json);
@@ -172,64 +249,97 @@ final class ConfigStateUpdater {
         if (next.isNew()) {
             change = change.create(history.path(version.number()), VersionJson.write(version));
         }
+        attempt.writing = true;
         change.commitAsync().whenComplete((done, error) -> {
+            attempt.writing = false;
             if (error == null) {
-                attempt.result().complete(version);
-            } else if (next.isNew() && error instanceof BatonException known && known.applied() == Applied.UNKNOWN) {
-                findOut(attempt, number, version, error);
-            } else if (error instanceof NoNodeException) {
-                createParents(attempt.requestTimeout())
-                        .whenComplete((made, failure) -> retry(attempt, number, failure));
-            } else {
-                if (error instanceof NodeExistsException taken && taken.opIndex() == VERSION_INDEX) {
-                    // Another client has just published it, or an operator has restored an old znode.
-                    attempt.taken().set(version.number());
+                attempt.committed(version);
+            } else if (Failures.isOutcomeUnknown(error)) {
+                attempt.unresolved = next;
+                if (next.isNew()) {
+                    findOut(attempt, number, version, () -> retry(attempt, number, error));
+                } else {
+                    retry(attempt, number, error);
                 }
+            } else if (error instanceof NoNodeException) {
+                createParents(attempt).whenComplete((made, failure) -> retry(attempt, number, failure));
+            } else if (error instanceof NodeExistsException taken && taken.opIndex() == VERSION_INDEX) {
+                // The version number is taken: another client has just published it, or an operator has restored an old
+                // znode.
+                attempt.taken = version.number();
+                retry(attempt, number, error);
+            } else {
                 retry(attempt, number, error);
             }
         });
     }
 
-    /** Finds out whether a version was published. Exactly then, the history has it with its id. */
-    private void findOut(Attempt attempt, int number, ConfigVersion own, Throwable unknown) {
-        RecipeUtils.retry(
-                        attempt.requestTimeout(), left -> NodeWatch.readAsync(client, history.path(own.number()), left))
+    /**
+     * Looks in the history for a version whose write has an unknown outcome. The id shows whose version it is.
+     *
+     * @param ifAbsent runs if no version has this number. That proves nothing: the write can still arrive if the client
+     *     has replaced its session before the server has expired it, and the version can have been pruned
+     */
+    private void findOut(Attempt attempt, int number, ConfigVersion own, Runnable ifAbsent) {
+        Requests.retry(
+                        client,
+                        attempt.requestTimeout(),
+                        left -> NodeWatch.readConfirmedAsync(
+                                client.withTimeout(left), history.path(own.number()), true))
                 .whenComplete((snapshot, error) -> {
                     if (error != null) {
-                        attempt.result()
-                                .completeExceptionally(
-                                        new OutcomeUnknownException(context(), "and there was no time to find out"));
-                    } else if (snapshot.exists() && isOwn(snapshot, own)) {
-                        attempt.result().complete(own);
+                        failAsUnknown(attempt, "could not check whether the change was applied");
+                    } else if (!snapshot.exists()) {
+                        ifAbsent.run();
                     } else {
-                        retry(attempt, number, unknown);
+                        ConfigVersion found = versionIn(snapshot);
+                        if (found != null && found.id().equals(own.id())) {
+                            attempt.committed(found);
+                        } else {
+                            attempt.unresolved = null;
+                            retry(attempt, number, null);
+                        }
                     }
                 });
     }
 
-    private static boolean isOwn(NodeSnapshot snapshot, ConfigVersion own) {
+    private static @Nullable ConfigVersion versionIn(NodeSnapshot snapshot) {
         try {
-            return VersionJson.read(snapshot.bytes()).id().equals(own.id());
+            return VersionJson.read(snapshot.bytes());
         } catch (IOException e) {
-            return false;
+            return null;
         }
+    }
+
+    /** Fails a change with this error, or with an unknown outcome if one of its writes may have been applied. */
+    private void fail(Attempt attempt, Throwable error) {
+        if (attempt.writing) {
+            failAsUnknown(attempt, "the timeout expired after a write was submitted");
+        } else {
+            attempt.result.completeExceptionally(
+                    attempt.unresolved == null ? error : Failures.afterUnknownWrite(error));
+        }
+    }
+
+    private void failAsUnknown(Attempt attempt, String why) {
+        attempt.result.completeExceptionally(new OutcomeUnknownException(errorContext(), why));
     }
 
     private void retry(Attempt attempt, int number, @Nullable Throwable error) {
         boolean conflict =
                 error == null || error instanceof BadVersionException || error instanceof NodeExistsException;
         boolean retryable = conflict || (error instanceof BatonException known && known.retryable());
-        long pause = conflict ? RecipeTimer.contentionNanos(PUBLICATION_NANOS) : RecipeTimer.pauseNanos(number);
-        if (!retryable || attempt.deadline() - System.nanoTime() - pause <= 0) {
-            attempt.result().completeExceptionally(conflict ? RecipeUtils.deadlineExceeded(context(), client) : error);
+        long pause = conflict ? Requests.contentionNanos(PUBLICATION_NANOS) : Requests.backoffNanos(number);
+        if (!retryable || attempt.deadline - System.nanoTime() - pause <= 0) {
+            fail(attempt, error == null || conflict ? Failures.deadlineExceeded(errorContext(), client) : error);
             return;
         }
-        var unused = RecipeTimer.afterNanos(pause, () -> attempt(attempt, number + 1));
+        context.scheduleNanos(pause, () -> attempt(attempt, number + 1));
     }
 
-    private CompletableFuture<Void> createParents(Duration timeout) {
-        return RecipeUtils.unwrapFailures(RecipeUtils.ensureExists(
-                client.withTimeout(timeout),
+    private CompletableFuture<Void> createParents(Attempt attempt) {
+        return Futures.unwrapFailures(Requests.ensureExists(
+                clientFor(attempt),
                 history.path(),
                 new byte[0],
                 CreateOptions.of(CreateMode.PERSISTENT).withParents()));
@@ -239,15 +349,15 @@ final class ConfigStateUpdater {
         try {
             return ConfigStateJson.read(snapshot.bytes());
         } catch (IOException e) {
-            throw refused("the znode has other data", e);
+            throw refused("the znode does not contain a valid configuration", e);
         }
     }
 
     ConfigRefusedException refused(String why, @Nullable Throwable cause) {
-        return new ConfigRefusedException(context(), why, cause);
+        return new ConfigRefusedException(errorContext(), why, cause);
     }
 
-    private ErrorContext context() {
-        return RecipeUtils.context("configure", path, client);
+    private ErrorContext errorContext() {
+        return Failures.context("configure", path, client);
     }
 }

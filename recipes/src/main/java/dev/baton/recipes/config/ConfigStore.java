@@ -2,42 +2,52 @@ package dev.baton.recipes.config;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.client.Incubating;
+import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.Futures;
+import dev.baton.client.internal.SafeLogger;
+import dev.baton.recipes.internal.node.Requests;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
 
 /**
- * Publishes versions of a configuration. Thread-safe; needs no {@code close}.
+ * A versioned configuration store, which publishes and rolls out changes. It is thread-safe and does not need to be
+ * closed.
  *
  * <ul>
- *   <li><b>Guarantee:</b> one transaction makes a version active and adds it to the history. The numbers of versions
- *       have no gaps. The store publishes nothing that the validator rejects.
- *   <li><b>Other clients publish at the same time:</b> the store applies the update to the newest version and validates
+ *   <li><b>Guarantee:</b> a version becomes active and is added to the history in one transaction. Version numbers have
+ *       no gaps. The store never publishes anything that the validator rejects.
+ *   <li><b>If other clients publish concurrently</b>, the store applies the update to the latest version and validates
  *       the result.
- *   <li><b>The connection breaks before the reply:</b> the store looks for the version in the history.
- *   <li><b>The time is up:</b> the call fails with {@link dev.baton.client.error.DeadlineExceededException} if nothing
- *       was published. It fails with {@link dev.baton.client.error.OutcomeUnknownException} if the store could not find
- *       out.
- *   <li><b>Another client deletes the znode of the active version:</b> that version stays active and is the base of the
- *       next one. The store forgets a version that was being rolled out.
- *   <li><b>The client is closed:</b> the call fails with {@link dev.baton.client.error.ClientClosedException}.
+ *   <li><b>If the connection is lost</b> before the reply arrives, the store looks for the version in the history.
+ *   <li><b>If the timeout expires</b>, the call fails with {@link dev.baton.client.error.DeadlineExceededException} if
+ *       nothing was published, or with {@link dev.baton.client.error.OutcomeUnknownException} if the store could not
+ *       tell.
+ *   <li><b>If another client deletes the active version's znode</b>, that version stays active and is the basis for the
+ *       next one. A version that was being rolled out is forgotten.
+ *   <li><b>If the client is closed</b>, the call fails with {@link dev.baton.client.error.ClientClosedException}.
  * </ul>
  *
- * <p>{@link #rollOut} shows a version to a part of the instances first, and rolls it back if they fail. While it runs,
- * all other updates fail with {@link ConfigRefusedException}. {@link #stage}, {@link #changeAudience}, {@link #promote}
- * and {@link #unstage} are its steps, for tools. Instances take part by {@link #subscribe}.
+ * <p>{@link #rollOut} performs a canary rollout: it shows a version to some of the instances first, and rolls it back
+ * if they fail. While it runs, all other updates fail with {@link ConfigRefusedException}. Tools can perform its steps
+ * individually with {@link #stage}, {@link #changeAudience}, {@link #promote} and {@link #unstage}. Instances take part
+ * by calling {@link #subscribe}.
  *
- * <p>Each change ends after the {@linkplain BatonClient#withTimeout timeout of the client}.
+ * <p>Each change is limited by the {@linkplain BatonClient#withTimeout client's timeout}.
  */
 public final class ConfigStore {
+    private static final Logger LOG = SafeLogger.of(ConfigStore.class);
     private static final int HISTORY_MAX_DEFAULT = 1_000;
 
     private final ConfigStateUpdater updater;
@@ -55,19 +65,18 @@ public final class ConfigStore {
         return new ConfigStore(new ConfigStateUpdater(client, path), version -> {}, HISTORY_MAX_DEFAULT);
     }
 
-    /** Sets a validator. It must throw an exception for a version that must not be published. */
+    /** Sets a validator, which rejects a version by throwing an exception. */
     public ConfigStore withValidator(Consumer<ConfigVersion> newValidator) {
+        Objects.requireNonNull(newValidator, "validator");
         return new ConfigStore(updater, newValidator, maxHistory);
     }
 
     /**
-     * Sets how many versions the history keeps, at least 1. Default 1,000. After a publication the store removes the
-     * oldest versions, but never the active one or one that is being rolled out.
+     * Sets how many versions the history keeps, at least 1. The default is 1,000. After publishing, the store removes
+     * the oldest versions, but never the active one or one that is being rolled out.
      */
     public ConfigStore withMaxHistory(int newMax) {
-        if (newMax < 1) {
-            throw new IllegalArgumentException("maxHistory is " + newMax + "; it must be at least 1");
-        }
+        Arguments.atLeast("maxHistory", newMax, 1);
         return new ConfigStore(updater, validator, newMax);
     }
 
@@ -76,15 +85,16 @@ public final class ConfigStore {
      *
      * @throws ConfigRefusedException if the validator rejects the result, or another version is being rolled out
      */
-    public ConfigVersion publish(ConfigUpdate update) throws InterruptedException {
-        return RecipeUtils.await(updater.client(), () -> publishAsync(update));
+    public ConfigVersion publish(ConfigUpdate update) {
+        return updater.context().awaitWrite("publish", updater.path(), () -> publishAsync(update));
     }
 
-    /** Does the same as {@link #publish(ConfigUpdate)} and returns a future. */
+    /** Asynchronous version of {@link #publish(ConfigUpdate)}. */
     @CheckReturnValue
     public CompletableFuture<ConfigVersion> publishAsync(ConfigUpdate update) {
+        Objects.requireNonNull(update, "update");
         String id = UUID.randomUUID().toString();
-        return prunedAfter(updater.change(timeout(), now -> {
+        return prunedAfter(() -> updater.change(timeout(), now -> {
             ConfigVersion next = next(now, update.author(), update.reason(), id, update::applyTo);
             return new ConfigStateUpdater.Next(new ConfigState(next, next.number(), null), next, true);
         }));
@@ -93,25 +103,28 @@ public final class ConfigStore {
     /**
      * Publishes the values of an earlier version as a new version.
      *
-     * @throws ConfigRefusedException if there is no version with this number, and for the reasons of
+     * @throws ConfigRefusedException if there is no version with this number, or for the same reasons as
      *     {@link #publish(ConfigUpdate)}
      */
-    public ConfigVersion rollback(long number, String author, String reason) throws InterruptedException {
-        return RecipeUtils.await(updater.client(), () -> rollbackAsync(number, author, reason));
+    public ConfigVersion rollback(long number, String author, String reason) {
+        return updater.context().awaitWrite("rollback", updater.path(), () -> rollbackAsync(number, author, reason));
     }
 
-    /** Does the same as {@link #rollback(long, String, String)} and returns a future. */
+    /** Asynchronous version of {@link #rollback(long, String, String)}. */
     @CheckReturnValue
     public CompletableFuture<ConfigVersion> rollbackAsync(long number, String author, String reason) {
+        Arguments.atLeast("version number", number, 0);
+        Arguments.notBlank("author", author);
+        Arguments.notBlank("reason", reason);
         String id = UUID.randomUUID().toString();
         long nanos = timeout().toNanos();
         long startNanos = System.nanoTime();
-        return prunedAfter(RecipeUtils.unwrapFailures(updater.history()
-                .version(number, RecipeUtils.requestLimit(nanos))
-                .thenCompose(old -> updater.change(remaining(nanos, startNanos), now -> {
+        return prunedAfter(() -> Futures.composed(
+                updater.history().version(number, Requests.requestLimit(nanos)),
+                old -> updater.change(remaining(nanos, startNanos), now -> {
                     ConfigVersion next = next(now, author, reason, id, values -> new TreeMap<>(old.values()));
                     return new ConfigStateUpdater.Next(new ConfigState(next, next.number(), null), next, true);
-                }))));
+                })));
     }
 
     private static Duration remaining(long timeoutNanos, long startNanos) {
@@ -119,118 +132,160 @@ public final class ConfigStore {
     }
 
     /**
-     * Returns the active version. The result includes every publication that any client has completed before this call.
+     * Returns the active version, which reflects every publication that any client completed before this call. Apache
+     * ZooKeeper can return a stale version shortly after a leader change.
      */
-    public ConfigVersion current() throws InterruptedException {
-        return RecipeUtils.await(updater.client(), this::currentAsync);
+    public ConfigVersion current() {
+        return updater.context().awaitRead("current", updater.path(), this::currentAsync);
     }
 
-    /** Does the same as {@link #current} and returns a future. */
+    /** Asynchronous version of {@link #current}. */
     @CheckReturnValue
     public CompletableFuture<ConfigVersion> currentAsync() {
-        return updater.callbacks().unwrappedResult(updater.readAsync().thenApply(ConfigState::current));
+        return updater.context().call(() -> updater.readAsync().thenApply(ConfigState::current));
     }
 
     /**
-     * Returns a version of the history.
+     * Returns a version from the history.
      *
      * @throws ConfigRefusedException if there is no version with this number
      */
-    public ConfigVersion version(long number) throws InterruptedException {
-        return RecipeUtils.await(updater.client(), () -> versionAsync(number));
+    public ConfigVersion version(long number) {
+        return updater.context().awaitRead("version", updater.path(), () -> versionAsync(number));
     }
 
-    /** Does the same as {@link #version} and returns a future. */
+    /** Asynchronous version of {@link #version}. */
     @CheckReturnValue
     public CompletableFuture<ConfigVersion> versionAsync(long number) {
-        return updater.callbacks().unwrappedResult(updater.history().version(number));
+        Arguments.atLeast("version number", number, 0);
+        return updater.context().call(() -> updater.history().version(number));
     }
 
-    /** Returns the numbers of all versions in the history, in order. They include versions that were rolled back. */
-    public List<Long> versionNumbers() throws InterruptedException {
-        return RecipeUtils.await(updater.client(), this::versionNumbersAsync);
+    /** Returns the sorted numbers of all versions in the history, including those that were rolled back. */
+    public List<Long> versionNumbers() {
+        return updater.context().awaitRead("versionNumbers", updater.path(), this::versionNumbersAsync);
     }
 
-    /** Does the same as {@link #versionNumbers} and returns a future. */
+    /** Asynchronous version of {@link #versionNumbers}. */
     @CheckReturnValue
     public CompletableFuture<List<Long>> versionNumbersAsync() {
-        return updater.callbacks().unwrappedResult(updater.history().numbers().thenApply(List::copyOf));
+        return updater.context().call(() -> updater.history().numbers().thenApply(List::copyOf));
     }
 
     /**
-     * Shows a new version to one audience after the other, and rolls it back if an instance fails or a step takes
-     * too long. Waits until the version is active for all instances, or for none. The plan limits the time.
+     * Rolls a new version out to one audience after another, and rolls it back if an instance fails or a step times
+     * out. Blocks until the version is active for all instances or for none. The timeouts are those of the plan.
      *
-     * <p>If the ensemble does not reply, the call fails and the version stays visible to its last audience.
-     * {@link #promote} or {@link #unstage} then ends the roll-out.
+     * <p>If the ensemble does not reply, the call fails and the version stays visible to its last audience. Call
+     * {@link #promote} or {@link #unstage} to finish the rollout.
      *
-     * @throws ConfigRefusedException for the reasons of {@link #publish(ConfigUpdate)}
+     * <p>Interrupting the thread, or cancelling the future, rolls the version back in the background, unless its
+     * promotion has already begun.
+     *
+     * @throws ConfigRefusedException for the same reasons as {@link #publish(ConfigUpdate)}
      */
+    @Incubating
     public RolloutResult rollOut(ConfigUpdate update, RolloutPlan plan) throws InterruptedException {
-        return RecipeUtils.await(updater.client(), () -> rollOutAsync(update, plan));
+        return updater.context().await(() -> rollOutAsync(update, plan));
     }
 
-    /** Does the same as {@link #rollOut} and returns a future. */
+    /** Asynchronous version of {@link #rollOut}. */
     @CheckReturnValue
+    @Incubating
     public CompletableFuture<RolloutResult> rollOutAsync(ConfigUpdate update, RolloutPlan plan) {
-        // each write can take as long as a step, so that a short outage does not leave the version staged
+        Objects.requireNonNull(update, "update");
+        // Let each write take as long as a step, so that a short outage does not leave the version staged.
         ConfigStateUpdater patient =
                 new ConfigStateUpdater(updater.client().withTimeout(plan.stepTimeout()), updater.path());
         ConfigStore steps = new ConfigStore(patient, validator, maxHistory);
-        return updater.callbacks()
-                .unwrappedResult(steps.stageAsync(update, plan.audiences().get(0))
-                        .thenCompose(version -> RolloutDriver.start(steps, updater, version, plan)));
+        return updater.context()
+                .call(() -> Futures.composed(
+                        steps.stageAsync(update, plan.audiences().get(0), steps::withdraw),
+                        version -> RolloutDriver.start(steps, updater, version, plan)));
     }
 
-    /** Returns the version that is being rolled out. */
-    public Optional<StagedVersion> staged() throws InterruptedException {
-        return RecipeUtils.await(updater.client(), this::stagedAsync);
+    /** Unstages the version of a rollout that was cancelled while it was being staged. */
+    private void withdraw(ConfigVersion version) {
+        unstageAsync(version.number()).whenComplete((done, error) -> {
+            if (error != null) {
+                LOG.warn(
+                        "cannot unstage the version of a cancelled rollout path={} number={}",
+                        updater.path(),
+                        version.number(),
+                        error);
+            }
+        });
     }
 
-    /** Does the same as {@link #staged} and returns a future. */
+    /** Returns the version that is being rolled out, if any. */
+    @Incubating
+    public Optional<StagedVersion> staged() {
+        return updater.context().awaitRead("staged", updater.path(), this::stagedAsync);
+    }
+
+    /** Asynchronous version of {@link #staged}. */
     @CheckReturnValue
+    @Incubating
     public CompletableFuture<Optional<StagedVersion>> stagedAsync() {
-        return updater.callbacks()
-                .unwrappedResult(updater.readAsync().thenApply(now -> Optional.ofNullable(now.staged())));
+        return updater.context().call(() -> updater.readAsync().thenApply(now -> Optional.ofNullable(now.staged())));
     }
 
     /**
-     * Shows a new version to an audience. This is the first step of a roll-out.
+     * Stages a new version, making it visible to an audience. This is the first step of a rollout.
      *
-     * @throws ConfigRefusedException for the reasons of {@link #publish(ConfigUpdate)}
+     * @throws ConfigRefusedException for the same reasons as {@link #publish(ConfigUpdate)}
      */
-    public ConfigVersion stage(ConfigUpdate update, Audience audience) throws InterruptedException {
-        return RecipeUtils.await(updater.client(), () -> stageAsync(update, audience));
+    @Incubating
+    public ConfigVersion stage(ConfigUpdate update, Audience audience) {
+        return updater.context().awaitWrite("stage", updater.path(), () -> stageAsync(update, audience));
     }
 
-    /** Does the same as {@link #stage(ConfigUpdate, Audience)} and returns a future. */
+    /** Asynchronous version of {@link #stage(ConfigUpdate, Audience)}. */
     @CheckReturnValue
+    @Incubating
     public CompletableFuture<ConfigVersion> stageAsync(ConfigUpdate update, Audience audience) {
+        Objects.requireNonNull(update, "update");
+        Objects.requireNonNull(audience, "audience");
+        return stageAsync(update, audience, late -> {});
+    }
+
+    private CompletableFuture<ConfigVersion> stageAsync(
+            ConfigUpdate update, Audience audience, Consumer<ConfigVersion> undo) {
         String id = UUID.randomUUID().toString();
-        return prunedAfter(updater.change(timeout(), now -> {
-            ConfigVersion next = next(now, update.author(), update.reason(), id, update::applyTo);
-            StagedVersion staged = new StagedVersion(next, audience);
-            return new ConfigStateUpdater.Next(new ConfigState(now.current(), next.number(), staged), next, true);
-        }));
+        return prunedAfter(() -> updater.change(
+                timeout(),
+                now -> {
+                    ConfigVersion next = next(now, update.author(), update.reason(), id, update::applyTo);
+                    StagedVersion staged = new StagedVersion(next, audience);
+                    return new ConfigStateUpdater.Next(
+                            new ConfigState(now.current(), next.number(), staged), next, true);
+                },
+                undo));
     }
 
     /**
-     * Shows a staged version to another audience.
+     * Changes the audience that sees a staged version.
      *
      * @throws ConfigRefusedException if the version is not staged
      */
-    public ConfigVersion changeAudience(long number, Audience audience) throws InterruptedException {
-        return RecipeUtils.await(updater.client(), () -> changeAudienceAsync(number, audience));
+    @Incubating
+    public ConfigVersion changeAudience(long number, Audience audience) {
+        return updater.context()
+                .awaitWrite("changeAudience", updater.path(), () -> changeAudienceAsync(number, audience));
     }
 
-    /** Does the same as {@link #changeAudience(long, Audience)} and returns a future. */
+    /** Asynchronous version of {@link #changeAudience(long, Audience)}. */
     @CheckReturnValue
+    @Incubating
     public CompletableFuture<ConfigVersion> changeAudienceAsync(long number, Audience audience) {
-        return updater.callbacks().result(updater.change(timeout(), now -> {
-            ConfigVersion version = requireStaged(now, number);
-            ConfigState next = new ConfigState(now.current(), now.last(), new StagedVersion(version, audience));
-            return new ConfigStateUpdater.Next(next, version, false);
-        }));
+        Arguments.atLeast("version number", number, 0);
+        Objects.requireNonNull(audience, "audience");
+        return updater.context()
+                .call(() -> updater.change(timeout(), now -> {
+                    ConfigVersion version = requireStaged(now, number);
+                    ConfigState next = new ConfigState(now.current(), now.last(), new StagedVersion(version, audience));
+                    return new ConfigStateUpdater.Next(next, version, false);
+                }));
     }
 
     /**
@@ -238,107 +293,126 @@ public final class ConfigStore {
      *
      * @throws ConfigRefusedException if the version is not staged
      */
-    public ConfigVersion promote(long number) throws InterruptedException {
-        return RecipeUtils.await(updater.client(), () -> promoteAsync(number));
+    @Incubating
+    public ConfigVersion promote(long number) {
+        return updater.context().awaitWrite("promote", updater.path(), () -> promoteAsync(number));
     }
 
-    /** Does the same as {@link #promote(long)} and returns a future. */
+    /** Asynchronous version of {@link #promote(long)}. */
     @CheckReturnValue
+    @Incubating
     public CompletableFuture<ConfigVersion> promoteAsync(long number) {
-        return updater.callbacks().result(updater.change(timeout(), now -> {
-            if (now.staged() == null && now.current().number() == number) {
-                return new ConfigStateUpdater.Next(null, now.current(), false);
-            }
-            ConfigVersion version = requireStaged(now, number);
-            return new ConfigStateUpdater.Next(new ConfigState(version, now.last(), null), version, false);
-        }));
+        Arguments.atLeast("version number", number, 0);
+        return updater.context()
+                .call(() -> updater.change(timeout(), now -> {
+                    if (now.staged() == null && now.current().number() == number) {
+                        return new ConfigStateUpdater.Next(null, now.current(), false);
+                    }
+                    ConfigVersion version = requireStaged(now, number);
+                    return new ConfigStateUpdater.Next(new ConfigState(version, now.last(), null), version, false);
+                }));
     }
 
     /**
-     * Rolls a staged version back. Its instances apply the active version again.
+     * Rolls back a staged version. The instances that saw it reapply the active version.
      *
      * @return the active version
      * @throws ConfigRefusedException if the version is already active for all instances
      */
-    public ConfigVersion unstage(long number) throws InterruptedException {
-        return RecipeUtils.await(updater.client(), () -> unstageAsync(number));
+    @Incubating
+    public ConfigVersion unstage(long number) {
+        return updater.context().awaitWrite("unstage", updater.path(), () -> unstageAsync(number));
     }
 
-    /** Does the same as {@link #unstage(long)} and returns a future. */
+    /** Asynchronous version of {@link #unstage(long)}. */
     @CheckReturnValue
+    @Incubating
     public CompletableFuture<ConfigVersion> unstageAsync(long number) {
-        return updater.callbacks().result(updater.change(timeout(), now -> {
-            if (now.current().number() == number) {
-                throw updater.refused("version " + number + " is active for all instances", null);
-            }
-            ConfigState next = now.stages(number) ? new ConfigState(now.current(), now.last(), null) : null;
-            return new ConfigStateUpdater.Next(next, now.current(), false);
-        }));
+        Arguments.atLeast("version number", number, 0);
+        return updater.context()
+                .call(() -> updater.change(timeout(), now -> {
+                    if (now.current().number() == number) {
+                        throw updater.refused("version " + number + " is already active for all instances", null);
+                    }
+                    ConfigState next = now.stages(number) ? new ConfigState(now.current(), now.last(), null) : null;
+                    return new ConfigStateUpdater.Next(next, now.current(), false);
+                }));
     }
 
     /**
      * Waits until a fraction of the instances that see a version have applied it.
      *
-     * @param fraction 0 to 1; at least one instance must see the version
-     * @return the acknowledgements that are known at the end. {@link Acknowledgements#isApplied} is false if the time
-     *     was up before
+     * @param fraction from 0 to 1; at least one instance must see the version
+     * @return the latest acknowledgements. If the timeout expired first, {@link Acknowledgements#isApplied} is false
      * @throws ConfigRefusedException if no instance can see the version any more
+     * @throws dev.baton.client.error.NoAuthException if this client lacks permission to read all acknowledgements
      */
+    @Incubating
     public Acknowledgements awaitApplied(long number, double fraction, Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(updater.client(), () -> awaitAppliedAsync(number, fraction, timeout));
+        return updater.context().await(() -> awaitAppliedAsync(number, fraction, timeout));
     }
 
-    /** Does the same as {@link #awaitApplied} and returns a future. */
+    /** Asynchronous version of {@link #awaitApplied}. */
     @CheckReturnValue
+    @Incubating
     public CompletableFuture<Acknowledgements> awaitAppliedAsync(long number, double fraction, Duration timeout) {
-        return updater.callbacks().result(RolloutMonitor.await(updater, number, fraction, timeout));
+        Arguments.atLeast("version number", number, 0);
+        Arguments.fraction("fraction", fraction);
+        Arguments.positive(timeout);
+        return updater.context().call(() -> RolloutMonitor.await(updater, number, fraction, timeout));
     }
 
-    /** Follows the active version until the result is closed. */
+    /** Returns a view that tracks the active version until it is closed. */
     @CheckReturnValue
     public ConfigView view() {
         return new ConfigView(updater, null, null, false);
     }
 
     /**
-     * Follows the active version, and writes it to a file. The view reads the file at the start, for the case that it
-     * cannot reach the ensemble.
+     * Returns a view that tracks the active version and saves it to a file. The view loads the file at startup, as a
+     * fallback in case the ensemble is unreachable.
      */
     @CheckReturnValue
     public ConfigView view(Path lastKnownFile) {
+        Objects.requireNonNull(lastKnownFile, "lastKnownFile");
         return new ConfigView(updater, lastKnownFile, null, true);
     }
 
-    /** Follows the active version as a value of a type. */
+    /** Returns a view that tracks the active version as a typed value. */
     public <T> TypedConfigView<T> view(ConfigType<T> type) {
+        Objects.requireNonNull(type, "type");
         return new TypedConfigView<>(type, new ConfigView(updater, null, null, false));
     }
 
-    /**
-     * Does the same as {@link #view(ConfigType)}, and writes the last valid version to a file, as {@link #view(Path)}
-     * does.
-     */
+    /** Like {@link #view(ConfigType)}, but also saves the last valid version to a file, like {@link #view(Path)}. */
     public <T> TypedConfigView<T> view(ConfigType<T> type, Path lastKnownFile) {
+        Objects.requireNonNull(type, "type");
+        Objects.requireNonNull(lastKnownFile, "lastKnownFile");
         return new TypedConfigView<>(type, new ConfigView(updater, lastKnownFile, null, false));
     }
 
     /**
      * Applies each version that an instance should see, and reports the result to the store.
      *
-     * @param applier applies a version, or throws an exception. The client calls it once at a time, on a
-     *     separate thread
+     * @param applier applies a version, or throws an exception if it cannot. It is called serially, on a separate
+     *     thread
      */
+    @Incubating
     public ConfigSubscriber subscribe(ConfigInstance instance, Consumer<ConfigVersion> applier) {
+        Objects.requireNonNull(applier, "applier");
         return new ConfigSubscriber(updater, instance, null, applier);
     }
 
     /**
-     * Does the same as {@link #subscribe(ConfigInstance, Consumer)}, and writes the last applied version to a file, as
-     * {@link #view(Path)} does.
+     * Like {@link #subscribe(ConfigInstance, Consumer)}, but also saves the last applied version to a file, like
+     * {@link #view(Path)}.
      *
      * @param lastKnownFile a file that no other instance uses
      */
+    @Incubating
     public ConfigSubscriber subscribe(ConfigInstance instance, Path lastKnownFile, Consumer<ConfigVersion> applier) {
+        Objects.requireNonNull(lastKnownFile, "lastKnownFile");
+        Objects.requireNonNull(applier, "applier");
         return new ConfigSubscriber(updater, instance, lastKnownFile, applier);
     }
 
@@ -346,14 +420,17 @@ public final class ConfigStore {
         return updater.client().operationTimeout();
     }
 
-    /** Removes old versions after a publication. The caller does not wait for that. */
-    private CompletableFuture<ConfigVersion> prunedAfter(CompletableFuture<ConfigVersion> publication) {
-        publication.thenAccept(version -> {
-            if (version.number() > maxHistory) {
-                updater.history().prune(maxHistory, updater);
-            }
+    /** Starts a publication and prunes old versions afterwards. The caller does not wait for the pruning. */
+    private CompletableFuture<ConfigVersion> prunedAfter(Supplier<CompletableFuture<ConfigVersion>> publish) {
+        return updater.context().call(() -> {
+            CompletableFuture<ConfigVersion> publication = publish.get();
+            publication.thenAccept(version -> {
+                if (version.number() > maxHistory) {
+                    updater.history().prune(maxHistory, updater);
+                }
+            });
+            return publication;
         });
-        return updater.callbacks().result(publication);
     }
 
     private ConfigVersion next(
@@ -373,7 +450,7 @@ public final class ConfigStore {
         try {
             validator.accept(next);
         } catch (Throwable e) {
-            throw updater.refused("the validator rejects it: " + e.getMessage(), e);
+            throw updater.refused("the validator rejected the version: " + e.getMessage(), e);
         }
         return next;
     }

@@ -1,12 +1,11 @@
 package dev.baton.recipes.config;
 
 import com.google.errorprone.annotations.CheckReturnValue;
+import dev.baton.client.Incubating;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.node.EphemeralNode;
 import dev.baton.recipes.internal.node.MaintainedNode;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.node.SerialExecutor;
+import dev.baton.recipes.internal.node.Waits;
 import dev.baton.wire.path.ZnodePath;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,17 +18,18 @@ import org.slf4j.Logger;
  * Applies each version of a configuration that one instance should see, and reports the result. Thread-safe.
  *
  * <ul>
- *   <li><b>The connection breaks, or the session is lost:</b> the last applied version stays. The subscriber reports it
- *       again with the next session.
- *   <li><b>The applier throws an exception:</b> the subscriber reports the exception, and does not try this version
- *       again. The applier must undo what it has half applied.
- *   <li><b>The ensemble cannot be reached at the start:</b> the subscriber applies the last version from the file, if
- *       there is one. The file never has a version that could not be applied.
- *   <li><b>Versions follow each other quickly:</b> the subscriber skips a version that a newer one has already replaced.
- *   <li><b>A version is rolled back:</b> the subscriber applies the active version again.
- *   <li><b>Another instance with the same id starts:</b> it replaces this one in the acknowledgements.
+ *   <li><b>If the connection is lost or the session expires</b>, the last applied version stays in effect. The
+ *       subscriber reports it again in the next session.
+ *   <li><b>If the applier throws an exception</b>, the subscriber reports it and does not retry that version. The
+ *       applier must undo any partial changes.
+ *   <li><b>If the ensemble is unreachable at startup</b>, the subscriber applies the version saved in the file, if
+ *       there is one. The file never contains a version that could not be applied.
+ *   <li><b>If versions arrive in quick succession</b>, the subscriber skips those that have already been superseded.
+ *   <li><b>If a version is rolled back</b>, the subscriber reapplies the active version.
+ *   <li><b>If another instance with the same id starts</b>, it replaces this one in the acknowledgements.
  * </ul>
  */
+@Incubating
 public final class ConfigSubscriber implements AutoCloseable {
     private static final Logger LOG = SafeLogger.of(ConfigSubscriber.class);
 
@@ -39,6 +39,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     private final EphemeralNode node;
     private final ConfigView view;
     private volatile ConfigVersion applied = ConfigVersion.NONE;
+    private volatile boolean closed;
 
     ConfigSubscriber(
             ConfigStateUpdater updater,
@@ -51,12 +52,11 @@ public final class ConfigSubscriber implements AutoCloseable {
         this.node = EphemeralNode.of(updater.client(), path, noVersion, true, new MaintainedNode.Listener() {})
                 .start();
         this.view = new ConfigView(updater, lastKnown, instance, false);
-        SerialExecutor thread = new SerialExecutor(RecipeTimer::background);
-        view.follow(version -> thread.execute(() -> {
-            if (version.equals(view.version())) {
+        view.follow(view.context().newWorker(), version -> {
+            if (!closed && version.equals(view.version())) {
                 apply(applier, version);
             }
-        }));
+        });
     }
 
     private void apply(Consumer<ConfigVersion> applier, ConfigVersion version) {
@@ -67,30 +67,34 @@ public final class ConfigSubscriber implements AutoCloseable {
             view.save(version);
             answer = new Acknowledgement(instance, version.number(), true, "");
         } catch (Throwable e) {
-            LOG.warn("an instance cannot apply a version instance={} number={}", instance.id(), version.number(), e);
+            LOG.warn("an instance failed to apply a version instance={} number={}", instance.id(), version.number(), e);
             String message = String.valueOf(e);
-            // The server would refuse data that are too long, and the roll-out would wait for them.
+            // The server would reject an oversized acknowledgement, and the rollout would keep waiting for it.
             message = message.substring(0, Math.min(MESSAGE_CHARS_MAX, message.length()));
             answer = new Acknowledgement(instance, version.number(), false, message);
         }
-        node.updateAsync(ConfigStateJson.writeAcknowledgement(answer)).whenComplete((done, error) -> {
-            if (error != null) {
-                LOG.debug("an acknowledgement was not written instance={}", instance.id(), error);
-            }
+        byte[] json = ConfigStateJson.writeAcknowledgement(answer);
+        view.context().execute(() -> {
+            // The result can be ignored, because the node logs a warning if the server rejects the write.
+            var unused = node.updateAsync(json);
         });
     }
 
     /**
-     * Completes when the store can see this instance. Fails if the server refuses its znode, or the client is closed.
+     * Returns a future that completes when this instance is visible to the store, or fails if the server rejects its
+     * znode or the client is closed.
      */
     @CheckReturnValue
     public CompletableFuture<Void> joined() {
-        return view.callbacks().result(node.established());
+        return view.context().observe(node.established());
     }
 
-    /** Waits for {@link #joined()}. Returns whether that happened in time; if not, the client still tries. */
+    /**
+     * Waits for {@link #joined()} to complete. Returns whether it did so before the timeout; if not, the client keeps
+     * trying.
+     */
     public boolean awaitJoined(Duration timeout) throws InterruptedException {
-        return RecipeUtils.isInTime(view.client(), this::joined, timeout);
+        return Waits.awaitCompletion(view.client(), this::joined, timeout);
     }
 
     /** Returns the last version that was applied, or {@link ConfigVersion#NONE}. */
@@ -98,14 +102,18 @@ public final class ConfigSubscriber implements AutoCloseable {
         return applied;
     }
 
-    /** Stops following. Completes when the instance's znode is deleted, or will certainly end with its session. */
+    /**
+     * Unsubscribes. The future completes when the instance's znode is deleted or is certain to disappear with its
+     * session.
+     */
     @CheckReturnValue
     public CompletableFuture<Void> closeAsync() {
+        closed = true;
         view.close();
-        return view.callbacks().result(node.closeAsync());
+        return view.context().call(() -> node.closeAsync());
     }
 
-    /** Stops following, as {@link #closeAsync()}, and does not wait until the znode is deleted. */
+    /** Unsubscribes like {@link #closeAsync()}, without waiting for the znode to be deleted. */
     @Override
     public void close() {
         var unused = closeAsync();

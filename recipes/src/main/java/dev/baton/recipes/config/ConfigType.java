@@ -1,10 +1,11 @@
 package dev.baton.recipes.config;
 
 import dev.baton.client.DataCodec;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Converts a configuration to a value of a type, for example a record, and back. Each member is a key. Thread-safe.
+ * Converts between a configuration and a typed value, such as a record. Each property maps to one key. Thread-safe.
  *
  * <pre>{@code
  * record Shop(int tax, Duration timeout, List<String> countries) {}
@@ -14,9 +15,9 @@ import java.util.function.Consumer;
  * store.publish(shop.toUpdate(new Shop(19, timeout, countries), "ann", "new year"));
  * }</pre>
  *
- * <p>The codec must write a JSON object. Strings, numbers and booleans become plain text, so an operator can also
- * publish single keys. Objects and lists stay JSON. When the codec reads, it gets all plain values as strings. Jackson
- * converts them to numbers where the type has numbers.
+ * <p>The codec must write a JSON object. Strings, numbers and booleans are stored as plain text, so that an operator
+ * can also publish individual keys. Objects and lists remain JSON. When decoding, the codec receives all plain values
+ * as strings, which Jackson converts to numbers where the type requires it.
  *
  * @param <T> the type of the value
  */
@@ -29,32 +30,35 @@ public final class ConfigType<T> {
         this.check = check;
     }
 
-    /** Returns a type with a codec, which must write a JSON object. */
+    /** Returns a type that uses the given codec, which must write a JSON object. */
     public static <T> ConfigType<T> of(DataCodec<T> codec) {
+        Objects.requireNonNull(codec, "codec");
         return new ConfigType<>(codec, value -> {});
     }
 
-    /** Sets a check. It must throw an exception for a value that must be neither published nor used. */
+    /** Sets a check, which throws an exception to prevent a value from being published or used. */
     public ConfigType<T> withCheck(Consumer<T> newCheck) {
+        Objects.requireNonNull(newCheck, "check");
         return new ConfigType<>(codec, newCheck);
     }
 
-    /** Converts a version to a value. Throws what the codec or the check throws. */
+    /** Converts a version to a value. Exceptions from the codec or the check are propagated. */
     public T valueOf(ConfigVersion version) {
         T value = codec.decode(ValuesJson.write(version.values()));
         check.accept(value);
         return value;
     }
 
-    /** Throws an exception for a version that cannot be converted. Use it for {@link ConfigStore#withValidator}. */
+    /** Throws an exception if a version cannot be converted. Pass this method to {@link ConfigStore#withValidator}. */
     public void validate(ConfigVersion version) {
         valueOf(version);
     }
 
     /**
-     * Returns an update after which the configuration has this value and no other keys.
+     * Returns an update that replaces the whole configuration with the given value.
      *
-     * @throws RuntimeException what the codec or the check throws, also if the codec cannot read its own result
+     * @throws RuntimeException if the codec or the check throws it, including when the codec cannot decode its own
+     *     output
      */
     public ConfigUpdate toUpdate(T value, String author, String reason) {
         ConfigUpdate update = ConfigUpdate.replaceAll(ValuesJson.read(codec.encode(value)), author, reason);

@@ -1,13 +1,15 @@
 package dev.baton.recipes.config;
 
+import dev.baton.client.internal.Arguments;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A change of a configuration, with its author and a reason. Immutable. */
+/** A change to a configuration, with its author and reason. Immutable. */
 public final class ConfigUpdate {
     private final SortedMap<String, String> changes;
     private final Set<String> removed;
@@ -20,31 +22,30 @@ public final class ConfigUpdate {
         this.changes = new TreeMap<>(changes);
         this.removed = new TreeSet<>(removed);
         this.replaceAll = replaceAll;
-        this.author = author;
-        this.reason = reason;
-        if (author.isBlank() || reason.isBlank()) {
-            throw new IllegalArgumentException("an update needs an author and a reason");
-        }
-        if (changes.keySet().stream().anyMatch(String::isBlank)) {
-            throw new IllegalArgumentException("an update has a blank key");
-        }
+        this.author = Arguments.notBlank("author", author);
+        this.reason = Arguments.notBlank("reason", reason);
+
+        changes.forEach(
+                (key, value) -> Objects.requireNonNull(value, "the value of " + Arguments.notBlank("key", key)));
+        removed.forEach(key -> Arguments.notBlank("key", key));
         if (!Collections.disjoint(changes.keySet(), removed)) {
-            throw new IllegalArgumentException("an update both changes and removes a key: " + removed);
+            throw new IllegalArgumentException(
+                    "an update must not both change and remove the same key; it removes " + removed);
         }
     }
 
     /**
      * Returns an update that sets some keys and keeps all others.
      *
-     * @param changes the new values by key; a value can be empty, a key cannot
-     * @param author who makes the change, not empty
-     * @param reason why, not empty
+     * @param changes the new values by key; a value can be empty, but a key cannot
+     * @param author who is making the change; not empty
+     * @param reason the reason for the change; not empty
      */
     public static ConfigUpdate of(Map<String, String> changes, String author, String reason) {
         return new ConfigUpdate(changes, Set.of(), false, author, reason);
     }
 
-    /** Returns an update after which the configuration has these keys and no others. */
+    /** Returns an update that replaces the whole configuration with the given keys. */
     public static ConfigUpdate replaceAll(Map<String, String> values, String author, String reason) {
         return new ConfigUpdate(values, Set.of(), true, author, reason);
     }
@@ -72,7 +73,7 @@ public final class ConfigUpdate {
 
     @Override
     public String toString() {
-        return "ConfigUpdate[" + (replaceAll ? "replace all by " : "set ") + changes.keySet()
+        return "ConfigUpdate[" + (replaceAll ? "replace all with " : "set ") + changes.keySet()
                 + (removed.isEmpty() ? "" : ", remove " + removed) + ", " + author + ": " + reason + "]";
     }
 }

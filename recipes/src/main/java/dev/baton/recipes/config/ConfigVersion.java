@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * One version of a configuration. Immutable.
  *
- * @param number 1 for the first version, 0 for {@link #NONE}
+ * @param number the version number, starting at 1; 0 for {@link #NONE}
  * @param values all values by key
  * @param author who published the version
- * @param reason why
- * @param publishedAtMillis when, in milliseconds since the epoch by the publisher's clock
- * @param id unique for each publication
+ * @param reason why it was published
+ * @param publishedAtMillis when it was published, in milliseconds since the epoch by the publisher's clock
+ * @param id an id that is unique to each publication
  */
 public record ConfigVersion(
         long number,
@@ -33,16 +33,16 @@ public record ConfigVersion(
     }
 
     /**
-     * The difference of one key between two versions.
+     * The change to one key between two versions.
      *
      * @param key the key
      * @param before the earlier value; null if the key did not exist
-     * @param after the later value; null if the key does not exist any more
+     * @param after the later value; null if the key was removed
      */
     public record Difference(
             String key, @Nullable String before, @Nullable String after) {}
 
-    /** Returns the differences from an earlier version, in the order of keys. */
+    /** Returns the differences from an earlier version, sorted by key. */
     public List<Difference> since(ConfigVersion earlier) {
         TreeSet<String> keys = new TreeSet<>(values.keySet());
         keys.addAll(earlier.values.keySet());

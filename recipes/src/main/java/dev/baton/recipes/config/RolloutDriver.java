@@ -1,36 +1,49 @@
 package dev.baton.recipes.config;
 
+import dev.baton.client.RecipeContext;
+import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.SafeLogger;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.node.SerialExecutor;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Runs a {@link RolloutMachine} for a version that its first audience already sees. */
+/** Runs a {@link RolloutMachine} for a version that its first audience already sees. Confined to the event loop. */
 final class RolloutDriver implements RolloutMachine.Commands {
     private static final Logger LOG = SafeLogger.of(RolloutDriver.class);
 
+    private static final Duration SYNC_RETRY = Duration.ofSeconds(1);
+
+    private final RecipeContext context;
     private final ConfigStore store;
+    private final ConfigStateUpdater updater;
     private final ConfigVersion version;
     private final RolloutPlan plan;
     private final CompletableFuture<RolloutResult> result = new CompletableFuture<>();
-    private final SerialExecutor serial = new SerialExecutor();
     private final RolloutMachine machine;
 
-    // The executor guards these.
     private final RolloutProgress progress;
     private Acknowledgements acknowledgements;
     private RolloutProgress.@Nullable Count count;
     private String reason = "";
-    private @Nullable ScheduledFuture<?> timer;
+    private Timer timer = Timer.NONE;
+    private Timer soakTimer = Timer.NONE;
+
+    /** The incarnations of the instances when the current soak time began. */
+    private Map<String, Long> soaking = Map.of();
+
+    /** Whether the step has timed out, in which case its soak time cannot restart. */
+    private boolean overdue;
+
+    private @Nullable RolloutMonitor monitor;
 
     private RolloutDriver(ConfigStore store, ConfigStateUpdater updater, ConfigVersion version, RolloutPlan plan) {
+        this.context = updater.context();
         this.store = store;
+        this.updater = updater;
         this.version = version;
         this.plan = plan;
         this.acknowledgements = new Acknowledgements(version.number(), List.of());
@@ -41,41 +54,87 @@ final class RolloutDriver implements RolloutMachine.Commands {
     static CompletableFuture<RolloutResult> start(
             ConfigStore store, ConfigStateUpdater updater, ConfigVersion version, RolloutPlan plan) {
         RolloutDriver driver = new RolloutDriver(store, updater, version, plan);
-        driver.serial.execute(driver.machine::start);
-        RolloutMonitor monitor = new RolloutMonitor(
-                updater,
-                version.number(),
-                report -> driver.serial.execute(() -> driver.onReport(report)),
-                () -> driver.serial.execute(() -> driver.stop(updater.closed())));
-        driver.result.whenComplete((done, error) -> monitor.close());
+        driver.machine.start();
+        RolloutMonitor monitor =
+                new RolloutMonitor(updater, version.number(), driver::onReport, () -> driver.stop(updater.closed()));
+        driver.monitor = monitor;
+        driver.result.whenComplete((done, error) -> {
+            monitor.close();
+            if (driver.result.isCancelled()) {
+                driver.context.execute(() -> driver.fail("the caller cancelled the rollout"));
+            }
+        });
         return driver.result;
     }
 
     @Override
     public void promote() {
-        LOG.info("a roll-out promotes its version number={}", version.number());
+        LOG.info("promoting the version of a rollout number={}", version.number());
         end(store.promoteAsync(version.number()), true);
     }
 
     @Override
     public void rollBack() {
-        LOG.info("a roll-out rolls back number={} step={} reason={}", version.number(), machine.step(), reason);
+        LOG.warn("rolling back a rollout number={} step={} reason={}", version.number(), machine.step(), reason);
         end(store.unstageAsync(version.number()), false);
     }
 
     @Override
     public void stage(int step) {
-        LOG.info("a roll-out begins a step number={} step={}", version.number(), step);
-        RecipeUtils.cancel(timer);
+        LOG.info("starting a rollout step number={} step={}", version.number(), step);
+        timer.cancel();
         count = null;
-        timer = RecipeTimer.after(
-                plan.stepTimeout(),
-                () -> serial.execute(() -> fail("step " + step + " took too long: "
-                        + (count == null ? "no instance is known to see the version" : count))));
+        overdue = false;
+        timer = context.schedule(plan.stepTimeout(), () -> timedOut(step));
         store.changeAudienceAsync(version.number(), plan.audiences().get(step))
-                .whenComplete((done, error) -> serial.execute(() -> {
+                .whenComplete((done, error) -> context.execute(() -> {
                     if (error != null) {
                         fail("step " + step + " failed: " + error.getMessage());
+                    }
+                }));
+    }
+
+    /** Fails a step that has timed out. A step that is soaking may finish its current soak time, but not restart it. */
+    private void timedOut(int step) {
+        if (machine.isOver() || step != machine.step()) {
+            return;
+        }
+        RolloutMonitor source = monitor;
+        String unreadable = source == null ? null : source.unreadable();
+        if (unreadable != null) {
+            failUnreadable(unreadable);
+        } else if (!overdue && machine.isSoaking()) {
+            overdue = true;
+            timer = context.schedule(plan.soakTime().plus(updater.client().operationTimeout()), () -> timedOut(step));
+        } else {
+            fail("step " + step + " timed out: "
+                    + (count == null ? "no instance has confirmed the version" : count)
+                    + (machine.isSoaking() ? ", but the soak time could not be confirmed" : ""));
+        }
+    }
+
+    @Override
+    public void soak(int ticket) {
+        soakTimer.cancel();
+        soakTimer = context.schedule(plan.soakTime(), () -> confirmSoak(ticket));
+    }
+
+    /**
+     * Confirms the end of a soak time with a quorum sync. Silence is no proof of health, and the sync ensures that this
+     * client has heard of every lost instance.
+     */
+    private void confirmSoak(int ticket) {
+        context.quorumSync(updater.path())
+                .whenComplete((done, error) -> context.execute(() -> {
+                    if (machine.isOver() || result.isDone()) {
+                        return;
+                    }
+                    RolloutMonitor source = monitor;
+                    if (error == null && source != null) {
+                        machine.soaked(ticket);
+                        source.reportAgain();
+                    } else {
+                        soakTimer = context.schedule(SYNC_RETRY, () -> confirmSoak(ticket));
                     }
                 }));
     }
@@ -88,18 +147,59 @@ final class RolloutDriver implements RolloutMachine.Commands {
             fail("another client has unstaged the version");
         } else if (report.audience() == null) {
             fail("another client has promoted the version");
+        } else if (report.unreadable() != null) {
+            failUnreadable(report.unreadable());
         } else if (report.audience().equals(plan.audiences().get(machine.step()))) {
             machine.staged();
             acknowledgements = report.acknowledgements();
-            RolloutProgress.Count now = progress.count(report.audience(), acknowledgements);
-            count = now;
             if (!acknowledgements.failed().isEmpty()) {
                 Acknowledgement first = acknowledgements.failed().get(0);
                 reason = "failed instances: " + acknowledgements.failed().size() + ", first "
                         + first.instance().id() + ": " + first.message();
             }
-            machine.counted(now.audience(), now.applied(), now.failed());
+            int step = machine.step();
+            if (machine.isSoaking()) {
+                count(report.audience(), withoutRestarted(report));
+            }
+            if (machine.isSoaking() || step != machine.step()) {
+                return;
+            }
+            if (overdue) {
+                timedOut(step);
+            } else {
+                soaking = report.incarnations();
+                count(report.audience(), acknowledgements);
+            }
         }
+    }
+
+    private void count(Audience audience, Acknowledgements present) {
+        RolloutProgress.Count now = progress.count(audience, present);
+        count = now;
+        machine.counted(now.audience(), now.applied(), now.failed());
+    }
+
+    /**
+     * Excludes the instances that restarted during the soak time. An instance that crashes and comes back within its
+     * session timeout never vanishes; it just replaces its acknowledgement and applies the version again.
+     */
+    private Acknowledgements withoutRestarted(RolloutMonitor.Report report) {
+        return new Acknowledgements(
+                version.number(),
+                report.acknowledgements().all().stream()
+                        .filter(one ->
+                                !one.applied() || !hasRestarted(one.instance().id(), report))
+                        .toList());
+    }
+
+    private boolean hasRestarted(String id, RolloutMonitor.Report report) {
+        Long before = soaking.get(id);
+        return before != null && !before.equals(report.incarnations().get(id));
+    }
+
+    /** Fails the step, because an acknowledgement that the publisher cannot read may report a failure. */
+    private void failUnreadable(String path) {
+        fail("the publisher has no permission to read " + path + "; add credentials or change the ACL");
     }
 
     private void fail(String why) {
@@ -109,19 +209,21 @@ final class RolloutDriver implements RolloutMachine.Commands {
         }
     }
 
-    /** Ends the roll-out because the client is closed. The last audience still sees the version. */
+    /** Stops the rollout because the client is closed. The last audience still sees the version. */
     private void stop(Throwable error) {
-        RecipeUtils.cancel(timer);
+        timer.cancel();
+        soakTimer.cancel();
         result.completeExceptionally(error);
     }
 
     private void end(CompletableFuture<ConfigVersion> last, boolean promoted) {
-        RecipeUtils.cancel(timer);
+        timer.cancel();
+        soakTimer.cancel();
         last.whenComplete((done, error) -> {
             if (error == null) {
                 result.complete(new RolloutResult(promoted, version, promoted ? "" : reason, acknowledgements));
-            } else {
-                result.completeExceptionally(CallbackFuture.unwrapped(error));
+            } else if (!result.completeExceptionally(CallbackFuture.unwrapped(error)) && result.isCancelled()) {
+                LOG.warn("the version of a cancelled rollout may still be staged number={}", version.number(), error);
             }
         });
     }

@@ -1,33 +1,47 @@
 package dev.baton.recipes.config;
 
 /**
- * Decides about the steps of a roll-out. Each step shows a version to more instances, after enough instances of the
- * step before have applied it. If an instance fails or a step takes too long, the version is rolled back.
+ * Sequences the steps of a rollout. Each step shows the version to more instances, once enough instances in the
+ * previous step have applied it and kept running for the soak time. If an instance fails or a step times out, the
+ * version is rolled back.
  *
  * <pre>
- *   STAGE 0 --enough applied--> STAGE 1 --enough applied--> ... --> PROMOTE
+ *   STAGE 0 --applied, soaked--> STAGE 1 --applied, soaked--> ... --> PROMOTE
  *      \----------- a failed instance, timeout, ended by another client ---> ROLL_BACK
  * </pre>
  *
- * <p>Pure; takes one event at a time. {@link Commands#promote} or {@link Commands#rollBack} is the last command.
+ * <p>The machine does no I/O and handles one event at a time. Its last command is {@link Commands#promote} or
+ * {@link Commands#rollBack}.
  */
 final class RolloutMachine {
-    /** The requests of the machine. */
+    /** The commands that the machine issues. */
     interface Commands {
         /** Shows the version to the audience of a step. {@link RolloutMachine#staged} follows. */
         void stage(int step);
 
+        /** Waits for the soak time. {@link RolloutMachine#soaked} follows with the same ticket, and then a new count. */
+        void soak(int ticket);
+
         /** Makes the version active for all instances. */
         void promote();
 
-        /** Shows the version to no instance. */
+        /** Withdraws the version from all instances. */
         void rollBack();
+    }
+
+    private enum Soak {
+        NOT_STARTED,
+        RUNNING,
+        ELAPSED
     }
 
     private final Commands commands;
     private final int steps;
     private final double appliedFraction;
     private final boolean emptyAudienceAllowed;
+    private final boolean soaks;
+    private Soak soak = Soak.NOT_STARTED;
+    private int soakTicket;
     private int step = -1;
     private boolean staged;
     private boolean over;
@@ -38,8 +52,10 @@ final class RolloutMachine {
      * @param steps the number of audiences; each includes the one before
      * @param appliedFraction the fraction of an audience that must have applied the version, 0 to 1
      * @param emptyAudienceAllowed whether a step succeeds if its audience is empty
+     * @param soaks whether steps have a soak time
      */
-    RolloutMachine(int steps, double appliedFraction, boolean emptyAudienceAllowed, Commands commands) {
+    RolloutMachine(int steps, double appliedFraction, boolean emptyAudienceAllowed, boolean soaks, Commands commands) {
+        this.soaks = soaks;
         this.commands = commands;
         this.steps = steps;
         this.appliedFraction = appliedFraction;
@@ -51,7 +67,7 @@ final class RolloutMachine {
         return step;
     }
 
-    /** Returns whether the last command was decided. */
+    /** Returns whether the last command has been issued. */
     boolean isOver() {
         return over;
     }
@@ -79,14 +95,35 @@ final class RolloutMachine {
         if (over || !staged) {
             return;
         }
+        boolean enough = audience == 0 ? emptyAudienceAllowed : applied >= Math.ceil(appliedFraction * audience - 1e-9);
         if (failed > 0) {
             failed();
-        } else if (audience == 0 ? emptyAudienceAllowed : applied >= Math.ceil(appliedFraction * audience - 1e-9)) {
+        } else if (!enough) {
+            soak = Soak.NOT_STARTED;
+        } else if (!soaks || audience == 0 || soak == Soak.ELAPSED) {
             next();
+        } else if (soak == Soak.NOT_STARTED) {
+            soak = Soak.RUNNING;
+            commands.soak(++soakTicket);
         }
     }
 
-    /** Reports that the current step has taken too long or is impossible. */
+    /** Returns whether enough instances have the version, and the step only waits for the soak time to pass. */
+    boolean isSoaking() {
+        return soak != Soak.NOT_STARTED;
+    }
+
+    /**
+     * Reports that a soak time has elapsed. The step completes on the next call to {@link #counted}, if enough
+     * instances still have the version.
+     */
+    void soaked(int ticket) {
+        if (soak == Soak.RUNNING && ticket == soakTicket) {
+            soak = Soak.ELAPSED;
+        }
+    }
+
+    /** Reports that the current step has timed out or cannot succeed. */
     void failed() {
         if (!over) {
             over = true;
@@ -101,6 +138,7 @@ final class RolloutMachine {
         } else {
             step++;
             staged = false;
+            soak = Soak.NOT_STARTED;
             commands.stage(step);
         }
     }

@@ -1,50 +1,68 @@
 package dev.baton.recipes.config;
 
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.client.Incubating;
+import dev.baton.client.internal.Arguments;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
 /**
- * The steps of a roll-out, and the conditions for each next step. Immutable: each {@code with} method returns a changed
- * copy.
+ * The steps of a rollout, and the conditions for moving on to the next. Immutable: each {@code with} method returns a
+ * modified copy.
  *
- * <p>The store rolls the version back if one instance fails to apply it. By default, all instances of a step must apply
- * the version, and a step without instances does not succeed.
+ * <p>The store rolls the version back if any instance fails to apply it. By default, all instances in a step must apply
+ * the version, a step without instances does not succeed, and each step soaks for 30 seconds; see
+ * {@link #withSoakTime}.
  */
+@Incubating
 public final class RolloutPlan {
+    private static final Duration YEAR = Duration.ofDays(365);
+
+    /** Longer than the default session timeout, which is how long a killed instance still appears to be present. */
+    private static final Duration DEFAULT_SOAK_TIME = Duration.ofSeconds(30);
+
     private final List<Audience> audiences;
     private final double appliedFraction;
     private final Duration stepTimeout;
     private final boolean emptyAudienceAllowed;
+    private final Duration soakTime;
 
     private RolloutPlan(
-            List<Audience> audiences, double appliedFraction, Duration stepTimeout, boolean emptyAudienceAllowed) {
+            List<Audience> audiences,
+            double appliedFraction,
+            Duration stepTimeout,
+            boolean emptyAudienceAllowed,
+            Duration soakTime) {
 
         if (audiences.isEmpty()) {
-            throw new IllegalArgumentException("a roll-out needs at least one audience");
+            throw new IllegalArgumentException("a rollout needs at least one audience");
         }
-        if (!(appliedFraction >= 0 && appliedFraction <= 1)) {
-            throw new IllegalArgumentException("appliedFraction is " + appliedFraction + "; it must be 0 to 1");
-        }
+        Arguments.fraction("appliedFraction", appliedFraction);
 
         this.audiences = List.copyOf(audiences);
         this.appliedFraction = appliedFraction;
-        this.stepTimeout = RecipeUtils.positive(stepTimeout);
+        this.stepTimeout = capped(Arguments.positive("stepTimeout", stepTimeout));
         this.emptyAudienceAllowed = emptyAudienceAllowed;
+        this.soakTime = capped(Arguments.notNegative("soakTime", soakTime));
+    }
+
+    /** Caps a step's timeout, because it is also used for the step's requests, which the client limits to a year. */
+    private static Duration capped(Duration time) {
+        return time.compareTo(YEAR) > 0 ? YEAR : time;
     }
 
     /**
-     * Returns a plan that shows a version to one audience after the other.
+     * Returns a plan that shows a version to one audience after another.
      *
-     * @param stepTimeout the version is rolled back if a step takes longer; at most a year
-     * @param audiences each should include the one before
+     * @param stepTimeout how long a step may take, excluding its soak time, before the version is rolled back; at most
+     *     a year
+     * @param audiences the audiences, each of which should include the previous one
      */
     public static RolloutPlan of(Duration stepTimeout, Audience... audiences) {
-        return new RolloutPlan(List.of(audiences), 1, stepTimeout, false);
+        return new RolloutPlan(List.of(audiences), 1, stepTimeout, false, DEFAULT_SOAK_TIME);
     }
 
-    /** Returns a plan that shows a version to growing percentages of the instances. */
+    /** Returns a plan that shows a version to increasing percentages of the instances. */
     public static RolloutPlan percentages(Duration stepTimeout, int... percentages) {
         return of(
                 stepTimeout,
@@ -52,19 +70,37 @@ public final class RolloutPlan {
     }
 
     /**
-     * Sets the fraction of an audience, 0 to 1, that must have applied the version before the next step. An instance
-     * that has vanished counts as one that has not applied it.
+     * Sets the fraction of an audience, from 0 to 1, that must have applied the version before the next step. An
+     * instance that has vanished counts as not having applied it.
      */
     public RolloutPlan withAppliedFraction(double newFraction) {
-        return new RolloutPlan(audiences, newFraction, stepTimeout, emptyAudienceAllowed);
+        return new RolloutPlan(audiences, newFraction, stepTimeout, emptyAudienceAllowed, soakTime);
     }
 
     /**
-     * Sets whether a step succeeds if no instance sees the version. Otherwise the step waits for an instance until its
-     * timeout. A small percentage of a few instances is often empty.
+     * Sets whether a step succeeds if no instance sees the version. Otherwise the step waits for an instance until it
+     * times out. With few instances, a small percentage often selects none.
      */
     public RolloutPlan withEmptyAudienceAllowed(boolean allowed) {
-        return new RolloutPlan(audiences, appliedFraction, stepTimeout, allowed);
+        return new RolloutPlan(audiences, appliedFraction, stepTimeout, allowed, soakTime);
+    }
+
+    /**
+     * Sets how long enough instances must keep running with the version before the next step begins. The default is 30
+     * seconds. The soak time restarts whenever too few instances have the version, for example because one has vanished
+     * or restarted. A step without instances does not soak.
+     *
+     * <p>An instance that is killed vanishes only when its session expires, so choose a time longer than the instances'
+     * session timeout plus the time that a bad version needs to take effect.
+     *
+     * @param time the soak time; zero to continue as soon as enough instances have applied the version
+     */
+    public RolloutPlan withSoakTime(Duration time) {
+        return new RolloutPlan(audiences, appliedFraction, stepTimeout, emptyAudienceAllowed, time);
+    }
+
+    Duration soakTime() {
+        return soakTime;
     }
 
     List<Audience> audiences() {
@@ -76,6 +112,7 @@ public final class RolloutPlan {
     }
 
     RolloutMachine newMachine(RolloutMachine.Commands commands) {
-        return new RolloutMachine(audiences.size(), appliedFraction, emptyAudienceAllowed, commands);
+        return new RolloutMachine(
+                audiences.size(), appliedFraction, emptyAudienceAllowed, !soakTime.isZero(), commands);
     }
 }

@@ -8,21 +8,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Counts the instances that have seen a version during its roll-out. An instance that has vanished still counts: as
- * failed if it had reported a failure, and otherwise as one that has not applied the version. So a version that kills
- * its instances does not succeed. An instance that returns with the same id counts normally again. Not thread-safe.
+ * Counts the instances that have seen a version during its rollout. An instance that has vanished still counts, as
+ * failed if it had reported a failure, and otherwise as not having applied the version. This way, a version that kills
+ * its instances cannot succeed. An instance that returns with the same id counts normally again. Not thread-safe.
  */
 final class RolloutProgress {
     private final String path;
     private final SortedMap<String, Acknowledgement> last = new TreeMap<>();
 
     /**
-     * The numbers of an audience.
+     * The counts for an audience.
      *
      * @param audience the number of its instances, including those that have vanished
-     * @param applied the number of instances that are present and have applied the version
+     * @param applied the number of live instances that have applied the version
      * @param failed the number of instances that have failed to apply it
-     * @param vanished the ids of instances that have vanished, in order
+     * @param vanished the sorted ids of the instances that have vanished
      */
     record Count(int audience, int applied, int failed, List<String> vanished) {
         @Override
@@ -36,12 +36,12 @@ final class RolloutProgress {
         }
     }
 
-    /** Starts without instances, for the configuration at a path. */
+    /** Creates an empty tally for the configuration at a path. */
     RolloutProgress(String path) {
         this.path = path;
     }
 
-    /** Counts an audience by the current acknowledgements and by earlier ones. */
+    /** Counts an audience, using both the current acknowledgements and earlier ones. */
     Count count(Audience audience, Acknowledgements current) {
         Set<String> present = new HashSet<>();
         for (Acknowledgement one : current.all()) {

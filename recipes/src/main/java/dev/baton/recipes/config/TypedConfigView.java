@@ -1,25 +1,29 @@
 package dev.baton.recipes.config;
 
 import com.google.errorprone.annotations.CheckReturnValue;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
-import dev.baton.recipes.internal.node.OrderedNotifier;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.node.SerialExecutor;
+import dev.baton.recipes.internal.node.Listeners;
+import dev.baton.recipes.internal.node.Waits;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Follows the active version of a configuration as a value of a type. {@link #value()} sends no request. Thread-safe.
+ * A local, continuously updated view of a configuration's active version as a typed value. {@link #value()} sends no
+ * request. Thread-safe.
  *
- * <p>If a version cannot be converted, the view keeps the last valid value, also in its file, and {@link #failure()}
- * returns the reason. For the rest it behaves as {@link ConfigView}.
+ * <p>If a version cannot be converted, the view keeps the last valid value, both in memory and in its file, and
+ * {@link #failure()} returns the reason. Otherwise it behaves like {@link ConfigView}.
  *
  * @param <T> the type of the value
  */
@@ -29,12 +33,12 @@ public final class TypedConfigView<T> implements AutoCloseable {
     private final ConfigType<T> type;
     private final ConfigView view;
 
-    /** Converts the versions with code of the user. */
-    private final SerialExecutor serial = new SerialExecutor(RecipeTimer::background);
+    /** Runs the conversions, which call user code. */
+    private final Executor worker;
 
-    private final OrderedNotifier<State<T>> listeners = new OrderedNotifier<>();
+    private final Listeners<State<T>> listeners = new Listeners<>();
     private volatile State<T> state = new State<>(null, ConfigVersion.NONE, null);
-    private ConfigVersion converted = ConfigVersion.NONE; // only the serial executor uses it
+    private ConfigVersion converted = ConfigVersion.NONE; // only the worker uses it
 
     /**
      * A version that cannot be converted to a value.
@@ -53,8 +57,10 @@ public final class TypedConfigView<T> implements AutoCloseable {
     TypedConfigView(ConfigType<T> type, ConfigView view) {
         this.type = type;
         this.view = view;
-        onVersion(view.version()); // of the file, if there is one: the value must be there at once
-        view.follow(version -> serial.execute(() -> onVersion(version)));
+        this.worker = view.context().newWorker();
+        // Convert the version loaded from the file, if any, so that the value is available immediately.
+        onVersion(view.version());
+        view.follow(worker, this::onVersion);
     }
 
     /** Returns the last valid value. */
@@ -73,43 +79,42 @@ public final class TypedConfigView<T> implements AutoCloseable {
     }
 
     /**
-     * Completes with {@link #value()} when the view has read the active version for the first time. Fails as
-     * {@link ConfigView#ready()} does.
+     * Returns a future that completes with {@link #value()} when the view has first read the active version. It fails
+     * like {@link ConfigView#ready()}.
      */
     @CheckReturnValue
     public CompletableFuture<Optional<T>> ready() {
-        CompletableFuture<Optional<T>> ready = new CompletableFuture<>();
-        CallbackFuture.sourceOf(view.ready())
-                .whenComplete((version, error) -> serial.execute(() -> {
-                    if (error == null) {
-                        ready.complete(value());
-                    } else {
-                        ready.completeExceptionally(CallbackFuture.unwrapped(error));
-                    }
-                }));
-        return view.callbacks().result(ready);
+        RecipeContext context = view.context();
+        // Go through the worker, so that it has converted the version by the time the future completes.
+        return context.call(() -> Futures.composed(
+                CallbackFuture.awaited(view.ready()),
+                read -> CompletableFuture.supplyAsync(this::value, worker)
+                        .thenApplyAsync(Function.identity(), context::execute)));
     }
 
-    /** Waits for {@link #ready()}. Returns whether the view was ready in time. */
+    /** Waits for {@link #ready()} to complete. Returns whether the view was ready before the timeout. */
     public boolean awaitReady(Duration timeout) throws InterruptedException {
-        return RecipeUtils.isInTime(view.client(), this::ready, timeout);
+        return Waits.awaitCompletion(view.client(), this::ready, timeout);
     }
 
     /**
-     * Calls a listener with the last valid value first, as soon as there is one, and then with each newer value.
+     * Adds a listener, which receives the last valid value as soon as there is one, and then each newer value.
      *
-     * @param listener the view calls it as {@link ConfigView#addListener} does
+     * @param listener called as described for {@link ConfigView#addListener}
      */
     public ListenerRegistration addListener(Consumer<T> listener) {
         return addListener(listener, failure -> {});
     }
 
     /**
-     * Calls a listener with the last valid value first, as soon as there is one, and then with each newer value. Calls
-     * a second listener with the current {@link #failure()}, if there is one, and with each later one.
+     * Adds listeners for values and for conversion failures. The first receives the last valid value as soon as there
+     * is one, and then each newer value. The second receives the current {@link #failure()}, if there is one, and each
+     * later failure.
      */
     public ListenerRegistration addListener(Consumer<T> onValue, Consumer<Failure> onFailure) {
-        return view.callbacks().subscribe(listeners, new Consumer<State<T>>() {
+        Objects.requireNonNull(onValue, "onValue");
+        Objects.requireNonNull(onFailure, "onFailure");
+        return listeners.add(view.context()::callback, new Consumer<State<T>>() {
             private @Nullable ConfigVersion last;
 
             @Override
@@ -130,9 +135,10 @@ public final class TypedConfigView<T> implements AutoCloseable {
         });
     }
 
-    /** Stops following the configuration. {@link #value()} still returns the last valid value. */
+    /** Stops tracking the configuration. {@link #value()} still returns the last valid value. */
     @Override
     public void close() {
+        listeners.close();
         view.close();
     }
 
@@ -146,7 +152,7 @@ public final class TypedConfigView<T> implements AutoCloseable {
             next = new State<>(type.valueOf(version), version, null);
         } catch (Throwable e) {
             LOG.warn(
-                    "a version cannot be converted, the view keeps the last value path={} number={}",
+                    "cannot convert a version, keeping the last value path={} number={}",
                     view.path(),
                     version.number(),
                     e);
@@ -157,7 +163,6 @@ public final class TypedConfigView<T> implements AutoCloseable {
             view.save(version);
         }
         listeners.publish(next);
-        listeners.deliver();
     }
 
     @Override

@@ -10,9 +10,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Converts the values of a configuration to one JSON object with a member for each key, and back. A plain value becomes
- * a JSON string. A value that is a JSON object, an array or a quoted string stays JSON. So a plain string that looks
- * like JSON gets quotes.
+ * Converts between a configuration's values and a JSON object with one field per key. A plain value becomes a JSON
+ * string. A value that is a JSON object, array or quoted string remains JSON, so a plain string that looks like JSON
+ * has to be quoted.
  */
 final class ValuesJson {
     private ValuesJson() {}
@@ -48,9 +48,9 @@ final class ValuesJson {
     }
 
     /**
-     * Reads the members of a JSON object, except those that are null.
+     * Reads the fields of a JSON object, skipping those that are null.
      *
-     * @throws IllegalArgumentException if the data are not a JSON object
+     * @throws IllegalArgumentException if the data is not a JSON object
      */
     static SortedMap<String, String> read(byte[] json) {
         SortedMap<String, String> values = new TreeMap<>();

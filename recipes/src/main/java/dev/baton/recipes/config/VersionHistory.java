@@ -3,9 +3,11 @@ package dev.baton.recipes.config;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.FailureLog;
+import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.NodeWatch;
-import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
@@ -20,8 +22,8 @@ import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 
 /**
- * The published versions of a configuration, one znode for each. Their parent has the number of the active version. So
- * the store can restore the znode {@code current} after another client has deleted it.
+ * The published versions of a configuration, one znode each. Their parent stores the number of the active version, so
+ * that the store can restore the {@code current} znode if another client deletes it.
  */
 final class VersionHistory {
     private static final Logger LOG = SafeLogger.of(VersionHistory.class);
@@ -30,10 +32,12 @@ final class VersionHistory {
 
     private final BatonClient client;
     private final String path;
+    private final FailureLog failures;
 
     VersionHistory(BatonClient client, String path) {
         this.client = client;
         this.path = path;
+        this.failures = new FailureLog(LOG, path);
     }
 
     String path() {
@@ -44,14 +48,14 @@ final class VersionHistory {
         return ZnodePath.child(path, String.format(Locale.ROOT, FORMAT, number));
     }
 
-    /** Returns the data of the parent while a version is active. */
+    /** Returns the parent's data for the given active version. */
     static byte[] mark(ConfigVersion active) {
         return String.valueOf(active.number()).getBytes(StandardCharsets.UTF_8);
     }
 
     /** Reads the numbers of all versions. */
     CompletableFuture<SortedSet<Long>> numbers() {
-        return RecipeUtils.unwrapFailures(client.getChildrenAsync(path).handle((children, error) -> {
+        return Futures.unwrapFailures(client.getChildrenAsync(path).handle((children, error) -> {
             SortedSet<Long> numbers = new TreeSet<>();
             if (error == null) {
                 children.names().stream()
@@ -68,36 +72,38 @@ final class VersionHistory {
     CompletableFuture<ConfigVersion> version(long number) {
         return number == 0
                 ? CompletableFuture.completedFuture(ConfigVersion.NONE)
-                : version(NodeWatch.readAsync(client, path(number)), number);
+                : version(NodeWatch.readEvenIfReadOnlyAsync(client, path(number)), number);
     }
 
-    /** Does the same with a timeout for the request. */
+    /** Reads a version for an update, which must not miss it because a deposed leader answered the read. */
     CompletableFuture<ConfigVersion> version(long number, Duration timeout) {
         return number == 0
                 ? CompletableFuture.completedFuture(ConfigVersion.NONE)
-                : version(NodeWatch.readAsync(client, path(number), timeout), number);
+                : version(NodeWatch.readConfirmedAsync(client.withTimeout(timeout), path(number), true), number);
     }
 
     private CompletableFuture<ConfigVersion> version(CompletableFuture<NodeSnapshot> read, long number) {
-        return RecipeUtils.unwrapFailures(read.thenApply(snapshot -> {
+        return Futures.unwrapFailures(read.thenApply(snapshot -> {
             if (!snapshot.exists()) {
                 throw refused("there is no version " + number);
             }
             try {
                 return VersionJson.read(snapshot.bytes());
             } catch (IOException e) {
-                throw refused("the znode of version " + number + " has other data");
+                throw refused("the znode of version " + number + " does not contain a valid version");
             }
         }));
     }
 
     private ConfigRefusedException refused(String why) {
-        return new ConfigRefusedException(RecipeUtils.context("configure", path, client), why, null);
+        return new ConfigRefusedException(Failures.context("configure", path, client), why, null);
     }
 
-    /** Reads the last state before {@code current} was deleted, without a version that was being rolled out. */
+    /**
+     * Reconstructs the last state before {@code current} was deleted, except for any version that was being rolled out.
+     */
     CompletableFuture<ConfigState> lastState() {
-        return NodeWatch.readAsync(client, path)
+        return NodeWatch.readEvenIfReadOnlyAsync(client, path)
                 .thenCompose(parent -> numbers()
                         .thenCompose(numbers -> numbers.isEmpty()
                                 ? CompletableFuture.completedFuture(ConfigState.NONE)
@@ -114,23 +120,27 @@ final class VersionHistory {
 
     /** Removes some of the oldest versions if there are more than a maximum, but never the active or the staged one. */
     void prune(int max, ConfigStateUpdater updater) {
-        // A version that becomes active after the second read is already staged then, or newer than all numbers of the
-        // first read.
-        numbers().thenAccept(numbers -> {
-            if (numbers.size() > max) {
-                updater.readAsync()
-                        .thenAccept(now -> numbers.stream()
-                                .limit(Math.min(REMOVED_AT_ONCE_MAX, numbers.size() - max))
-                                .filter(number -> now.current().number() != number && !now.stages(number))
-                                .forEach(this::remove));
-            }
-        });
+        // Read the numbers before the state. A version that becomes active afterwards is then either already staged, or
+        // newer than all the numbers we have read.
+        numbers()
+                .thenCompose(numbers -> numbers.size() <= max
+                        ? CompletableFuture.completedFuture(null)
+                        : updater.readAsync()
+                                .thenAccept(now -> numbers.stream()
+                                        .limit(Math.min(REMOVED_AT_ONCE_MAX, numbers.size() - max))
+                                        .filter(number -> now.current().number() != number && !now.stages(number))
+                                        .forEach(this::remove)))
+                .whenComplete((done, error) -> {
+                    if (error != null) {
+                        failures.failed("cannot list old versions; the history may grow beyond its limit", error);
+                    }
+                });
     }
 
     private void remove(long number) {
         client.deleteAsync(path(number)).whenComplete((done, error) -> {
             if (error != null && !(error instanceof NoNodeException)) {
-                LOG.debug("an old version was not removed path={} error={}", path(number), error.toString());
+                failures.failed("cannot delete version " + number + "; the history may grow beyond its limit", error);
             }
         });
     }

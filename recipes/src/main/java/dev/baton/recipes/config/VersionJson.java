@@ -17,9 +17,9 @@ final class VersionJson {
     }
 
     /**
-     * Reads a version. Without data it is {@link ConfigVersion#NONE}.
+     * Reads a version. Empty data yields {@link ConfigVersion#NONE}.
      *
-     * @throws IOException if the data are not a version
+     * @throws IOException if the data is not a valid version
      */
     static ConfigVersion read(byte[] json) throws IOException {
         if (json.length == 0) {
@@ -33,7 +33,7 @@ final class VersionJson {
         }
     }
 
-    /** Reads the members that do not belong to a version. The parser is at the value of the member. */
+    /** Reads the fields that do not belong to a version. The parser is positioned at the field's value. */
     interface Others {
         void read(String member, JsonParser in) throws IOException;
     }
@@ -51,7 +51,7 @@ final class VersionJson {
         out.writeEndObject();
     }
 
-    /** Reads the members of an object after its start. */
+    /** Reads the fields of an object whose start token has been consumed. */
     static ConfigVersion readMembers(JsonParser in, Others others) throws IOException {
         long number = 0;
         long publishedAt = 0;

@@ -1,8 +1,8 @@
 package dev.baton.recipes.discovery;
 
-/** Statistics of the calls to one instance. The {@link LoadBalancer} guards them with its lock. */
+/** Statistics for the calls to one instance. Guarded by the {@link LoadBalancer}'s lock. */
 final class CallStats {
-    /** The weight of the newest call in the average time. */
+    /** The weight of the latest call in the moving average of the latency. */
     private static final double NEWEST_WEIGHT = 0.2;
 
     /** Statistics expire after this time. Otherwise a slow instance would never get another call. */
@@ -34,14 +34,14 @@ final class CallStats {
     }
 
     /**
-     * Counts a failed call. Its time changes the average only if it was longer: a quick failure does not make an
-     * instance fast.
+     * Records a failed call. Its duration affects the average only if it was longer, because failing quickly does not
+     * make an instance fast.
      *
-     * <p>A call that began before the last ejection does not count. Otherwise the calls in flight would extend the
-     * ejection one after the other.
+     * <p>A call that began before the last ejection is ignored. Otherwise each call that was in flight would extend the
+     * ejection.
      *
      * @param weight the number of failures that this one counts as
-     * @return whether the call counts
+     * @return whether the call was counted
      */
     boolean fail(long callNanos, long nowNanos, int weight) {
         end();
@@ -77,15 +77,15 @@ final class CallStats {
         return consecutiveFailures;
     }
 
-    /** Returns the average time of calls, 0 before the first success. */
+    /** Returns the average latency, or 0 before the first success. */
     double averageNanos() {
         return averageNanos;
     }
 
     /**
-     * Returns the expected cost of the next call, relative to other instances. Each failure in a row doubles it.
+     * Returns the expected cost of the next call, relative to other instances. Each consecutive failure doubles it.
      *
-     * @param assumedNanos the assumed time of a call if there are no valid statistics
+     * @param assumedNanos the latency to assume if there are no valid statistics
      */
     double cost(double assumedNanos, long nowNanos) {
         boolean valid = isValid(nowNanos);
@@ -94,7 +94,7 @@ final class CallStats {
         return (inFlight + 1) * Math.max(1, nanos) * (1 << failures);
     }
 
-    /** Ejects the instance. The time doubles with each ejection in a row. */
+    /** Ejects the instance. The duration doubles with each consecutive ejection. */
     void eject(long nowNanos, long baseNanos, long maxNanos) {
         ejected = true;
         everEjected = true;

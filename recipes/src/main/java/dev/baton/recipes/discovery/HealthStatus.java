@@ -1,8 +1,8 @@
 package dev.baton.recipes.discovery;
 
 /**
- * Calculates from the results of a health check whether an instance is healthy. Each good result expires. Pure; not
- * thread-safe.
+ * Determines from the results of a health check whether an instance is healthy. A passing result is valid only for a
+ * limited time. Does no I/O; not thread-safe.
  */
 final class HealthStatus {
     private final long validNanos;
@@ -10,9 +10,9 @@ final class HealthStatus {
     private long reportedNanos;
 
     /**
-     * Starts as unhealthy.
+     * Creates a status that is initially unhealthy.
      *
-     * @param validNanos the time until a good result expires
+     * @param validNanos how long a passing result remains valid
      */
     HealthStatus(long validNanos) {
         this.validNanos = validNanos;
@@ -27,7 +27,7 @@ final class HealthStatus {
         return passing && nowNanos - reportedNanos < validNanos;
     }
 
-    /** Returns the time until the last good result expires. */
+    /** Returns the time until the last passing result expires. */
     long nextReviewNanos(long nowNanos) {
         return isHealthy(nowNanos) ? reportedNanos + validNanos - nowNanos : validNanos;
     }

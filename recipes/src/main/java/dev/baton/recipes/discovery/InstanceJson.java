@@ -13,9 +13,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the JSON of Curator's service discovery: one object with the members
- * {@code name, id, address, port, sslPort, payload, registrationTimeUTC, serviceType, uriSpec, enabled}. The member
- * {@code baton} has what Curator does not know. Unknown members are skipped.
+ * Reads and writes the JSON format of Curator's service discovery: one object with the fields {@code name, id, address,
+ * port, sslPort, payload, registrationTimeUTC, serviceType, uriSpec, enabled}. Baton's extensions are in the field
+ * {@code baton}. Unknown fields are skipped.
  */
 final class InstanceJson {
     private static final int NESTING_MAX = 100;
@@ -40,7 +40,7 @@ final class InstanceJson {
                     : instance;
         }
 
-        /** Applies the difference between two other entries to this one. */
+        /** Returns a copy of this entry with the changes from {@code before} to {@code after} applied to it. */
         Entry edited(Entry before, Entry after) {
             return new Entry(
                     merged(before.instance, after.instance),
@@ -124,7 +124,7 @@ final class InstanceJson {
     /**
      * Reads an instance, with the state that clients must use.
      *
-     * @throws IOException if the data are not an instance
+     * @throws IOException if the data is not a valid instance
      */
     static ServiceInstance read(byte[] json) throws IOException {
         return readEntry(json).effective();
@@ -133,7 +133,7 @@ final class InstanceJson {
     /**
      * Reads an instance, and whether an operator has disabled it.
      *
-     * @throws IOException if the data are not an instance
+     * @throws IOException if the data is not a valid instance
      */
     static Entry readEntry(byte[] json) throws IOException {
         Builder builder = new Builder();
@@ -207,7 +207,7 @@ final class InstanceJson {
         return ServiceType.DYNAMIC;
     }
 
-    /** The members of the JSON object that together decide the state. */
+    /** The JSON fields that together determine the state. */
     private static final class Switches {
         boolean enabled = true;
         String state = "";

@@ -1,11 +1,14 @@
 package dev.baton.recipes.discovery;
 
-/** Says whether clients send requests to an instance. */
+/** The state of an instance, which determines whether clients send requests to it. */
 public enum InstanceState {
     /** The instance is registered, but cannot serve requests at the moment. */
     STARTING,
-    /** The instance serves requests. */
+    /** The instance is ready to serve requests. */
     UP,
-    /** The instance completes the requests that it has, gets no new ones, and will leave soon. */
+    /**
+     * The instance is shutting down gracefully: it finishes its current requests, receives no new ones, and will
+     * deregister soon.
+     */
     DRAINING
 }

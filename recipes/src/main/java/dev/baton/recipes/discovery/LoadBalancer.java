@@ -1,8 +1,9 @@
 package dev.baton.recipes.discovery;
 
 import com.google.errorprone.annotations.CheckReturnValue;
+import dev.baton.client.error.RequestInterruptedException;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.node.Failures;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -23,17 +25,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses an instance of a service for each call, and learns from the results. Thread-safe; sends no requests to the
- * ensemble.
+ * A client-side load balancer that chooses a service instance for each call and learns from the results. It is
+ * thread-safe and sends no requests to the ensemble.
  *
  * <pre>{@code
  * LoadBalancer payments = discovery.loadBalancer("payments");
  * String reply = payments.call(instance -> http.get(instance.uri()));
  * }</pre>
  *
- * <p>The balancer chooses among the instances that are {@link InstanceState#UP}, by a {@link LoadBalancingPolicy}. It
- * ejects instances that fail again and again, see {@link OutlierOptions}, and at once an instance that accepts no
- * connection. If too many instances would be missing, it uses those whose ejection ends first.
+ * <p>The balancer uses a {@link LoadBalancingPolicy} to choose among the instances that are {@link InstanceState#UP}.
+ * It temporarily ejects instances that fail repeatedly (see {@link OutlierOptions}), and immediately ejects an instance
+ * that does not accept connections. If that would eject too many instances, it keeps using those whose ejection ends
+ * first.
  */
 public final class LoadBalancer implements AutoCloseable {
     private final Supplier<List<ServiceInstance>> source;
@@ -68,16 +71,17 @@ public final class LoadBalancer implements AutoCloseable {
     }
 
     /**
-     * Chooses an instance and calls it with a function. A normal return counts as a success of the instance, an
+     * Chooses an instance and passes it to a task. A normal return counts as a success for the instance, and an
      * exception as a failure. An {@link InterruptedException} or {@link CancellationException} counts as neither, since
-     * the caller ended the call.
+     * the caller aborted the call.
      *
-     * @param task gets the instance; runs on the calling thread
-     * @return the result of the function
+     * @param task receives the instance; runs on the calling thread
+     * @return the task's result
      * @throws NoInstanceException if no instance is available
-     * @throws E what the function throws
+     * @throws E if the task throws it
      */
     public <T extends @Nullable Object, E extends Exception> T call(InstanceTask<T, E> task) throws E {
+        Objects.requireNonNull(task, "task");
         Call call = begin();
         try {
             T result = task.run(call.instance());
@@ -90,16 +94,18 @@ public final class LoadBalancer implements AutoCloseable {
     }
 
     /**
-     * Does the same as {@link #call} with a function that returns a future. The call ends when the returned future
-     * completes. So a limit by {@link CompletableFuture#orTimeout} counts as a failure, and a cancellation as neither.
+     * Like {@link #call}, but for a task that returns a future. The call is over when the returned future completes, so
+     * a timeout set with {@link CompletableFuture#orTimeout} counts as a failure, while a cancellation counts as
+     * neither a success nor a failure.
      *
-     * @param task gets the instance; runs on the calling thread and must not block
-     * @return completes with the result of the function's future, or fails with {@link NoInstanceException}. Its
-     *     cancellation does not cancel the function's future
+     * @param task receives the instance; runs on the calling thread and must not block
+     * @return a future that completes with the result of the task's future, or fails with {@link NoInstanceException}.
+     *     Cancelling it does not cancel the task's future
      */
     @CheckReturnValue
     public <T extends @Nullable Object> CompletableFuture<T> callAsync(
             Function<ServiceInstance, ? extends CompletionStage<T>> task) {
+        Objects.requireNonNull(task, "task");
         Call call;
         try {
             call = begin();
@@ -129,14 +135,14 @@ public final class LoadBalancer implements AutoCloseable {
     }
 
     /**
-     * Chooses an instance. Unlike with {@link #call}, the balancer does not learn whether the instance fails.
+     * Chooses an instance. Unlike {@link #call}, this does not tell the balancer whether the instance fails.
      *
      * @throws NoInstanceException if no instance is available
      */
     public synchronized ServiceInstance choose() {
         List<ServiceInstance> up = source.get();
         if (up.isEmpty()) {
-            throw RecipeUtils.withStackTrace(noInstance.get());
+            throw Failures.withStackTrace(noInstance.get());
         }
         long now = clock.getAsLong();
         Set<String> ejected = ejected(up, now);
@@ -164,7 +170,9 @@ public final class LoadBalancer implements AutoCloseable {
         long callNanos = Math.max(0, now - call.startNanos());
         if (error == null) {
             stats.succeed(callNanos, now);
-        } else if (error instanceof InterruptedException || error instanceof CancellationException) {
+        } else if (error instanceof InterruptedException
+                || error instanceof RequestInterruptedException
+                || error instanceof CancellationException) {
             stats.end();
         } else {
             int failures = isUnreachable(error) ? Math.max(1, outliers.consecutiveFailures()) : 1;
@@ -174,7 +182,9 @@ public final class LoadBalancer implements AutoCloseable {
         }
     }
 
-    /** Returns whether an instance has accepted no connection, as after the end of its process. */
+    /**
+     * Returns whether the error means that the instance does not accept connections, as when its process has exited.
+     */
     private static boolean isUnreachable(Throwable error) {
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             if (cause instanceof ConnectException || cause instanceof NoRouteToHostException) {
@@ -184,13 +194,14 @@ public final class LoadBalancer implements AutoCloseable {
         return false;
     }
 
-    /** Returns the ids of the instances that get no calls now because they failed, in order. */
+    /** Returns the sorted ids of the instances that are currently ejected because of failures. */
     public synchronized List<String> ejectedIds() {
         return ejected(source.get(), clock.getAsLong()).stream().sorted().toList();
     }
 
     /**
-     * Closes the view of a balancer from {@link ServiceDiscovery#loadBalancer}. A view that you have passed stays open.
+     * Closes the underlying view if this balancer came from {@link ServiceDiscovery#loadBalancer}. A view that you
+     * opened yourself stays open.
      */
     @Override
     public void close() {
@@ -210,7 +221,9 @@ public final class LoadBalancer implements AutoCloseable {
         }
     }
 
-    /** Returns the ejected instances, at most as many as the options allow: those whose ejection ends last. */
+    /**
+     * Returns the ejected instances. If there are more than the options allow, returns those whose ejection ends last.
+     */
     private Set<String> ejected(List<ServiceInstance> up, long now) {
         forgetOthers(up);
         return up.stream()

@@ -1,11 +1,11 @@
 package dev.baton.recipes.discovery;
 
 /**
- * An instance that a {@link LoadBalancingPolicy} can choose, with the experience of this process.
+ * An instance that a {@link LoadBalancingPolicy} can choose, with this process's call statistics for it.
  *
  * @param instance the instance
- * @param inFlight the number of calls that have not ended
- * @param cost the expected cost of the next call, relative to other candidates. This is the number of calls in flight
- *     times their average time, doubled by each failure in a row
+ * @param inFlight the number of calls in progress
+ * @param cost the expected cost of the next call, relative to other candidates: the number of calls in flight plus one,
+ *     times the average latency, doubled for each consecutive failure
  */
 public record LoadBalancingCandidate(ServiceInstance instance, int inFlight, double cost) {}

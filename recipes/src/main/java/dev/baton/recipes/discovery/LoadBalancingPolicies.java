@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** The load balancing policies that have state or need more than a line. */
+/** The load balancing policies that are stateful or too long for a lambda. */
 final class LoadBalancingPolicies {
     private LoadBalancingPolicies() {}
 
@@ -50,7 +50,7 @@ final class LoadBalancingPolicies {
         }
     }
 
-    /** Calculates the subset again only after the candidates have changed. */
+    /** Caches the subset until the candidates change. */
     static final class Subset implements LoadBalancingPolicy {
         private final String client;
         private final int size;
@@ -80,8 +80,8 @@ final class LoadBalancingPolicies {
     }
 
     /**
-     * Smooth weighted round robin: at each choice every instance gains its weight as credit. The one with the most
-     * credit is chosen, and loses the sum of all weights.
+     * Smooth weighted round robin. On each choice, every instance gains its weight as credit. The one with the most
+     * credit is chosen, and is charged the sum of all weights.
      */
     static final class Weighted implements LoadBalancingPolicy {
         private final Map<String, Long> credits = new HashMap<>();

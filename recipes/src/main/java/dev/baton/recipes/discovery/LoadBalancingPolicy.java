@@ -1,20 +1,21 @@
 package dev.baton.recipes.discovery;
 
+import dev.baton.client.internal.Arguments;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * Chooses one of several instances for a call. A {@link LoadBalancer} calls its policy from one thread at a time. A
- * policy can have state, so each balancer needs its own.
+ * Chooses one of several instances for a call. A {@link LoadBalancer} calls its policy from one thread at a time.
+ * Policies can be stateful, so do not share one between balancers.
  */
 @FunctionalInterface
 public interface LoadBalancingPolicy {
-    /** Chooses one of the candidates. There is at least one, and they are in the order of their ids. */
+    /** Chooses one of the candidates. The list is never empty and is sorted by id. */
     LoadBalancingCandidate choose(List<LoadBalancingCandidate> candidates);
 
-    /** Chooses the instances in turn. */
+    /** Chooses the instances in round-robin order. */
     static LoadBalancingPolicy roundRobin() {
         return new LoadBalancingPolicies.RoundRobin();
     }
@@ -24,8 +25,9 @@ public interface LoadBalancingPolicy {
         return random(threadLocalRandom());
     }
 
-    /** Does the same as {@link #random()}, with another source of random numbers. */
+    /** Like {@link #random()}, but with the given source of randomness. */
     static LoadBalancingPolicy random(RandomGenerator random) {
+        Objects.requireNonNull(random, "random");
         return candidates -> candidates.get(random.nextInt(candidates.size()));
     }
 
@@ -34,32 +36,34 @@ public interface LoadBalancingPolicy {
         return new LoadBalancingPolicies.Sticky(Objects.requireNonNull(key));
     }
 
-    /** Chooses the instances in turn, in proportion to their {@link ServiceInstance#weight}. */
+    /** Chooses the instances by weighted round robin, in proportion to their {@link ServiceInstance#weight}. */
     static LoadBalancingPolicy weighted() {
         return new LoadBalancingPolicies.Weighted();
     }
 
     /**
-     * Takes two random instances and chooses the one with the lower {@link LoadBalancingCandidate#cost()}. Slow and
-     * busy instances get less.
+     * Picks two instances at random and chooses the one with the lower {@link LoadBalancingCandidate#cost()}, so slow
+     * and busy instances receive less traffic.
      */
     static LoadBalancingPolicy powerOfTwoChoices() {
         return powerOfTwoChoices(threadLocalRandom());
     }
 
-    /** Does the same as {@link #powerOfTwoChoices()}, with another source of random numbers. */
+    /** Like {@link #powerOfTwoChoices()}, but with the given source of randomness. */
     static LoadBalancingPolicy powerOfTwoChoices(RandomGenerator random) {
+        Objects.requireNonNull(random, "random");
         return new LoadBalancingPolicies.PowerOfTwo(random);
     }
 
     /**
-     * Chooses among the instances of one zone, or among all if the zone has too few.
+     * Chooses among the instances in one zone, or among all instances if that zone has too few.
      *
      * @param zone the zone of this process
-     * @param instancesMin the number of instances that the zone must have
-     * @param within chooses among the remaining instances
+     * @param instancesMin the minimum number of instances that the zone must have
+     * @param within the policy that chooses among the remaining instances
      */
     static LoadBalancingPolicy zoneAware(String zone, int instancesMin, LoadBalancingPolicy within) {
+        Arguments.atLeast("instancesMin", instancesMin, 0);
         Objects.requireNonNull(zone, "zone");
         Objects.requireNonNull(within, "within");
         return candidates -> {
@@ -71,18 +75,18 @@ public interface LoadBalancingPolicy {
     }
 
     /**
-     * Chooses among a fixed part of the instances. Use it for a service with so many instances that each client should
-     * connect to some of them only. Clients with different names use different parts. One other instance replaces each
-     * one that leaves or is ejected. See {@link ServiceSnapshot#subset}.
+     * Chooses among a stable subset of the instances. Use it for a service with so many instances that each client
+     * should connect to only some of them. Clients with different names use different subsets. An instance that leaves
+     * or is ejected is replaced by one other. See {@link ServiceSnapshot#subset}.
      *
-     * @param client the name of this client; it should stay the same when the process restarts
-     * @param size the number of instances
-     * @param within chooses among them
+     * @param client the name of this client, which should stay the same across restarts
+     * @param size the number of instances in the subset
+     * @param within the policy that chooses within the subset
      */
     static LoadBalancingPolicy subset(String client, int size, LoadBalancingPolicy within) {
-        Objects.requireNonNull(client, "client");
+        Arguments.notBlank("client", client);
         Objects.requireNonNull(within, "within");
-        return new LoadBalancingPolicies.Subset(client, RendezvousHash.size(size), within);
+        return new LoadBalancingPolicies.Subset(client, Arguments.atLeast("size", size, 1), within);
     }
 
     private static RandomGenerator threadLocalRandom() {

@@ -10,11 +10,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Keeps the instances of a service for a while if many of them vanish within a short time. Then the registry has
- * probably failed and not they. Such instances are suspects. An instance that vanishes alone is removed at once.
+ * Retains a service's instances for a while if many of them vanish within a short time, because then it is more likely
+ * that the registry has failed than that they have. Such instances are called suspects. An instance that vanishes on
+ * its own is removed immediately.
  *
- * <p>An instance that was closed or drained never becomes a suspect. Neither does one of fewer than three instances.
- * Pure; not thread-safe.
+ * <p>An instance that was closed or drained never becomes a suspect, nor does any instance of a service with fewer than
+ * three. Does no I/O; not thread-safe.
  */
 final class MassExpiryGuard {
     private static final int INSTANCES_MIN = 3;
@@ -29,11 +30,12 @@ final class MassExpiryGuard {
     private record Vanished(ServiceInstance instance, long sinceNanos) {}
 
     /**
-     * Starts without instances.
+     * Creates a guard with no instances.
      *
-     * @param expiryFraction more than this fraction of the instances must vanish to become suspects; above 1 for never
+     * @param expiryFraction the fraction of instances that must be exceeded for vanished ones to become suspects; above
+     *     1 to disable the guard
      * @param windowNanos the time within which they must vanish
-     * @param suspectNanos how long suspects stay
+     * @param suspectNanos how long suspects are retained
      */
     MassExpiryGuard(double expiryFraction, long windowNanos, long suspectNanos) {
         this.expiryFraction = expiryFraction;
@@ -42,9 +44,9 @@ final class MassExpiryGuard {
     }
 
     /**
-     * Takes the instances that are registered now.
+     * Updates the guard with the currently registered instances.
      *
-     * @param departedIds ids of instances that were closed
+     * @param departedIds the ids of instances that were closed
      */
     void update(Collection<ServiceInstance> now, Set<String> departedIds, long nowNanos) {
         Map<String, ServiceInstance> next = new TreeMap<>();
@@ -65,8 +67,8 @@ final class MassExpiryGuard {
             vanished.poll();
         }
         int before = present.size() + vanished.size();
-        // An instance that is closed increases the fraction of the others, but does not show that the registry has
-        // failed.
+        // Check only when another instance has vanished unexpectedly. A closed instance also raises the fraction, by
+        // shrinking the total, but is no sign of a registry failure.
         if (moreVanished && before >= INSTANCES_MIN && vanished.size() > expiryFraction * before) {
             for (Vanished one : vanished) {
                 suspects.putIfAbsent(one.instance().id(), one);
@@ -75,7 +77,7 @@ final class MassExpiryGuard {
         expire(nowNanos);
     }
 
-    /** Removes the suspects whose time is up. Returns whether there were any. */
+    /** Removes the suspects that have expired. Returns whether there were any. */
     boolean expire(long nowNanos) {
         return suspects.values().removeIf(suspect -> nowNanos - suspect.sinceNanos() >= suspectNanos);
     }
@@ -90,7 +92,7 @@ final class MassExpiryGuard {
         return next;
     }
 
-    /** Returns the registered instances and the suspects, in the order of ids. */
+    /** Returns the registered instances and the suspects, sorted by id. */
     List<ServiceInstance> all() {
         Map<String, ServiceInstance> all = new TreeMap<>(present);
         suspects.forEach((id, suspect) -> all.put(id, suspect.instance()));

@@ -5,7 +5,10 @@ import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.RecipeException;
 import java.io.Serial;
 
-/** No instance of a service can take a call. The message names the service, the reason and the remedy. */
+/**
+ * Thrown when no instance of a service is available for a call. The message names the service, the reason and the
+ * remedy.
+ */
 public final class NoInstanceException extends RecipeException {
     @Serial
     private static final long serialVersionUID = 1L;

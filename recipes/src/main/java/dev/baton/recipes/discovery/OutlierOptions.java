@@ -1,24 +1,28 @@
 package dev.baton.recipes.discovery;
 
+import dev.baton.client.internal.Arguments;
 import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Decides when a {@link LoadBalancer} ejects an instance that fails, which means that it sends no calls there for a
- * while.
+ * Options for outlier detection, which determine when a {@link LoadBalancer} ejects a failing instance. An ejected
+ * instance temporarily receives no calls.
  */
 public final class OutlierOptions {
-    /** Ejects an instance after 5 failures in a row, for 10 s to 5 min, and at most half of the instances. */
+    /**
+     * Ejects an instance after 5 consecutive failures, for between 10 seconds and 5 minutes, and ejects at most half of
+     * the instances.
+     */
     public static final OutlierOptions DEFAULT = new OutlierOptions(new Values());
 
-    /** Ejects no instance. */
+    /** Never ejects an instance. */
     public static final OutlierOptions OFF = DEFAULT.withConsecutiveFailures(0)
             .withEjectionTime(Duration.ZERO, Duration.ZERO)
             .withMaxEjectedFraction(0);
 
     private final Values values;
 
-    /** The values; they change only before the options exist. */
+    /** The option values, which are never modified once they belong to an options object. */
     private static final class Values {
         private int consecutiveFailures = 5;
         private Duration baseEjectionTime = Duration.ofSeconds(10);
@@ -27,18 +31,9 @@ public final class OutlierOptions {
     }
 
     private OutlierOptions(Values values) {
-        if (values.consecutiveFailures < 0) {
-            throw new IllegalArgumentException(
-                    "consecutiveFailures is " + values.consecutiveFailures + "; it must not be negative");
-        }
-        if (values.baseEjectionTime.isNegative() || values.ejectionTimeMax.compareTo(values.baseEjectionTime) < 0) {
-            throw new IllegalArgumentException("the ejection time is " + values.baseEjectionTime + " to "
-                    + values.ejectionTimeMax + "; it must not be negative, and the second value must not be smaller");
-        }
-        if (!(values.maxEjectedFraction >= 0 && values.maxEjectedFraction <= 1)) {
-            throw new IllegalArgumentException(
-                    "maxEjectedFraction is " + values.maxEjectedFraction + "; it must be 0 to 1");
-        }
+        Arguments.atLeast("consecutiveFailures", values.consecutiveFailures, 0);
+        Arguments.between("baseEjectionTime", values.baseEjectionTime, Duration.ZERO, values.ejectionTimeMax);
+        Arguments.fraction("maxEjectedFraction", values.maxEjectedFraction);
         this.values = values;
     }
 
@@ -53,18 +48,18 @@ public final class OutlierOptions {
     }
 
     /**
-     * Sets how many failures in a row eject an instance; 0 for never. One failure is sufficient if the instance accepts no
-     * connection.
+     * Sets the number of consecutive failures after which an instance is ejected; 0 disables ejection. A single failure
+     * is enough if the instance does not accept connections.
      */
     public OutlierOptions withConsecutiveFailures(int failures) {
         return with(v -> v.consecutiveFailures = failures);
     }
 
     /**
-     * Sets how long an instance stays ejected, for tests.
+     * Sets how long an instance stays ejected. For tests.
      *
-     * @param base the time after the first ejection; it doubles with each further ejection in a row
-     * @param max the longest time
+     * @param base the duration of the first ejection, which doubles with each consecutive one
+     * @param max the maximum duration
      */
     OutlierOptions withEjectionTime(Duration base, Duration max) {
         return with(v -> {
@@ -74,7 +69,8 @@ public final class OutlierOptions {
     }
 
     /**
-     * Sets the fraction of the instances that can be ejected at the same time, 0 to 1. One instance is never ejected.
+     * Sets the maximum fraction of instances, from 0 to 1, that can be ejected at the same time. At least one instance
+     * always remains in use.
      */
     public OutlierOptions withMaxEjectedFraction(double fraction) {
         return with(v -> v.maxEjectedFraction = fraction);

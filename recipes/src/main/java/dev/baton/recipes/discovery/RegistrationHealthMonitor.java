@@ -1,34 +1,30 @@
 package dev.baton.recipes.discovery;
 
-import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.RecipeContext.Timer;
 import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.internal.contention.HealthChecker;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
-import java.util.concurrent.ScheduledFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Updates a registration by the results of a {@link HealthCheck}. The check runs on its own thread, and a timer reviews
- * whether the last result is still valid. So an instance whose check hangs does not stay up.
+ * Updates a registration according to the results of a {@link HealthCheck}. A timer checks whether the last result is
+ * still valid, so an instance whose check hangs does not stay up. Confined to the event loop, except for reporting and
+ * reading the status, so that what the application reports is visible when its call returns.
  */
 final class RegistrationHealthMonitor {
-    private final BatonClient client;
-    private final HealthCheck check;
+    private final RecipeContext context;
     private final ServiceRegistration registration;
-    private final HealthStatus status; // guarded by itself
+    private final HealthStatus status; // guarded by this
     private final @Nullable HealthChecker checker;
+    private Timer nextReview = Timer.NONE;
     private volatile boolean stopped;
 
-    /** Only stop() needs this, so that no timer of a closed registration stays. */
-    private volatile @Nullable ScheduledFuture<?> nextReview;
-
-    RegistrationHealthMonitor(BatonClient client, HealthCheck check, ServiceRegistration registration) {
-        this.client = client;
-        this.check = check;
+    RegistrationHealthMonitor(RecipeContext context, HealthCheck check, ServiceRegistration registration) {
+        this.context = context;
         this.registration = registration;
         this.status = new HealthStatus(check.interval().plus(check.timeout()).toNanos());
-        this.checker = check.function() == null ? null : new HealthChecker(check, registration.path(), this::report);
+        this.checker =
+                check.function() == null ? null : new HealthChecker(context, check, registration.path(), this::report);
     }
 
     void start() {
@@ -40,56 +36,44 @@ final class RegistrationHealthMonitor {
 
     void stop() {
         stopped = true;
+        nextReview.cancel();
         if (checker != null) {
             checker.stop();
-        }
-        cancelIfStopped();
-    }
-
-    /** Runs also after each start of a timer, since {@link #stop} can miss that timer. */
-    private void cancelIfStopped() {
-        if (stopped) {
-            RecipeUtils.cancel(nextReview);
         }
     }
 
     /** Returns whether the application reports its health. */
     boolean isReportedByApplication() {
-        return check.function() == null;
+        return checker == null;
     }
 
-    boolean isHealthy() {
-        synchronized (status) {
-            return status.isHealthy(System.nanoTime());
-        }
+    synchronized boolean isHealthy() {
+        return status.isHealthy(System.nanoTime());
     }
 
-    void report(boolean healthy) {
-        synchronized (status) {
-            status.report(healthy, System.nanoTime());
+    void report(boolean isHealthy) {
+        synchronized (this) {
+            status.report(isHealthy, System.nanoTime());
         }
-        if (isOver()) {
-            stop();
-        } else {
+        if (!stopped) {
             registration.review();
         }
     }
 
-    /** Runs also while the instance is unhealthy, since the server can have refused to write that. */
+    /**
+     * Updates the registration from the current health status, and schedules the next review. Reviews continue while
+     * the instance is unhealthy, because the server may have rejected the write that marked it as such.
+     */
     private void review() {
-        if (isOver()) {
+        if (stopped || context.client().state().isFinal()) {
+            stop();
             return;
         }
         registration.review();
-        long nanos;
-        synchronized (status) {
-            nanos = status.nextReviewNanos(System.nanoTime());
-        }
-        nextReview = RecipeTimer.afterNanos(nanos, this::review);
-        cancelIfStopped();
+        nextReview = context.scheduleNanos(nanosUntilReview(), this::review);
     }
 
-    private boolean isOver() {
-        return stopped || client.state().isFinal();
+    private synchronized long nanosUntilReview() {
+        return status.nextReviewNanos(System.nanoTime());
     }
 }

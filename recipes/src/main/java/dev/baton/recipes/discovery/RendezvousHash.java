@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 
 /**
  * Rendezvous hashing: each instance has a score for each key, and the highest scores win. An instance that joins or
- * leaves does not change the scores of others. Pure.
+ * leaves does not change the scores of the others.
  */
 final class RendezvousHash {
     private RendezvousHash() {}
@@ -25,7 +25,7 @@ final class RendezvousHash {
         return hash ^ (hash >>> 29);
     }
 
-    /** Returns the ids with the highest scores for a key, or all if there are not more. */
+    /** Returns up to {@code count} ids with the highest scores for a key. */
     static Set<String> closest(String key, Collection<String> ids, int count) {
         if (ids.size() <= count) {
             return Set.copyOf(ids);
@@ -38,13 +38,5 @@ final class RendezvousHash {
                         .thenComparing(Comparator.naturalOrder()))
                 .limit(count)
                 .collect(Collectors.toUnmodifiableSet());
-    }
-
-    /** Returns the size of a subset if it is valid. */
-    static int size(int size) {
-        if (size < 1) {
-            throw new IllegalArgumentException("size is " + size + "; it must be at least 1");
-        }
-        return size;
     }
 }

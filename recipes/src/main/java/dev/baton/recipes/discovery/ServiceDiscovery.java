@@ -3,61 +3,63 @@ package dev.baton.recipes.discovery;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoNodeException;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.HealthCheck;
-import dev.baton.recipes.internal.node.Callbacks;
+import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.NodeUpdate;
-import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A registry of services below a path, compatible with Curator's. Thread-safe; needs no {@code close}.
+ * A service registry under a base path, compatible with Curator's service discovery. It is thread-safe and does not
+ * need to be closed.
  *
- * <p>A service calls {@link #register} for itself and {@link #loadBalancer} or {@link #view} for each service that it
- * calls. The other methods
- * are for tools, and for services that do not run Baton. Each change ends after the
- * {@linkplain BatonClient#withTimeout timeout of the client}.
+ * <p>A service calls {@link #register} for itself, and {@link #loadBalancer} or {@link #view} for each service that it
+ * depends on. The other methods are for tools, and for managing services that do not use Baton. Each change is limited
+ * by the {@linkplain BatonClient#withTimeout client's timeout}.
  */
 public final class ServiceDiscovery {
     private final BatonClient client;
 
-    /** The view of the client for the requests of this object. */
+    /** The view of the client through which this object sends its requests. */
     private final BatonClient library;
 
-    private final Callbacks callbacks;
+    private final RecipeContext context;
     private final String base;
     private final UnaryOperator<String> layout;
 
     private ServiceDiscovery(BatonClient client, String base, UnaryOperator<String> layout) {
         this.client = client;
-        this.library = ClientHooks.onEventLoop(client);
-        this.callbacks = Callbacks.of(client);
+        this.context = RecipeContext.of(client);
+        this.library = context.client();
         this.base = base;
         this.layout = layout;
     }
 
-    /** Returns the registry below a path. Sends no request. */
+    /** Returns the registry under a base path. Sends no request. */
     public static ServiceDiscovery on(BatonClient client, String base) {
-        return new ServiceDiscovery(client, RecipeUtils.path(base), service -> ZnodePath.child(base, service));
+        return new ServiceDiscovery(client, Arguments.path(base), service -> ZnodePath.child(base, service));
     }
 
     /**
-     * Returns the same registry with the instances at other paths, for Curator's clients with a path constructor.
-     * {@link #queryForNames()} still returns the children of the base.
+     * Returns the same registry with a custom path layout, for use with Curator clients that have a path constructor.
+     * {@link #queryForNames()} still returns the children of the base path.
      *
-     * @param pathOfInstances returns for the name of a service the path below which its instances are, always the same
-     *     one
+     * @param pathOfInstances maps a service name to the parent path of its instances; must always return the same path
+     *     for the same name
      */
     public ServiceDiscovery withLayout(UnaryOperator<String> pathOfInstances) {
+        Objects.requireNonNull(pathOfInstances, "pathOfInstances");
         return new ServiceDiscovery(client, base, pathOfInstances);
     }
 
@@ -67,61 +69,64 @@ public final class ServiceDiscovery {
     }
 
     /**
-     * Registers an instance until the result is closed. Returns at once; the client registers the instance in the
-     * background.
+     * Registers an instance until the returned registration is closed. Returns immediately and registers the instance
+     * in the background.
      */
     public ServiceRegistration register(ServiceInstance instance) {
         if (instance.type() != ServiceType.DYNAMIC && instance.type() != ServiceType.DYNAMIC_SEQUENTIAL) {
-            throw new IllegalArgumentException(
-                    "an instance of type " + instance.type() + " has no session; use put(), or the type DYNAMIC");
+            throw new IllegalArgumentException("an instance of type " + instance.type()
+                    + " is not tied to a session; use put(), or change the type to DYNAMIC");
         }
         return new ServiceRegistration(client, path(instance.name(), instance.id()), instance);
     }
 
     /**
-     * Registers an instance whose state follows a health check. It is {@link InstanceState#UP} while the check is good,
-     * and otherwise {@link InstanceState#STARTING}. {@link InstanceState#DRAINING} takes precedence over the check.
-     * Each good result expires, so an instance whose check hangs gets no calls.
+     * Registers an instance whose state follows a health check. It is {@link InstanceState#UP} while the check passes,
+     * and {@link InstanceState#STARTING} otherwise. {@link InstanceState#DRAINING} takes precedence over the check. A
+     * passing result expires, so an instance whose check hangs receives no calls.
      */
     public ServiceRegistration register(ServiceInstance instance, HealthCheck check) {
+        Objects.requireNonNull(check, "check");
         boolean draining = instance.state() == InstanceState.DRAINING;
         ServiceRegistration mine = register(draining ? instance : instance.withState(InstanceState.STARTING));
-        mine.follow(new RegistrationHealthMonitor(client, check, mine));
+        mine.follow(new RegistrationHealthMonitor(context, check, mine));
         return mine;
     }
 
-    /** Follows a service, with {@link ServiceViewOptions#DEFAULT}, until the result is closed. */
+    /**
+     * Returns a view, with {@link ServiceViewOptions#DEFAULT}, that tracks a service's instances until it is closed.
+     */
     @CheckReturnValue
     public ServiceView view(String service) {
         return view(service, ServiceViewOptions.DEFAULT);
     }
 
-    /** Follows a service until the result is closed. */
+    /** Returns a view that tracks a service's instances until it is closed. */
     @CheckReturnValue
     public ServiceView view(String service, ServiceViewOptions options) {
         return new ServiceView(client, service, path(service), options);
     }
 
     /**
-     * Returns a balancer with {@link LoadBalancingPolicy#roundRobin()}, see
-     * {@link #loadBalancer(String, LoadBalancingPolicy)}.
+     * Returns a load balancer that uses {@link LoadBalancingPolicy#roundRobin()}. See {@link #loadBalancer(String,
+     * LoadBalancingPolicy)}.
      */
     @CheckReturnValue
-    public LoadBalancer loadBalancer(String service) throws InterruptedException {
+    public LoadBalancer loadBalancer(String service) {
         return loadBalancer(service, LoadBalancingPolicy.roundRobin());
     }
 
     /**
-     * Returns a balancer that follows a service until it is closed. The call waits until the client has read the
-     * instances, at most for the timeout of the client. After that time the balancer has no instance until the client
-     * has read them.
+     * Returns a load balancer that tracks a service's instances until it is closed. The call waits for the instances to
+     * be read, up to the client's timeout. If that expires, the balancer has no instances until the read completes.
      */
     @CheckReturnValue
-    public LoadBalancer loadBalancer(String service, LoadBalancingPolicy policy) throws InterruptedException {
+    public LoadBalancer loadBalancer(String service, LoadBalancingPolicy policy) {
+        Objects.requireNonNull(policy, "policy");
         ServiceView view = view(service);
         try {
             return view.loadBalancer(policy, OutlierOptions.DEFAULT, instance -> true, view::close);
-        } catch (InterruptedException | RuntimeException e) {
+        } catch (RuntimeException e) {
             view.close();
             throw e;
         }
@@ -130,12 +135,15 @@ public final class ServiceDiscovery {
     /**
      * Writes a {@link ServiceType#PERMANENT} or {@link ServiceType#STATIC} instance, which stays until a client removes
      * it. Replaces an instance with the same id.
+     *
+     * @throws dev.baton.client.error.OutcomeUnknownException if the reply was lost, and the client could not find out
+     *     in time or because another client has changed the instance since
      */
-    public void put(ServiceInstance instance) throws InterruptedException {
-        RecipeUtils.await(client, () -> putAsync(instance));
+    public void put(ServiceInstance instance) {
+        context.awaitWrite("put", base, () -> putAsync(instance));
     }
 
-    /** Does the same as {@link #put(ServiceInstance)} and returns a future. */
+    /** Asynchronous version of {@link #put(ServiceInstance)}. */
     @CheckReturnValue
     public CompletableFuture<Void> putAsync(ServiceInstance instance) {
         if (instance.type() != ServiceType.PERMANENT && instance.type() != ServiceType.STATIC) {
@@ -144,12 +152,12 @@ public final class ServiceDiscovery {
         }
         byte[] json = InstanceJson.write(instance);
         String path = path(instance.name(), instance.id());
-        return callbacks.unwrappedResult(NodeUpdate.runAsync(
-                        library,
+        return context.call(view -> NodeUpdate.runAsync(
+                        view,
                         "put",
                         path,
                         snapshot -> json,
-                        NodeUpdate.WriteIdentity.REPEATABLE,
+                        NodeUpdate.WriteIdentity.DISTINCT,
                         client.operationTimeout())
                 .thenApply(settled -> null));
     }
@@ -159,38 +167,38 @@ public final class ServiceDiscovery {
      *
      * @param id the id of the instance; for {@link ServiceType#DYNAMIC_SEQUENTIAL} the name of its znode
      * @return whether there was such an instance
+     * @throws dev.baton.client.error.OutcomeUnknownException if the connection was lost before the reply arrived
      */
-    public boolean remove(String service, String id) throws InterruptedException {
-        return RecipeUtils.await(client, () -> removeAsync(service, id));
+    public boolean remove(String service, String id) {
+        return context.awaitWrite("remove", base, () -> removeAsync(service, id));
     }
 
-    /** Does the same as {@link #remove(String, String)} and returns a future. */
+    /** Asynchronous version of {@link #remove(String, String)}. */
     @CheckReturnValue
     public CompletableFuture<Boolean> removeAsync(String service, String id) {
         String path = path(service, id);
-        CompletableFuture<Boolean> result = new CompletableFuture<>();
-        RecipeUtils.retry(
-                        client.operationTimeout(),
-                        limit -> library.withTimeout(limit).deleteAsync(path))
-                .whenComplete((done, error) -> {
-                    if (error == null || error instanceof NoNodeException) {
-                        result.complete(error == null);
-                    } else {
-                        result.completeExceptionally(error);
-                    }
-                });
-        return callbacks.result(result);
+        // Do not retry after a lost reply: that could delete an instance that another client has put since.
+        return context.call(view -> view.deleteAsync(path).handle((done, error) -> {
+            if (error != null) {
+                Failures.ignoring(NoNodeException.class, error);
+            }
+            return error == null;
+        }));
     }
 
     /** Reads all instances of a service from a server. This takes two round trips; a {@link ServiceView} needs none. */
-    public List<ServiceInstance> queryForInstances(String service) throws InterruptedException {
-        return RecipeUtils.await(client, () -> queryForInstancesAsync(service));
+    public List<ServiceInstance> queryForInstances(String service) {
+        return context.awaitRead("queryForInstances", base, () -> queryForInstancesAsync(service));
     }
 
-    /** Does the same as {@link #queryForInstances} and returns a future. */
+    /** Asynchronous version of {@link #queryForInstances}. */
     @CheckReturnValue
     public CompletableFuture<List<ServiceInstance>> queryForInstancesAsync(String service) {
         String path = path(service);
+        return context.call(() -> readInstances(path));
+    }
+
+    private CompletableFuture<List<ServiceInstance>> readInstances(String path) {
         CompletableFuture<List<ServiceInstance>> result = new CompletableFuture<>();
         library.getChildrenAsync(path).whenComplete((children, error) -> {
             if (error == null) {
@@ -201,7 +209,7 @@ public final class ServiceDiscovery {
                 result.completeExceptionally(error);
             }
         });
-        return callbacks.result(result);
+        return result;
     }
 
     private void read(String path, List<String> names, CompletableFuture<List<ServiceInstance>> result) {
@@ -226,7 +234,7 @@ public final class ServiceDiscovery {
         });
     }
 
-    /** Returns no instance if the znode has vanished since, or has no valid instance. */
+    /** Returns an empty list if the znode was deleted after it was listed, or does not contain a valid instance. */
     private static List<ServiceInstance> instance(@Nullable NodeData node, @Nullable Throwable error) {
         if (error instanceof NoNodeException) {
             return List.of();
@@ -242,14 +250,18 @@ public final class ServiceDiscovery {
         }
     }
 
-    /** Returns the names of all services that have or had instances, in order. */
-    public List<String> queryForNames() throws InterruptedException {
-        return RecipeUtils.await(client, this::queryForNamesAsync);
+    /** Returns the sorted names of all services that have or once had instances. */
+    public List<String> queryForNames() {
+        return context.awaitRead("queryForNames", base, this::queryForNamesAsync);
     }
 
-    /** Does the same as {@link #queryForNames} and returns a future. */
+    /** Asynchronous version of {@link #queryForNames}. */
     @CheckReturnValue
     public CompletableFuture<List<String>> queryForNamesAsync() {
+        return context.call(() -> readNames());
+    }
+
+    private CompletableFuture<List<String>> readNames() {
         CompletableFuture<List<String>> result = new CompletableFuture<>();
         library.getChildrenAsync(base).whenComplete((children, error) -> {
             if (error == null) {
@@ -260,15 +272,15 @@ public final class ServiceDiscovery {
                 result.completeExceptionally(error);
             }
         });
-        return callbacks.result(result);
+        return result;
     }
 
     private String path(String service) {
-        return RecipeUtils.path(layout.apply(RecipeUtils.name("service name", service)));
+        return Arguments.path(layout.apply(Arguments.name("service name", service)));
     }
 
     private String path(String service, String id) {
-        return ZnodePath.child(path(service), RecipeUtils.name("instance id", id));
+        return ZnodePath.child(path(service), Arguments.segment("instance id", id));
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.baton.recipes.discovery;
 
 import dev.baton.client.DataCodec;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.client.internal.Arguments;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -12,7 +12,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One instance of a service, as it is registered. Immutable: each {@code with} method returns a changed copy. */
+/** One instance of a service, as it is registered. Immutable: each {@code with} method returns a modified copy. */
 public final class ServiceInstance {
     static final int WEIGHT_DEFAULT = 100;
     private static final int WEIGHT_MAX = 1000;
@@ -31,7 +31,10 @@ public final class ServiceInstance {
     private final String zone;
     private final int weight;
 
-    /** Collects the name, id and address of an instance. The {@code with} methods of the instance set all else. */
+    /**
+     * A builder for the name, id and address of an instance. Use the instance's {@code with} methods for everything
+     * else.
+     */
     public static final class Builder {
         String name = "";
         String id = "";
@@ -62,25 +65,25 @@ public final class ServiceInstance {
 
         /** Sets the name of the service. */
         public Builder name(String newName) {
-            name = newName;
+            name = Arguments.name("service name", newName);
             return this;
         }
 
-        /** Sets the id, which is unique within the service. Default: a random one. */
+        /** Sets the id, which must be unique within the service. The default is a random id. */
         public Builder id(String newId) {
-            id = newId;
+            id = Arguments.name("instance id", newId);
             return this;
         }
 
-        /** Sets a host name or an IP address. It has no default. */
+        /** Sets the host name or IP address. There is no default. */
         public Builder host(String newHost) {
-            address = newHost;
+            address = Arguments.notBlank("host", newHost);
             return this;
         }
 
-        /** Sets the port without TLS. Default: none. */
+        /** Sets the plaintext port. By default there is none. */
         public Builder port(int newPort) {
-            port = newPort;
+            port = checkPort("port", newPort);
             return this;
         }
 
@@ -91,8 +94,10 @@ public final class ServiceInstance {
     }
 
     private ServiceInstance(Builder builder) {
-        name = RecipeUtils.name("service name", builder.name);
-        id = RecipeUtils.name("instance id", builder.id);
+        // Validate less strictly than the builder's setters, because instances registered by other clients may have a
+        // blank host, for example.
+        name = Arguments.segment("service name", builder.name);
+        id = Arguments.segment("instance id", builder.id);
         address = Objects.requireNonNull(builder.address, "an instance needs a host");
         port = checkPort("port", builder.port);
         sslPort = checkPort("sslPort", builder.sslPort);
@@ -102,47 +107,41 @@ public final class ServiceInstance {
         uriSpec = builder.uriSpec;
         state = Objects.requireNonNull(builder.state, "state");
         zone = Objects.requireNonNull(builder.zone, "zone");
-        weight = builder.weight;
-        if (weight < 1 || weight > WEIGHT_MAX) {
-            throw new IllegalArgumentException("weight is " + weight + "; it must be 1 to " + WEIGHT_MAX);
-        }
+        weight = Arguments.between("weight", builder.weight, 1, WEIGHT_MAX);
     }
 
     private static @Nullable Integer checkPort(String what, @Nullable Integer port) {
-        if (port != null && (port < 0 || port > PORT_MAX)) {
-            throw new IllegalArgumentException(what + " is " + port + "; it must be 0 to " + PORT_MAX);
-        }
-        return port;
+        return port == null ? null : Integer.valueOf(Arguments.between(what, port, 0, PORT_MAX));
     }
 
     /**
      * Returns an instance that is {@link InstanceState#UP} and of type {@link ServiceType#DYNAMIC}.
      *
      * @param name the name of the service
-     * @param id unique within the service; it should stay the same when the process restarts
+     * @param id the id, which must be unique within the service and should stay the same across restarts
      * @param host a host name or an IP address
-     * @param port the port without TLS
+     * @param port the plaintext port
      */
     public static ServiceInstance of(String name, String id, String host, int port) {
         return builder(name).host(host).id(id).port(port).build();
     }
 
-    /** Does the same as {@link #of(String, String, String, int)}, with a random id. */
+    /** Like {@link #of(String, String, String, int)}, but with a random id. */
     public static ServiceInstance of(String name, String host, int port) {
         return builder(name).host(host).port(port).build();
     }
 
-    /** Returns a builder for an instance of a service, see {@link #of(String, String, String, int)}. */
+    /** Returns a builder for an instance of the given service. See {@link #of(String, String, String, int)}. */
     public static Builder builder(String name) {
-        Builder builder = new Builder().name(name).id(UUID.randomUUID().toString());
+        return builder().name(name);
+    }
+
+    /** Returns a builder with no service name set. */
+    public static Builder builder() {
+        Builder builder = new Builder().id(UUID.randomUUID().toString());
         builder.address = null;
         builder.registrationTimeMillis = System.currentTimeMillis();
         return builder;
-    }
-
-    /** Returns a builder without the name of a service. */
-    public static Builder builder() {
-        return builder("");
     }
 
     ServiceInstance with(Consumer<Builder> change) {
@@ -163,47 +162,50 @@ public final class ServiceInstance {
         return builder.build();
     }
 
-    /** Sets whether clients send requests to the instance. */
+    /** Sets the state, which determines whether clients send requests to the instance. */
     public ServiceInstance withState(InstanceState newState) {
         return with(builder -> builder.state = newState);
     }
 
-    /** Sets the zone in which the instance runs, for {@link LoadBalancingPolicy#zoneAware}. Default "": unknown. */
+    /**
+     * Sets the zone in which the instance runs, for {@link LoadBalancingPolicy#zoneAware}. The default is the empty
+     * string, meaning unknown.
+     */
     public ServiceInstance withZone(String newZone) {
         return with(builder -> builder.zone = newZone);
     }
 
     /**
-     * Sets the share of requests relative to other instances, 1 to 1000, for {@link LoadBalancingPolicy#weighted}.
-     * Default 100.
+     * Sets the instance's share of requests relative to other instances, from 1 to 1000, for
+     * {@link LoadBalancingPolicy#weighted}. The default is 100.
      */
     public ServiceInstance withWeight(int newWeight) {
         return with(builder -> builder.weight = newWeight);
     }
 
-    /** Sets the port with TLS; null for none. */
+    /** Sets the TLS port; null for none. */
     public ServiceInstance withSslPort(@Nullable Integer newSslPort) {
         return with(builder -> builder.sslPort = newSslPort);
     }
 
     /**
-     * Sets a JSON value as the payload; null for none. Curator's clients expect an object with a member {@code @class}.
+     * Sets the payload to a JSON value; null for none. Curator clients expect an object with a field {@code @class}.
      */
     public ServiceInstance withPayload(@Nullable String newPayload) {
         return with(builder -> builder.payload = newPayload);
     }
 
     /**
-     * Sets a value as the payload.
+     * Sets the payload to an encoded value.
      *
-     * @param codec must return one JSON value, as {@code JacksonCodec} of {@code baton-client-bindings} does. The
-     *     registration fails with any other data
+     * @param codec must produce a single JSON value, as {@code JacksonCodec} in {@code baton-client-bindings} does.
+     *     Otherwise the registration fails
      */
     public <T> ServiceInstance withPayload(T value, DataCodec<T> codec) {
         return withPayload(new String(codec.encode(value), StandardCharsets.UTF_8));
     }
 
-    /** Sets how long the registration lasts. */
+    /** Sets the service type, which determines how long the registration lasts. */
     public ServiceInstance withType(ServiceType newType) {
         return with(builder -> builder.type = newType);
     }
@@ -234,12 +236,12 @@ public final class ServiceInstance {
         return address;
     }
 
-    /** Returns the port without TLS, or null. */
+    /** Returns the plaintext port, or null. */
     public @Nullable Integer port() {
         return port;
     }
 
-    /** Returns the port with TLS, or null. */
+    /** Returns the TLS port, or null. */
     public @Nullable Integer sslPort() {
         return sslPort;
     }
@@ -249,17 +251,18 @@ public final class ServiceInstance {
         return payload;
     }
 
-    /** Decodes the payload; empty if there is none. Throws what the codec throws. */
+    /** Decodes the payload, or returns empty if there is none. Exceptions from the codec are propagated. */
     public <T> Optional<T> payload(DataCodec<T> codec) {
+        Objects.requireNonNull(codec, "codec");
         return Optional.ofNullable(payload).map(json -> codec.decode(json.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Returns when the instance was made, in milliseconds since the epoch by its own clock. */
+    /** Returns when the instance was created, in milliseconds since the epoch by its own process's clock. */
     public long registrationTimeMillis() {
         return registrationTimeMillis;
     }
 
-    /** Returns how long the registration lasts. */
+    /** Returns the service type, which determines how long the registration lasts. */
     public ServiceType type() {
         return type;
     }
@@ -269,12 +272,12 @@ public final class ServiceInstance {
         return uriSpec;
     }
 
-    /** Returns whether clients send requests to the instance. */
+    /** Returns the state, which determines whether clients send requests to the instance. */
     public InstanceState state() {
         return state;
     }
 
-    /** Returns the zone in which the instance runs, "" if it is unknown. */
+    /** Returns the zone in which the instance runs, or an empty string if it is unknown. */
     public String zone() {
         return zone;
     }
@@ -285,10 +288,10 @@ public final class ServiceInstance {
     }
 
     /**
-     * Returns the address for calls. The template decides, if there is one. Otherwise the scheme is {@code https} if
-     * the instance has a port with TLS, and {@code http} if not.
+     * Returns the URI at which to call the instance. It is built from the template, if there is one. Otherwise the
+     * scheme is {@code https} if the instance has a TLS port, and {@code http} if not.
      *
-     * @throws IllegalArgumentException if the template does not result in a URI
+     * @throws IllegalArgumentException if the template does not produce a valid URI
      */
     public URI uri() {
         String template = uriSpec;
@@ -303,7 +306,7 @@ public final class ServiceInstance {
         return URI.create("http://" + hostInUri() + (plain == null ? "" : ":" + plain));
     }
 
-    /** Returns the address in the form that URIs need. */
+    /** Returns the host in the form required in a URI. */
     String hostInUri() {
         return address.indexOf(':') >= 0 && !address.startsWith("[") ? "[" + address + "]" : address;
     }

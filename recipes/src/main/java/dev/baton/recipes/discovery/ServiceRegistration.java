@@ -2,20 +2,22 @@ package dev.baton.recipes.discovery;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.BatonException;
-import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.HealthCheck;
-import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.EphemeralNode;
 import dev.baton.recipes.internal.node.MaintainedNode;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -24,40 +26,48 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps an instance registered until it is closed. Thread-safe.
+ * Keeps a service instance registered until it is closed. Thread-safe.
  *
  * <ul>
- *   <li><b>The connection breaks:</b> the instance stays registered while the session lives.
- *   <li><b>The session is lost:</b> the client registers the instance again with the next session, as last updated. If
- *       the znode of the former session still exists, one transaction replaces it, so others always see the instance.
- *   <li><b>A znode with the same id exists at the start:</b> it is probably that of the former run of this process. The
- *       client replaces it once. A registration that was replaced in this way waits until the new znode is deleted.
- *   <li><b>An operator edits the znode:</b> the edit stays, also in later sessions, until {@link #update} changes the
- *       same member. If the operator sets {@code enabled} to false, others see the instance as draining until the
- *       operator sets it to true. The client reverts an edit that changes the name, the id or the type, or is not
- *       valid.
- *   <li><b>The server refuses the znode:</b> the client tries again, with growing pauses. If the server refuses an
- *       update, the instance stays as it was.
- *   <li><b>Another client deletes the znode:</b> the client registers the instance again.
- *   <li><b>Close:</b> others see the instance as draining, and then the client deletes it. The client deletes the znode
- *       even if the connection is down at first, or the registration has not ended.
- *   <li><b>A request has an unknown outcome:</b> the client reads the owner of the znode to find out.
+ *   <li><b>If the connection is lost</b>, the instance stays registered as long as the session is alive.
+ *   <li><b>If the session expires</b>, the client re-registers the latest version of the instance in the next session.
+ *       If the old session's znode still exists, it is replaced in a single transaction, so other clients see no gap.
+ *   <li><b>If a znode with the same id exists at startup</b>, it is probably left over from this process's previous
+ *       run, and the client replaces it once. A registration that is replaced in this way waits until the new znode is
+ *       deleted.
+ *   <li><b>If an operator edits the znode</b>, the edit is kept, even across sessions, until {@link #update} changes
+ *       the same field. If the operator sets {@code enabled} to false, other clients see the instance as draining until
+ *       the operator sets it back to true. The client reverts edits that are invalid or that change the name, id or
+ *       type.
+ *   <li><b>If the server rejects the znode</b>, the client retries with increasing backoff. If the server rejects an
+ *       update, the instance stays unchanged.
+ *   <li><b>If another client deletes the znode</b>, the client re-registers the instance.
+ *   <li><b>On close</b>, other clients see the instance as draining, and then the znode is deleted. This happens even
+ *       if the client is disconnected at the time, or the registration is still in progress.
+ *   <li><b>If the outcome of a request is unknown</b>, the client reads the znode's owner to find out.
  * </ul>
  */
 public final class ServiceRegistration implements AutoCloseable {
     private static final Logger LOG = SafeLogger.of(ServiceRegistration.class);
 
+    private final RecipeContext context;
     private final BatonClient client;
-    private final Callbacks callbacks;
     private final String path;
     private final EphemeralNode node;
-    private InstanceJson.Entry entry; // guarded by this
+
+    // Guarded by this rather than confined to the event loop, because an update runs the user's function on the
+    // caller's thread and must be visible when the call returns.
+    private InstanceJson.Entry entry;
+    private int edits;
+
+    private volatile boolean closed;
+
     private volatile @Nullable RegistrationHealthMonitor healthMonitor;
 
     ServiceRegistration(BatonClient client, String path, ServiceInstance instance) {
         this.entry = new InstanceJson.Entry(instance, false);
-        this.client = ClientHooks.onEventLoop(client);
-        this.callbacks = Callbacks.of(client);
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
         this.path = path;
         byte[] json = InstanceJson.write(instance);
         this.node = instance.type() == ServiceType.DYNAMIC_SEQUENTIAL
@@ -66,41 +76,47 @@ public final class ServiceRegistration implements AutoCloseable {
                 : EphemeralNode.of(client, path, json, true, new NodeListener()).start();
     }
 
-    /** Completes when other clients can see the instance. Fails if the server refuses it, or the client is closed. */
+    /**
+     * Returns a future that completes when other clients can see the instance, or fails if the server rejects it or the
+     * client is closed.
+     */
     @CheckReturnValue
     public CompletableFuture<Void> registered() {
-        return callbacks.result(node.established());
+        return context.observe(node.established());
     }
 
     /**
-     * Waits for {@link #registered()}.
+     * Waits for {@link #registered()} to complete.
      *
-     * @return whether the instance was registered in time; if not, the client still tries
-     * @throws BatonException if the server refuses the instance
+     * @return whether the instance was registered before the timeout; if not, the client keeps trying
+     * @throws BatonException if the server rejects the instance
      */
     public boolean awaitRegistered(Duration timeout) throws InterruptedException {
-        return RecipeUtils.isInTime(client, this::registered, timeout);
+        return Waits.awaitCompletion(client, this::registered, timeout);
     }
 
     /** Returns whether the znode existed when the client last read it, and belongs to the current session. */
     public boolean isRegistered() {
-        return node.isPresent();
+        return !closed && node.isPresent();
     }
 
-    /** Returns why the server refuses the registration; empty if it does not. The client tries again meanwhile. */
+    /**
+     * Returns the error with which the server is rejecting the registration, or empty if it is not. The client keeps
+     * retrying in the meantime.
+     */
     public Optional<Throwable> refusal() {
         return Optional.ofNullable(node.refused());
     }
 
     /**
-     * Returns the zxid that created the znode, 0 before the first. A later registration with the same id has a larger
-     * one.
+     * Returns the zxid that created the znode, or 0 before it is first created. A later registration with the same id
+     * has a larger token.
      */
     public long fencingToken() {
         return node.czxid();
     }
 
-    /** Returns the instance as last updated or edited, with the state that was set here. */
+    /** Returns the instance as last updated or edited, with the state that this process set. */
     public ServiceInstance instance() {
         return entry().instance();
     }
@@ -114,30 +130,31 @@ public final class ServiceRegistration implements AutoCloseable {
     }
 
     /**
-     * Returns the path of the znode. For {@link ServiceType#DYNAMIC_SEQUENTIAL} it has no number before the
-     * registration.
+     * Returns the path of the znode. For {@link ServiceType#DYNAMIC_SEQUENTIAL}, the path lacks its sequence number
+     * until the instance is registered.
      */
     public String path() {
         return node.path();
     }
 
     /**
-     * Changes the instance. Others see the old instance until they see the new one. Waits until they can, but not
-     * longer than the client's operation timeout.
+     * Updates the instance. Other clients see the old version until they see the new one, with no gap. Waits until the
+     * update is visible, up to the client's operation timeout.
      *
-     * @param change gets the current instance and returns the new one, with the same name, id and type. The client can
-     *     call it several times
-     * @throws dev.baton.client.error.DeadlineExceededException if the time is up; the client still makes the change
-     * @throws BatonException if the server refuses the change; the instance then stays as it was
+     * @param change receives the current instance and returns the new one, with the same name, id and type. It may be
+     *     called several times
+     * @throws dev.baton.client.error.DeadlineExceededException if the timeout expires; the client still applies the
+     *     change
+     * @throws BatonException if the server rejects the change, in which case the instance stays unchanged
      */
-    public void update(UnaryOperator<ServiceInstance> change) throws InterruptedException {
-        RecipeUtils.awaitChange(client, () -> updateAsync(change), RecipeUtils.context("update", path, client));
+    public void update(UnaryOperator<ServiceInstance> change) {
+        Waits.awaitStored(client, "update", path, () -> updateAsync(change));
     }
 
-    /** Does the same as {@link #update} and returns a future, which waits for the connection without a limit. */
+    /** Asynchronous version of {@link #update}. The future waits indefinitely for a connection. */
     @CheckReturnValue
     public CompletableFuture<Void> updateAsync(UnaryOperator<ServiceInstance> change) {
-        return callbacks.result(change(change));
+        return change(change);
     }
 
     private CompletableFuture<Void> change(UnaryOperator<ServiceInstance> change) {
@@ -149,7 +166,7 @@ public final class ServiceRegistration implements AutoCloseable {
             }
             CompletableFuture<Void> done = replace(before, new InstanceJson.Entry(next, before.disabled()));
             if (done != null) {
-                node.writePrepared();
+
                 return done;
             }
         }
@@ -167,10 +184,20 @@ public final class ServiceRegistration implements AutoCloseable {
         InstanceJson.Entry next = checked(after);
         byte[] json = InstanceJson.write(next);
         entry = next;
-        return node.prepareAsync(json);
+        int editsBefore = edits;
+        // Queue while holding the monitor, so that updates reach the znode in order.
+        return context.call(() -> node.updateAsync(unlessEdited(json, editsBefore)));
     }
 
-    /** Sets the state by the health check, if there is one and the instance is not draining. */
+    /**
+     * Returns the data to write. If an operator's edit arrived after the update was queued, the two have been merged,
+     * and writing the original update would undo the edit.
+     */
+    private synchronized byte[] unlessEdited(byte[] json, int editsBefore) {
+        return edits == editsBefore ? json : InstanceJson.write(entry);
+    }
+
+    /** Derives the state from the health check, if there is one and the instance is not draining. */
     private InstanceJson.Entry checked(InstanceJson.Entry next) {
         RegistrationHealthMonitor monitor = healthMonitor;
         ServiceInstance instance = next.instance();
@@ -184,7 +211,7 @@ public final class ServiceRegistration implements AutoCloseable {
     /** Starts a health check. {@link ServiceDiscovery} calls it once, right after the registration. */
     void follow(RegistrationHealthMonitor monitor) {
         healthMonitor = monitor;
-        monitor.start();
+        context.execute(monitor::start);
     }
 
     /** Updates the instance if the health check has changed its state. */
@@ -213,13 +240,13 @@ public final class ServiceRegistration implements AutoCloseable {
             visible = false;
             if (reason == Absence.TAKEN) {
                 LOG.warn(
-                        "another process has registered the same id, so others do not see this instance until that one"
-                                + " ends. Give each instance its own id. path={}",
+                        "another process has registered the same id, so this instance is not discoverable until"
+                                + " that registration is removed. Give each instance its own id. path={}",
                         path);
             } else if (reason == Absence.REFUSED) {
                 LOG.warn(
-                        "the server refuses the registration, so others do not see this instance. The client tries"
-                                + " again. path={} reason={}",
+                        "the server rejected the registration, so this instance is not discoverable; will retry"
+                                + " path={} reason={}",
                         path,
                         refusal().map(Throwable::toString).orElse("unknown"));
             }
@@ -238,13 +265,14 @@ public final class ServiceRegistration implements AutoCloseable {
         }
     }
 
-    /** Restores the instance after the server has refused an update, unless there is a newer update. */
+    /** Rolls back an update that the server has rejected, unless there is a newer update. */
     private synchronized void restore(byte[] refused, byte[] kept) {
         if (Arrays.equals(InstanceJson.write(entry), refused)) {
             try {
                 entry = InstanceJson.readEntry(kept);
             } catch (IOException e) {
-                throw new UncheckedIOException("invalid data that this client has written", e); // impossible
+                throw new UncheckedIOException(
+                        "cannot parse the instance data that this client wrote", e); // impossible
             }
         }
     }
@@ -256,8 +284,8 @@ public final class ServiceRegistration implements AutoCloseable {
     }
 
     /**
-     * Handles data that another client has written: an operator, or the former run of this process. Of the latter's
-     * data only the member {@code enabled} counts.
+     * Handles data written by another client, either an operator or this process's previous run. From a previous run,
+     * only the {@code enabled} field is adopted.
      */
     private synchronized byte[] onEdit(byte @Nullable [] own, byte[] found, Consumer<byte[]> agreed) {
         try {
@@ -269,6 +297,7 @@ public final class ServiceRegistration implements AutoCloseable {
                                 : entry.edited(InstanceJson.readEntry(own), edited));
                 byte[] json = next.equals(edited) ? found : InstanceJson.write(next);
                 entry = next;
+                edits++;
                 agreed.accept(json);
                 if (own != null || next.disabled()) {
                     LOG.info("an operator has edited the instance path={} disabled={}", path, next.disabled());
@@ -276,87 +305,98 @@ public final class ServiceRegistration implements AutoCloseable {
                 return json;
             }
         } catch (IOException e) {
-            LOG.debug("not an instance path={}", path, e);
+            LOG.debug("the znode does not contain an instance path={}", path, e);
         }
-        LOG.warn("another client has written other data than this instance, the client restores it path={}", path);
+        LOG.warn("another client overwrote the data of this instance, restoring it path={}", path);
         return InstanceJson.write(entry);
     }
 
     /**
-     * Changes the state, as {@link #update} does. If the instance has a {@link HealthCheck},
-     * {@link InstanceState#DRAINING} takes precedence over it. Any other state lets the check decide again.
+     * Changes the state, like {@link #update}. If the instance has a {@link HealthCheck},
+     * {@link InstanceState#DRAINING} overrides it, and any other state hands control back to the check.
      */
-    public void setState(InstanceState state) throws InterruptedException {
+    public void setState(InstanceState state) {
         update(now -> now.withState(state));
     }
 
-    /** Does the same as {@link #setState} and returns a future, which waits for the connection without a limit. */
+    /** Asynchronous version of {@link #setState}. The future waits indefinitely for a connection. */
     @CheckReturnValue
     public CompletableFuture<Void> setStateAsync(InstanceState state) {
+        Objects.requireNonNull(state, "state");
         return updateAsync(now -> now.withState(state));
     }
 
     /**
-     * Reports that the instance is healthy, for the time of its {@link HealthCheck#ttl}. Sends a request only if that
-     * changes the state.
+     * Reports that the instance is healthy. The report is valid for the duration given to {@link HealthCheck#ttl}. A
+     * request is sent only if the state changes.
      *
      * @throws IllegalStateException if the instance was registered without such a check
      */
     public void passing() {
-        reportedHealth().report(true);
+        report(true);
     }
 
-    /** Reports that the instance is unhealthy. Otherwise as {@link #passing()}. */
+    /** Reports that the instance is unhealthy; the counterpart of {@link #passing()}. */
     public void failing() {
-        reportedHealth().report(false);
+        report(false);
     }
 
-    private RegistrationHealthMonitor reportedHealth() {
+    private void report(boolean healthy) {
         RegistrationHealthMonitor monitor = healthMonitor;
         if (monitor == null || !monitor.isReportedByApplication()) {
             throw new IllegalStateException(path + " was registered without HealthCheck.ttl");
         }
-        return monitor;
+        monitor.report(healthy);
     }
 
     /**
-     * Ends the registration without lost calls. Others see the instance as {@link InstanceState#DRAINING}, and its
-     * znode goes a while later. This method waits until then. The instance must serve requests until this method
-     * returns and the last request has ended.
+     * Deregisters the instance for a graceful shutdown, without losing calls. Other clients first see the instance as
+     * {@link InstanceState#DRAINING}, and its znode is deleted after the grace period. This method blocks until then.
+     * The instance must keep serving until this method has returned and its last request has completed.
      *
-     * <p>Views that are connected learn of the new state within milliseconds. A client whose connection is broken, or
-     * that stores an address without a view, still calls the instance. The grace period should be long enough for such
-     * clients.
+     * <p>Connected views see the new state within milliseconds. A client that is disconnected, or that caches an
+     * address without a view, keeps calling the instance, so make the grace period long enough for such clients.
      *
-     * @param gracePeriod the time between the new state and the end of the registration. If no server takes the new
-     *     state within this time, the registration ends without a further pause
+     * @param gracePeriod the time between the state change and the deregistration. If no server accepts the new state
+     *     within this time, the instance is deregistered without further delay
      */
     public void drain(Duration gracePeriod) throws InterruptedException {
-        RecipeUtils.await(client, () -> drainAsync(gracePeriod));
+        context.checkMayBlock();
+        Futures.await(drainAsync(gracePeriod)); // an interrupted thread still starts the drain
     }
 
-    /** Does the same as {@link #drain} and returns a future. */
+    /** Asynchronous version of {@link #drain}. */
     @CheckReturnValue
     public CompletableFuture<Void> drainAsync(Duration gracePeriod) {
-        if (gracePeriod.isNegative()) {
-            throw new IllegalArgumentException("gracePeriod is " + gracePeriod + "; it must not be negative");
-        }
-        CompletableFuture<Boolean> published = new CompletableFuture<>();
-        change(now -> now.withState(InstanceState.DRAINING))
-                .whenComplete((done, error) -> published.complete(error == null));
-        RecipeUtils.onTimeout(published, gracePeriod, () -> published.complete(false));
-        CompletableFuture<Void> gone = new CompletableFuture<>();
-        published.thenAccept(inTime -> {
-            var unused =
-                    RecipeTimer.after(inTime ? gracePeriod : Duration.ZERO, () -> RecipeUtils.forward(end(), gone));
-        });
-        return callbacks.result(gone);
+        Arguments.notNegative("gracePeriod", gracePeriod);
+        CompletableFuture<Void> draining = CallbackFuture.awaited(change(now -> now.withState(InstanceState.DRAINING)));
+        return context.call(() -> endAfter(draining, gracePeriod));
     }
 
-    /** Ends the registration. Completes when the znode is deleted, or will certainly end with its session. */
+    private CompletableFuture<Void> endAfter(CompletableFuture<Void> draining, Duration gracePeriod) {
+        CompletableFuture<Boolean> published = new CompletableFuture<>();
+        draining.whenComplete((done, error) -> published.complete(error == null));
+        context.onTimeout(published, gracePeriod, () -> published.complete(false));
+        CompletableFuture<Void> gone = new CompletableFuture<>();
+        published.thenAccept(inTime -> {
+            var timer = context.schedule(inTime ? gracePeriod : Duration.ZERO, () -> Futures.forward(end(), gone));
+            // Closing the registration or the client cuts the grace period short.
+            node.finished().thenRun(() -> {
+                timer.cancel();
+                Futures.forward(end(), gone);
+            });
+        });
+        return gone;
+    }
+
+    /**
+     * Deregisters the instance. The future completes when the znode is deleted or is certain to disappear with its
+     * session.
+     */
     @CheckReturnValue
     public CompletableFuture<Void> closeAsync() {
-        return callbacks.result(end());
+        closed = true;
+        return context.call(() -> end());
     }
 
     private CompletableFuture<Void> end() {
@@ -369,7 +409,7 @@ public final class ServiceRegistration implements AutoCloseable {
         return node.closeAsync(InstanceJson.write(new InstanceJson.Entry(draining, last.disabled())));
     }
 
-    /** Ends the registration, as {@link #closeAsync()}, and does not wait until the znode is deleted. */
+    /** Deregisters the instance like {@link #closeAsync()}, without waiting for the znode to be deleted. */
     @Override
     public void close() {
         var unused = closeAsync();

@@ -1,15 +1,17 @@
 package dev.baton.recipes.discovery;
 
+import dev.baton.client.internal.Arguments;
 import java.util.List;
 import java.util.Set;
 
 /**
- * The instances of a service at one moment. Immutable.
+ * An immutable snapshot of a service's instances.
  *
- * @param instances all registered instances and all suspects, in the order of ids
- * @param suspectIds ids of instances that vanished together with many others; the view still shows them for a while
- * @param current whether the client has read all instances since the last reconnection; otherwise these are the last
- *     known ones
+ * @param instances all registered instances and all suspects, sorted by id
+ * @param suspectIds the ids of suspects: instances that vanished together with many others, and that the view retains
+ *     for a while
+ * @param current whether the client has read all instances since the last reconnection, from a server that is not
+ *     read-only; otherwise these are the last known instances
  */
 public record ServiceSnapshot(List<ServiceInstance> instances, List<String> suspectIds, boolean current) {
     /** The snapshot before the first read. */
@@ -28,20 +30,20 @@ public record ServiceSnapshot(List<ServiceInstance> instances, List<String> susp
     }
 
     /**
-     * Returns the part of {@link #up()} that one client should use, for a service with so many instances that no client
-     * should connect to all.
+     * Returns the subset of {@link #up()} that one client should use, for a service with so many instances that no
+     * client should connect to all of them.
      *
-     * <p>The result depends only on the client's name and the ids. Over many clients, each instance is in about the
-     * same number of subsets. One other instance replaces each one that leaves. An instance that joins replaces at most
-     * one.
+     * <p>The result depends only on the client's name and the instance ids. Across many clients, each instance appears
+     * in about the same number of subsets. An instance that leaves is replaced by one other, and an instance that joins
+     * displaces at most one.
      *
-     * @param client the name of the client; it should stay the same when the process restarts
-     * @param size the number of instances; the result has all if there are not more
+     * @param client the name of the client, which should stay the same across restarts
+     * @param size the maximum number of instances to return
      */
     public List<ServiceInstance> subset(String client, int size) {
         List<ServiceInstance> up = up();
         Set<String> closest = RendezvousHash.closest(
-                client, up.stream().map(ServiceInstance::id).toList(), RendezvousHash.size(size));
+                client, up.stream().map(ServiceInstance::id).toList(), Arguments.atLeast("size", size, 1));
         return up.stream().filter(instance -> closest.contains(instance.id())).toList();
     }
 }

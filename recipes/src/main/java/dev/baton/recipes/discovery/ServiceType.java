@@ -1,16 +1,16 @@
 package dev.baton.recipes.discovery;
 
-/** Says how long a registration lasts. The names are those of Curator's JSON. */
+/** Determines how long a registration lasts. The names match those in Curator's JSON. */
 public enum ServiceType {
-    /** The registration ends with the session of the process that made it. */
+    /** The registration lasts as long as the session of the process that made it. */
     DYNAMIC,
     /** The registration stays until a client removes it. */
     STATIC,
     /** The registration stays until a client removes it. */
     PERMANENT,
     /**
-     * The registration ends with the session, and the server adds a number to the name of its znode. Such a
-     * registration replaces no other one. The ids must still be unique, since views distinguish instances by them.
+     * The registration lasts as long as the session, and the server appends a sequence number to the name of its znode,
+     * so it never replaces another registration. Ids must still be unique, since views identify instances by id.
      */
     DYNAMIC_SEQUENTIAL
 }

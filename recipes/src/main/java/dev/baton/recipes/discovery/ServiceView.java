@@ -2,144 +2,158 @@ package dev.baton.recipes.discovery;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.RecipeContext.Timer;
+import dev.baton.client.error.Applied;
 import dev.baton.client.event.ListenerRegistration;
-import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
-import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.ChildrenSnapshots;
+import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.LastKnownFile;
-import dev.baton.recipes.internal.node.OrderedNotifier;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.node.SerialExecutor;
+import dev.baton.recipes.internal.node.Listeners;
+import dev.baton.recipes.internal.node.Waits;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Follows the instances of one service. {@link #snapshot()} sends no request. Thread-safe.
+ * A local, continuously updated view of one service's instances. {@link #snapshot()} sends no request. Thread-safe.
  *
  * <ul>
- *   <li><b>The connection breaks, or the session is lost:</b> the view keeps the last known instances and marks them as
- *       not current. After the reconnection it reads all instances again.
- *   <li><b>Many instances vanish at once:</b> the view still shows them for a while, as suspects; see
+ *   <li><b>If the connection is lost or the session expires</b>, the view keeps the last known instances and marks them
+ *       as not current. It re-reads all instances after reconnecting.
+ *   <li><b>If many instances vanish at once</b>, the view retains them for a while as suspects; see
  *       {@link ServiceViewOptions}.
- *   <li><b>The ensemble cannot be reached at the start:</b> the view shows the instances of the snapshot file, if there
- *       is one. Those that are not registered any more count as vanished when the connection is there.
- *   <li><b>A znode has no valid instance:</b> the view ignores it and logs a warning once.
+ *   <li><b>If the ensemble is unreachable at startup</b>, the view shows the instances from the snapshot file, if there
+ *       is one. Once connected, it treats those that are no longer registered as having vanished.
+ *   <li><b>If the server is read-only</b>, the view shows that server's instances and marks them as not current.
+ *   <li><b>If the client lacks permission to read an instance</b>, the view omits it and logs a warning. If it can read
+ *       none of them, the view does not become ready or current until it can.
+ *   <li><b>If a znode does not contain a valid instance</b>, the view ignores it and logs a warning once.
  * </ul>
  */
 public final class ServiceView implements AutoCloseable {
     private static final Logger LOG = SafeLogger.of(ServiceView.class);
 
+    private final RecipeContext context;
     private final BatonClient client;
-    private final Callbacks callbacks;
     private final String service;
     private final String path;
     private final MassExpiryGuard guard;
     private final @Nullable LastKnownFile file;
 
-    /** Not the event loop, since thousands of instances take time. */
-    private final SerialExecutor serial = new SerialExecutor(RecipeTimer::background);
+    /** The state lives on this worker instead of the event loop, since parsing thousands of instances takes time. */
+    private final Executor worker;
 
-    private final OrderedNotifier<ServiceSnapshot> listeners = new OrderedNotifier<>();
+    private final Listeners<ServiceSnapshot> listeners = new Listeners<>();
     private final ChildrenSnapshots children;
 
-    // The executor guards these.
     private final Map<String, Parsed> parsed = new HashMap<>();
-    private final Set<Long> warnedOf = new HashSet<>();
-    private @Nullable ScheduledFuture<?> timer;
+
+    private Timer timer = Timer.NONE;
     private boolean current;
 
     private volatile ServiceSnapshot latest = ServiceSnapshot.NONE;
     private volatile boolean closed;
 
-    private record Parsed(long mzxid, @Nullable ServiceInstance instance) {}
+    private record Parsed(
+            ChildrenSnapshots.Entry entry, @Nullable ServiceInstance instance) {}
 
     ServiceView(BatonClient client, String service, String path, ServiceViewOptions options) {
-        this.client = ClientHooks.onEventLoop(client);
-        this.callbacks = Callbacks.of(client);
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
+        this.worker = context.newWorker();
         this.service = service;
         this.path = path;
         this.guard = options.newGuard();
         Path snapshotFile = options.snapshotFile();
-        this.file = snapshotFile == null ? null : new LastKnownFile(snapshotFile);
+        this.file = snapshotFile == null ? null : new LastKnownFile(snapshotFile, context.newWorker());
         if (file != null) {
-            loadFile(); // here, since the caller needs the instances at once
+            loadFile(); // synchronously, since the caller needs the instances immediately
         }
         this.children =
-                ChildrenSnapshots.start(client, path, true, snapshot -> serial.execute(() -> onSnapshot(snapshot)));
+                ChildrenSnapshots.start(client, path, true, snapshot -> worker.execute(() -> onSnapshot(snapshot)));
     }
 
-    /** Returns the instances that are known now. */
+    /** Returns the currently known instances. */
     public ServiceSnapshot snapshot() {
         return latest;
     }
 
-    /** Completes when the view has read all instances for the first time. Fails if the client is closed before. */
+    /**
+     * Returns a future that completes when the view has first read all instances, or fails if the client is closed
+     * before then.
+     */
     @CheckReturnValue
     public CompletableFuture<ServiceSnapshot> ready() {
-        CompletableFuture<ServiceSnapshot> ready = new CompletableFuture<>();
-        children.ready()
-                .whenComplete((read, error) -> serial.execute(() -> {
-                    if (error == null) {
-                        ready.complete(latest);
-                    } else {
-                        ready.completeExceptionally(CallbackFuture.unwrapped(error));
-                    }
-                }));
-        return callbacks.result(ready);
+        // Go through the worker, so that it has processed the snapshot by the time the future completes.
+        return context.call(() -> Futures.composed(
+                children.ready(),
+                read -> CompletableFuture.supplyAsync(() -> latest, worker)
+                        .thenApplyAsync(Function.identity(), context::execute)));
     }
 
-    /** Waits for {@link #ready()}. Returns whether the view was ready in time. */
+    /** Waits for {@link #ready()} to complete. Returns whether the view was ready before the timeout. */
     public boolean awaitReady(Duration timeout) throws InterruptedException {
-        return RecipeUtils.isInTime(client, this::ready, timeout);
+        return Waits.awaitCompletion(client, this::ready, timeout);
     }
 
-    /** Returns a balancer with {@link OutlierOptions#DEFAULT}, see {@link #loadBalancer(LoadBalancingPolicy, OutlierOptions)}. */
-    public LoadBalancer loadBalancer(LoadBalancingPolicy policy) throws InterruptedException {
+    /**
+     * Returns a load balancer with {@link OutlierOptions#DEFAULT}. See {@link #loadBalancer(LoadBalancingPolicy,
+     * OutlierOptions)}.
+     */
+    public LoadBalancer loadBalancer(LoadBalancingPolicy policy) {
         return loadBalancer(policy, OutlierOptions.DEFAULT);
     }
 
     /**
-     * Returns a balancer for the instances of this view, which several balancers can share. You close the view. If the
-     * view knows no instance yet, the call waits for {@link #ready()}, at most for the timeout of the client.
+     * Returns a load balancer over this view's instances. Several balancers can share a view, and you remain
+     * responsible for closing it. If the view has no instances yet, the call waits for {@link #ready()}, up to the
+     * client's timeout.
      */
-    public LoadBalancer loadBalancer(LoadBalancingPolicy policy, OutlierOptions outliers) throws InterruptedException {
+    public LoadBalancer loadBalancer(LoadBalancingPolicy policy, OutlierOptions outliers) {
         return loadBalancer(policy, outliers, instance -> true);
     }
 
     /**
-     * Returns a balancer for some instances of this view, for example those of one version. The fractions of
-     * {@link OutlierOptions} refer to these instances.
+     * Returns a load balancer over the instances that match a filter, for example those of one version. The fractions
+     * in {@link OutlierOptions} refer to the matching instances.
      *
-     * @param filter the balancer calls it for each instance that is up, at each choice; it must be quick
+     * @param filter called on every choice for each instance that is up, so it must be fast
      */
     public LoadBalancer loadBalancer(
-            LoadBalancingPolicy policy, OutlierOptions outliers, Predicate<ServiceInstance> filter)
-            throws InterruptedException {
+            LoadBalancingPolicy policy, OutlierOptions outliers, Predicate<ServiceInstance> filter) {
+        Objects.requireNonNull(policy, "policy");
+        Objects.requireNonNull(outliers, "outliers");
+        Objects.requireNonNull(filter, "filter");
         return loadBalancer(policy, outliers, filter, () -> {});
     }
 
     LoadBalancer loadBalancer(
-            LoadBalancingPolicy policy, OutlierOptions outliers, Predicate<ServiceInstance> filter, Runnable onClose)
-            throws InterruptedException {
+            LoadBalancingPolicy policy, OutlierOptions outliers, Predicate<ServiceInstance> filter, Runnable onClose) {
         if (latest.instances().isEmpty()) {
-            boolean unused = awaitReady(client.operationTimeout());
+            try {
+                boolean unused = awaitReady(client.operationTimeout());
+            } catch (InterruptedException e) {
+                throw context.interrupted("loadBalancer", path, Applied.NO);
+            }
         }
         return new LoadBalancer(
                 () -> LoadBalancer.filtered(latest.up(), filter),
@@ -151,20 +165,21 @@ public final class ServiceView implements AutoCloseable {
     }
 
     /**
-     * Calls a listener with the current snapshot first, as soon as there is one, and then after each change.
+     * Adds a listener, which receives the current snapshot as soon as there is one, and then each change.
      *
-     * @param listener the view calls it once at a time, on the client's callback thread. The view logs what it throws
+     * @param listener called serially on the client's callback thread. Exceptions that it throws are logged
      */
     public ListenerRegistration addListener(Consumer<ServiceSnapshot> listener) {
-        return callbacks.subscribe(listeners, listener);
+        return listeners.add(context::callback, listener);
     }
 
-    /** Stops following the service. {@link #snapshot()} still returns the last known instances. */
+    /** Stops tracking the service. {@link #snapshot()} still returns the last known instances. */
     @Override
     public void close() {
         closed = true;
+        listeners.close();
         children.close();
-        serial.execute(() -> RecipeUtils.cancel(timer));
+        worker.execute(() -> timer.cancel());
     }
 
     /** Explains why a load balancer finds no instance. */
@@ -172,16 +187,19 @@ public final class ServiceView implements AutoCloseable {
         ServiceSnapshot now = latest;
         String reason;
         if (!now.up().isEmpty()) {
-            reason = now.up().size() + " instances are UP, but the filter of the load balancer accepts none of them";
+            reason = now.up().size() + " instances are UP, but the load balancer's filter accepts none of them";
         } else if (!now.instances().isEmpty()) {
-            reason = now.instances().size() + " instances are registered, but none is UP; look at their health checks";
+            reason = now.instances().size() + " instances are registered, but none is UP; see their health checks";
+        } else if (!children.denied().isEmpty()) {
+            reason = "the client is not permitted to read " + children.denied().get(0)
+                    + "; add credentials or change the ACL";
         } else if (!now.current()) {
             reason = "the view has not read the registry yet; call awaitReady before the first call ("
-                    + RecipeUtils.describeState(client) + ")";
+                    + Failures.describeState(client) + ")";
         } else {
-            reason = "none is registered; start one, or correct the name of the service or the path of the registry";
+            reason = "none is registered; start one, or check the service name and the registry path";
         }
-        return new NoInstanceException(RecipeUtils.context("call", path, client), service, reason);
+        return new NoInstanceException(Failures.context("call", path, client), service, reason);
     }
 
     private void loadFile() {
@@ -194,7 +212,7 @@ public final class ServiceView implements AutoCloseable {
             try {
                 instances.add(InstanceJson.read(item));
             } catch (IOException e) {
-                LOG.warn("the snapshot file has an invalid instance path={}", path, e);
+                LOG.warn("ignoring an invalid instance in the snapshot file path={}", path, e);
             }
         }
         guard.update(instances, Set.of(), System.nanoTime());
@@ -228,7 +246,7 @@ public final class ServiceView implements AutoCloseable {
         List<ServiceInstance> instances = new ArrayList<>();
         snapshot.entries().values().forEach(entry -> {
             Parsed before = parsed.get(entry.name());
-            Parsed now = before != null && before.mzxid() == entry.stat().mzxid() ? before : parse(entry);
+            Parsed now = before != null && Arrays.equals(before.entry().data(), entry.data()) ? before : parse(entry);
             parsed.put(entry.name(), now);
             if (now.instance() != null) {
                 instances.add(now.instance());
@@ -238,17 +256,14 @@ public final class ServiceView implements AutoCloseable {
     }
 
     private Parsed parse(ChildrenSnapshots.Entry entry) {
-        long mzxid = entry.stat().mzxid();
         try {
-            return new Parsed(mzxid, InstanceJson.read(entry.data()));
+            return new Parsed(entry, InstanceJson.read(entry.data()));
         } catch (IOException e) {
-            if (warnedOf.add(mzxid)) {
-                LOG.warn(
-                        "a znode has no valid instance path={} reason={}",
-                        ZnodePath.child(path, entry.name()),
-                        String.valueOf(e.getMessage()));
-            }
-            return new Parsed(mzxid, null);
+            LOG.warn(
+                    "ignoring a znode that contains no valid instance path={} reason={}",
+                    ZnodePath.child(path, entry.name()),
+                    String.valueOf(e.getMessage()));
+            return new Parsed(entry, null);
         }
     }
 
@@ -259,18 +274,17 @@ public final class ServiceView implements AutoCloseable {
         startTimer();
         if (!next.equals(former) && !closed) {
             listeners.publish(next);
-            listeners.deliver();
         }
     }
 
     private void startTimer() {
-        RecipeUtils.cancel(timer);
+        timer.cancel();
         long nanos = guard.nextExpiryNanos(System.nanoTime());
         timer = nanos < 0 || closed
-                ? null
-                : RecipeTimer.afterNanos(
+                ? Timer.NONE
+                : context.scheduleNanos(
                         nanos,
-                        () -> serial.execute(() -> {
+                        () -> worker.execute(() -> {
                             guard.expire(System.nanoTime());
                             publish();
                         }));

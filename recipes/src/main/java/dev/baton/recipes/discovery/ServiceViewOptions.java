@@ -1,5 +1,7 @@
 package dev.baton.recipes.discovery;
 
+import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.Arguments;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -7,18 +9,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Options of a {@link ServiceView}. Immutable: each {@code with} method returns a changed copy.
+ * Options for a {@link ServiceView}. Immutable: each {@code with} method returns a modified copy.
  *
- * <p>If many instances vanish within a short time, the registry has probably failed and not they. The view then still
- * shows them for a while, as suspects.
+ * <p>If many instances vanish within a short time, it is more likely that the registry has failed than that they have.
+ * The view then retains them for a while as <em>suspects</em>.
  */
 public final class ServiceViewOptions {
-    /** Keeps suspects for 5 min if more than half of the instances vanish within 30 s. Uses no snapshot file. */
+    /**
+     * Retains suspects for 5 minutes if more than half of the instances vanish within 30 seconds. Uses no snapshot
+     * file.
+     */
     public static final ServiceViewOptions DEFAULT = new ServiceViewOptions(new Values());
 
     private final Values values;
 
-    /** The values; they change only before the options exist. */
+    /** The option values, which are never modified once they belong to an options object. */
     private static final class Values {
         private double massExpiryFraction = 0.5;
         private Duration massExpiryWindow = Duration.ofSeconds(30);
@@ -27,13 +32,8 @@ public final class ServiceViewOptions {
     }
 
     private ServiceViewOptions(Values values) {
-        if (!(values.massExpiryFraction >= 0 && values.massExpiryFraction <= 1)) {
-            throw new IllegalArgumentException(
-                    "massExpiryFraction is " + values.massExpiryFraction + "; it must be 0 to 1");
-        }
-        if (values.suspectTime.isNegative()) {
-            throw new IllegalArgumentException("suspectTime is " + values.suspectTime + "; it must not be negative");
-        }
+        Arguments.fraction("massExpiryFraction", values.massExpiryFraction);
+        Arguments.notNegative("suspectTime", values.suspectTime);
         this.values = values;
     }
 
@@ -48,31 +48,32 @@ public final class ServiceViewOptions {
     }
 
     /**
-     * Sets when vanished instances become suspects. Fewer than three instances never do, and neither does one that was
-     * closed or drained.
+     * Sets when vanished instances become suspects. This never happens for a service with fewer than three instances,
+     * or to an instance that was closed or drained.
      *
-     * @param fraction more than this fraction of the instances must vanish, 0 to 1
+     * @param fraction the fraction of instances, from 0 to 1, that must be exceeded
      * @param window the time within which they must vanish
-     * @param suspectTime how long the view still shows them
+     * @param suspectTime how long the view retains them
      */
     public ServiceViewOptions withMassExpiry(double fraction, Duration window, Duration suspectTime) {
         return with(v -> {
             v.massExpiryFraction = fraction;
-            v.massExpiryWindow = Objects.requireNonNull(window, "window");
+            v.massExpiryWindow = Arguments.notNegative("window", window);
             v.suspectTime = suspectTime;
         });
     }
 
-    /** Removes each instance from the view as soon as it vanishes, however many do. */
+    /** Removes each instance from the view as soon as it vanishes, no matter how many vanish together. */
     public ServiceViewOptions withoutMassExpiryProtection() {
         return with(v -> v.suspectTime = Duration.ZERO);
     }
 
     /**
-     * Writes the instances to a file after each change. The view reads it at the start, for the case that it cannot
-     * reach the ensemble.
+     * Saves the instances to a file after each change. The view loads the file at startup, as a fallback in case the
+     * ensemble is unreachable.
      */
     public ServiceViewOptions withSnapshotFile(Path file) {
+        Objects.requireNonNull(file, "file");
         return with(v -> v.snapshotFile = file);
     }
 
@@ -80,8 +81,8 @@ public final class ServiceViewOptions {
         double never = 2;
         return new MassExpiryGuard(
                 values.suspectTime.isZero() ? never : values.massExpiryFraction,
-                values.massExpiryWindow.toNanos(),
-                values.suspectTime.toNanos());
+                RecipeContext.nanos(values.massExpiryWindow),
+                RecipeContext.nanos(values.suspectTime));
     }
 
     @Nullable

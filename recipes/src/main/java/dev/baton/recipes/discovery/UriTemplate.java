@@ -25,7 +25,7 @@ final class UriTemplate {
                 boolean variable = template.charAt(at) == '{';
                 int end = template.indexOf(variable ? '}' : '{', at);
                 if (variable && (end < 0 || template.substring(at + 1, end).indexOf('{') >= 0)) {
-                    throw new IllegalArgumentException("a brace is not closed in '" + template + "'");
+                    throw new IllegalArgumentException("unclosed brace in '" + template + "'");
                 }
                 end = end < 0 ? template.length() : end;
                 String part = template.substring(variable ? at + 1 : at, end);
@@ -45,7 +45,7 @@ final class UriTemplate {
     }
 
     /**
-     * Replaces the variables of a template by the values of an instance.
+     * Replaces the variables in a template with the values of an instance.
      *
      * @throws IllegalArgumentException if the JSON is not a template
      */
@@ -53,7 +53,7 @@ final class UriTemplate {
         StringBuilder text = new StringBuilder();
         try (JsonParser in = Json.FACTORY.createParser(json)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {
-                throw new IllegalArgumentException("not a template: " + json);
+                throw new IllegalArgumentException("invalid URI template: " + json);
             }
             for (String member = in.nextFieldName(); member != null; member = in.nextFieldName()) {
                 if (in.nextToken() == JsonToken.START_ARRAY && member.equals("parts")) {
@@ -65,7 +65,7 @@ final class UriTemplate {
                 }
             }
         } catch (IOException e) {
-            throw new IllegalArgumentException("not a template: " + json, e);
+            throw new IllegalArgumentException("invalid URI template: " + json, e);
         }
         return text.toString();
     }

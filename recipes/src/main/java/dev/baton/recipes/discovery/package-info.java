@@ -1,6 +1,6 @@
 /**
- * Service discovery: {@link dev.baton.recipes.discovery.ServiceDiscovery} registers instances of services and finds
- * them, and {@link dev.baton.recipes.discovery.LoadBalancer} chooses one for each call.
+ * Service discovery and client-side load balancing. {@link dev.baton.recipes.discovery.ServiceDiscovery} registers and
+ * finds service instances, and {@link dev.baton.recipes.discovery.LoadBalancer} chooses one for each call.
  *
  * <pre>{@code
  * ServiceDiscovery discovery = ServiceDiscovery.on(client, "/services");
@@ -11,10 +11,10 @@
  * String reply = balancer.call(instance -> http.get(instance.uri()));
  * }</pre>
  *
- * <p>The znodes and their JSON are those of Curator's service discovery, {@code <base>/<service>/<id>}, so clients of
- * both kinds find each other. One more member of the JSON object has what Curator does not know: the state, the zone
- * and the weight. Curator sees an instance that is not {@link dev.baton.recipes.discovery.InstanceState#UP} as not
- * enabled.
+ * <p>The znode layout, {@code <base>/<service>/<id>}, and the JSON format are those of Curator's service discovery, so
+ * Baton and Curator clients can find each other. One additional JSON field holds Baton's extensions: the state, the
+ * zone and the weight. Curator sees an instance that is not {@link dev.baton.recipes.discovery.InstanceState#UP} as
+ * disabled.
  */
 @NullMarked
 package dev.baton.recipes.discovery;

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Reads and writes an assignment: one JSON object from partitions to member ids. */
+/** Reads and writes an assignment as a JSON object that maps partitions to member ids. */
 final class AssignmentJson {
     private AssignmentJson() {}
 
@@ -20,9 +20,9 @@ final class AssignmentJson {
     }
 
     /**
-     * Reads an assignment. Without data it is empty.
+     * Reads an assignment. Empty data yields an empty assignment.
      *
-     * @throws IOException if the data are not an assignment
+     * @throws IOException if the data is not a valid assignment
      */
     static SortedMap<String, String> read(byte[] json) throws IOException {
         SortedMap<String, String> assignment = new TreeMap<>();

@@ -1,7 +1,8 @@
 package dev.baton.recipes.group;
 
 /**
- * Delays an action until there was no change for a quiet period, but at most for ten periods. Pure; not thread-safe.
+ * Delays an action until nothing has changed for a quiet period, but for at most ten such periods. Does no I/O; not
+ * thread-safe.
  */
 final class Debouncer {
     private static final int PERIODS_MAX = 10;
@@ -14,7 +15,7 @@ final class Debouncer {
         this.quietNanos = quietNanos;
     }
 
-    /** Takes a change. Returns the time until the action, which the next change replaces. */
+    /** Records a change and returns the delay until the action, superseding any earlier delay. */
     long onChange(long nowNanos) {
         if (!waiting) {
             waiting = true;
@@ -26,7 +27,7 @@ final class Debouncer {
                 : Math.min(quietNanos, PERIODS_MAX * quietNanos - waitedNanos);
     }
 
-    /** Ends the delay, when the action runs. */
+    /** Resets the debouncer. Called when the action runs. */
     void reset() {
         waiting = false;
     }

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A member of a group.
  *
- * @param id unique in the group
- * @param data the data of the member; callers must not change this array
+ * @param id the member's id, which is unique in the group
+ * @param data the member's data; callers must not modify this array
  * @param fencingToken the zxid that created the member's znode; a member that joins later has a larger one
  */
 public record GroupMember(String id, byte[] data, long fencingToken) {

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The members of a group at one moment. Immutable.
+ * An immutable snapshot of a group's members.
  *
- * @param members in the order of ids
+ * @param members the members, sorted by id
  * @param current whether the client has read all members since the last reconnection; otherwise these are the last
- *     known ones
+ *     known members
  */
 public record GroupSnapshot(List<GroupMember> members, boolean current) {
     public GroupSnapshot {

@@ -2,83 +2,79 @@ package dev.baton.recipes.group;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.event.ListenerRegistration;
-import dev.baton.client.internal.ClientHooks;
-import dev.baton.recipes.internal.node.Callbacks;
+import dev.baton.client.internal.Futures;
 import dev.baton.recipes.internal.node.ChildrenSnapshots;
-import dev.baton.recipes.internal.node.OrderedNotifier;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.node.SerialExecutor;
+import dev.baton.recipes.internal.node.Listeners;
+import dev.baton.recipes.internal.node.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the members of a group. {@link #snapshot()} sends no request. While there is no connection, the view keeps
- * the last known members and marks them as not current. Thread-safe.
+ * A local, continuously updated view of a group's members. {@link #snapshot()} sends no request. While disconnected,
+ * the view keeps the last known members and marks them as not current. Thread-safe.
  */
 public final class GroupView implements AutoCloseable {
     private static final GroupSnapshot UNKNOWN = new GroupSnapshot(List.of(), false);
 
+    private final RecipeContext context;
     private final BatonClient client;
-    private final Callbacks callbacks;
-    private final SerialExecutor serial = new SerialExecutor();
-    private final OrderedNotifier<GroupSnapshot> listeners = new OrderedNotifier<>();
+    private final Listeners<GroupSnapshot> listeners = new Listeners<>();
     private final ChildrenSnapshots children;
     private final boolean immediate;
 
-    // The executor guards these.
     private final Debouncer debouncer;
     private GroupSnapshot published = UNKNOWN;
-    private @Nullable ScheduledFuture<?> timer;
+    private Timer timer = Timer.NONE;
 
     private volatile GroupSnapshot latest = UNKNOWN;
-    private volatile boolean closed;
 
     GroupView(BatonClient client, String path, GroupViewOptions options) {
-        this.client = ClientHooks.onEventLoop(client);
-        this.callbacks = Callbacks.of(client);
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
         this.immediate = options.quietPeriod().isZero();
-        this.debouncer = new Debouncer(RecipeTimer.boundedNanos(options.quietPeriod()));
-        this.children = ChildrenSnapshots.start(
-                client, path, options.readsData(), snapshot -> serial.execute(() -> onSnapshot(snapshot)));
+        this.debouncer = new Debouncer(RecipeContext.nanos(options.quietPeriod()));
+        this.children = ChildrenSnapshots.start(client, path, options.readsData(), this::onSnapshot);
     }
 
-    /** Returns the members that are known now. */
+    /** Returns the currently known members. */
     public GroupSnapshot snapshot() {
         return latest;
     }
 
-    /** Completes when the view has read all members for the first time. Fails if the client is closed before. */
+    /**
+     * Returns a future that completes when the view has first read all members, or fails if the client is closed before
+     * then.
+     */
     @CheckReturnValue
     public CompletableFuture<GroupSnapshot> ready() {
-        return callbacks.unwrappedResult(children.ready().thenApply(GroupView::snapshotOf));
+        return context.call(() -> Futures.mapped(children.ready(), first -> latest));
     }
 
-    /** Waits for {@link #ready()}. Returns whether the view was ready in time. */
+    /** Waits for {@link #ready()} to complete. Returns whether the view was ready before the timeout. */
     public boolean awaitReady(Duration timeout) throws InterruptedException {
-        return RecipeUtils.isInTime(client, this::ready, timeout);
+        return Waits.awaitCompletion(client, this::ready, timeout);
     }
 
     /**
-     * Calls a listener with the current members first, as soon as they are known, and then after each change.
+     * Adds a listener, which receives the current members as soon as they are known, and then each change.
      *
-     * @param listener the view calls it once at a time, on the client's callback thread. The view logs what it throws
+     * @param listener called serially on the client's callback thread. Exceptions that it throws are logged
      */
     public ListenerRegistration addListener(Consumer<GroupSnapshot> listener) {
-        return callbacks.subscribe(listeners, listener);
+        return listeners.add(context::callback, listener);
     }
 
-    /** Stops following the group. {@link #snapshot()} still returns the last known members. */
+    /** Stops tracking the group. {@link #snapshot()} still returns the last known members. */
     @Override
     public void close() {
-        closed = true;
+        listeners.close();
         children.close();
-        serial.execute(() -> RecipeUtils.cancel(timer));
+        context.execute(() -> timer.cancel());
     }
 
     private void onSnapshot(ChildrenSnapshots.Snapshot snapshot) {
@@ -90,19 +86,17 @@ public final class GroupView implements AutoCloseable {
         if (immediate) {
             publish();
         } else {
-            RecipeUtils.cancel(timer);
-            timer = RecipeTimer.afterNanos(debouncer.onChange(System.nanoTime()), () -> serial.execute(this::publish));
+            timer.cancel();
+            timer = context.scheduleNanos(debouncer.onChange(System.nanoTime()), this::publish);
         }
     }
 
-    /** Does nothing if the group has returned to the last published state. */
+    /** Notifies the listeners, unless the group has returned to the last published state. */
     private void publish() {
         debouncer.reset();
-        GroupSnapshot now = latest;
-        if (!closed && !now.equals(published)) {
-            published = now;
-            listeners.publish(now);
-            listeners.deliver();
+        if (!latest.equals(published)) {
+            published = latest;
+            listeners.publish(published);
         }
     }
 

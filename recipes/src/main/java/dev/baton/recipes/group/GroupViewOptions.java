@@ -1,25 +1,24 @@
 package dev.baton.recipes.group;
 
+import dev.baton.client.internal.Arguments;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Options of a {@link GroupView}. Immutable: each {@code with} method returns a changed copy. */
+/** Options for a {@link GroupView}. Immutable: each {@code with} method returns a modified copy. */
 public final class GroupViewOptions {
-    /** Reads the data of members, and calls listeners after each change. */
+    /** The default options: the view reads the members' data, and notifies listeners after each change. */
     public static final GroupViewOptions DEFAULT = new GroupViewOptions(new Values());
 
     private final Values values;
 
-    /** The values; they change only before the options exist. */
+    /** The option values, which are never modified once they belong to an options object. */
     private static final class Values {
         private boolean readsData = true;
         private Duration quietPeriod = Duration.ZERO;
     }
 
     private GroupViewOptions(Values values) {
-        if (values.quietPeriod.isNegative()) {
-            throw new IllegalArgumentException("quietPeriod is " + values.quietPeriod + "; it must not be negative");
-        }
+        Arguments.notNegative("quietPeriod", values.quietPeriod);
         this.values = values;
     }
 
@@ -32,17 +31,17 @@ public final class GroupViewOptions {
     }
 
     /**
-     * Reads only the ids of members: one request at the start, and one when a member leaves. {@link GroupMember#data()} is
-     * then empty, and {@link GroupMember#fencingToken()} is 0.
+     * Reads only the members' ids, which takes one request at startup and one when a member leaves.
+     * {@link GroupMember#data()} is then empty, and {@link GroupMember#fencingToken()} is 0.
      */
     public GroupViewOptions withoutData() {
         return with(v -> v.readsData = false);
     }
 
     /**
-     * Sets how long the group must stay unchanged before the view calls its listeners. If the group changes all the
-     * time, the view calls them after ten such periods. The period applies to the first state too, but not to
-     * {@link GroupView#snapshot}. Default zero.
+     * Debounces listeners by setting how long the group must stay unchanged before they are called. If the group keeps
+     * changing, they are called after ten such periods. The period also applies to the initial state, but not to
+     * {@link GroupView#snapshot}. The default is zero.
      */
     public GroupViewOptions withQuietPeriod(Duration newPeriod) {
         return with(v -> v.quietPeriod = newPeriod);

@@ -2,25 +2,26 @@ package dev.baton.recipes.group;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.node.PersistentNode;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The membership of this process in a {@link ProcessGroup}, until it is closed. Thread-safe.
+ * This process's membership in a {@link ProcessGroup}, which lasts until it is closed. Thread-safe.
  *
  * <ul>
- *   <li><b>The connection breaks:</b> the process stays a member while the session lives. {@link #isPresent()} returns
- *       false until the reconnection.
- *   <li><b>The session is lost, or another client deletes the znode:</b> the process joins again. It has the last data
+ *   <li><b>If the connection is lost</b>, the process remains a member as long as the session is alive.
+ *       {@link #isPresent()} returns false until the client reconnects.
+ *   <li><b>If the session expires, or another client deletes the znode</b>, the process rejoins with its latest data
  *       and a larger fencing token.
- *   <li><b>Another member has the same id:</b> the process waits until that member has left.
- *   <li><b>The server refuses the znode:</b> the client tries again, with growing pauses. If the server refuses new
- *       data, the old data stay.
- *   <li><b>Close:</b> the client deletes the znode even if the connection is down at first.
- *   <li><b>A request has an unknown outcome:</b> the client reads the owner of the znode to find out.
+ *   <li><b>If another member has the same id</b>, the process waits until that member has left. A client cannot tell
+ *       two of its own members apart, so they must have different ids.
+ *   <li><b>If the server rejects the znode</b>, the client retries with increasing backoff. If the server rejects new
+ *       data, the old data is kept.
+ *   <li><b>On close</b>, the client deletes the znode, even if it is disconnected at the time.
+ *   <li><b>If the outcome of a request is unknown</b>, the client reads the znode's owner to find out.
  * </ul>
  */
 public final class Membership implements AutoCloseable {
@@ -42,15 +43,18 @@ public final class Membership implements AutoCloseable {
     }
 
     /**
-     * Completes when other clients can see the member for the first time. Fails if the server refuses it, or the client
-     * is closed.
+     * Returns a future that completes when the member first becomes visible to other clients, or fails if the server
+     * rejects it or the client is closed.
      */
     @CheckReturnValue
     public CompletableFuture<Void> joined() {
         return node.created();
     }
 
-    /** Waits for {@link #joined()}. Returns whether that happened in time; if not, the client still tries. */
+    /**
+     * Waits for {@link #joined()} to complete. Returns whether it did so before the timeout; if not, the client keeps
+     * trying.
+     */
     public boolean awaitJoined(Duration timeout) throws InterruptedException {
         return node.awaitCreated(timeout);
     }
@@ -60,34 +64,34 @@ public final class Membership implements AutoCloseable {
         return node.isPresent();
     }
 
-    /** Returns the zxid that created the znode, 0 before the first. */
+    /** Returns the zxid that created the znode, or 0 before it is first created. */
     public long fencingToken() {
         return node.fencingToken();
     }
 
     /**
-     * Changes the data. Waits until other clients can see them, but not longer than the client's operation timeout.
+     * Changes the member's data. Waits until other clients can see it, up to the client's operation timeout.
      *
-     * @throws dev.baton.client.error.DeadlineExceededException if the time is up; the client still writes the data
-     * @throws dev.baton.client.error.BatonException if the server refuses the data; the old data then stay
+     * @throws dev.baton.client.error.DeadlineExceededException if the timeout expires; the client still writes the data
+     * @throws dev.baton.client.error.BatonException if the server rejects the data, in which case the old data is kept
      */
-    public void setData(byte[] data) throws InterruptedException {
-        RecipeUtils.awaitChange(client, () -> setDataAsync(data), RecipeUtils.context("setData", path, client));
+    public void setData(byte[] data) {
+        Waits.awaitStored(client, "setData", path, () -> setDataAsync(data));
     }
 
-    /** Does the same as {@link #setData} and returns a future, which waits for the connection without a limit. */
+    /** Asynchronous version of {@link #setData}. The future waits indefinitely for a connection. */
     @CheckReturnValue
     public CompletableFuture<Void> setDataAsync(byte[] data) {
         return node.setDataAsync(data);
     }
 
-    /** Leaves the group. Completes when the znode is deleted, or will certainly end with its session. */
+    /** Leaves the group. The future completes when the znode is deleted or is certain to disappear with its session. */
     @CheckReturnValue
     public CompletableFuture<Void> closeAsync() {
         return node.closeAsync();
     }
 
-    /** Leaves the group, as {@link #closeAsync()}, and does not wait until the znode is deleted. */
+    /** Leaves the group like {@link #closeAsync()}, without waiting for the znode to be deleted. */
     @Override
     public void close() {
         var unused = closeAsync();

@@ -1,14 +1,18 @@
 package dev.baton.recipes.group;
 
+import dev.baton.client.Incubating;
 import dev.baton.client.Transaction;
+import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.lock.LockHandle;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * A partition that this member of a {@link PartitionAssigner} works on, from its assignment to its revocation.
  * Thread-safe.
  */
+@Incubating
 public final class Partition implements FencedLease {
     private final String name;
     private final LockHandle claim;
@@ -24,16 +28,21 @@ public final class Partition implements FencedLease {
     }
 
     /**
-     * Returns the fencing token. It is larger than those of all members that worked on this partition before. A
-     * resource that rejects smaller tokens than the largest one so far is safe from members that have lost the
-     * partition.
+     * Returns the fencing token, which is larger than those of all previous owners of this partition. A resource that
+     * rejects tokens smaller than the largest it has seen is safe from former owners, provided that it receives the
+     * token before this member's first read.
      */
     @Override
     public long fencingToken() {
         return claim.fencingToken();
     }
 
-    /** Returns whether this member can prove that it holds the partition now. Sends no request. */
+    @Override
+    public List<ExclusiveHold> exclusiveHolds() {
+        return claim.exclusiveHolds();
+    }
+
+    /** Returns whether this member can currently prove that it holds the partition. Sends no request. */
     @Override
     public boolean isHeld() {
         return claim.isHeld();
@@ -50,7 +59,7 @@ public final class Partition implements FencedLease {
     }
 
     /**
-     * Returns the time in which no other member can start with the partition, even if this member loses its connection
+     * Returns how long no other member can take over the partition, even if this member were to lose its connection
      * now.
      */
     @Override
@@ -59,8 +68,8 @@ public final class Partition implements FencedLease {
     }
 
     /**
-     * Adds a check to a transaction: it fails as a whole unless this member holds the partition when the leader
-     * executes it.
+     * Fences a transaction, so that it fails as a whole unless this member holds the partition when the leader executes
+     * it.
      */
     @Override
     public Transaction fence(Transaction transaction) {

@@ -2,15 +2,15 @@ package dev.baton.recipes.group;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
+import dev.baton.client.Incubating;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
-import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.NodeWatch;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.node.SerialExecutor;
+import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockOptions;
@@ -24,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -34,57 +35,58 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Divides partitions among the members of a group, and moves as few as possible when members join or leave.
- * Thread-safe.
+ * Distributes partitions among the members of a group, and rebalances with as few moves as possible when members join
+ * or leave. Thread-safe.
  *
- * <p>The members elect a leader, which writes the assignment. A member works on a partition only while it holds the
- * partition's {@link Mutex}. So a partition moves in two steps. Its old owner ends the work and releases the mutex.
- * Then the new owner starts, with a larger fencing token. If the old owner has died, the new one starts when the
- * session of the old one has ended.
+ * <p>The members elect a leader, which writes the assignment. A member works on a partition only while it holds that
+ * partition's {@link Mutex}, so a partition moves in two steps: the old owner stops its work and releases the mutex,
+ * and then the new owner starts, with a larger fencing token. If the old owner has crashed, the new one starts when the
+ * old owner's session expires.
  *
  * <ul>
- *   <li><b>Guarantee:</b> at most one member holds a partition at a time. Each holder has a larger fencing token than
- *       all before it. While there are members, every partition is assigned. The shares differ by at most one
- *       partition.
- *   <li><b>The connection breaks:</b> partitions stay assigned, and {@link Partition#isHeld()} returns false until the
- *       reconnection.
- *   <li><b>The session is lost, or another client deletes a mutex's znode:</b> the assigner calls
- *       {@link PartitionListener#onEnded} with {@code lost}. When the work has ended, the member claims its assigned
- *       partitions again.
- *   <li><b>Another client deletes or overwrites the assignment:</b> members continue with the last valid one, and the
- *       leader writes it again.
- *   <li><b>Close:</b> the member leaves the group, ends its work, and releases one partition after the other.
- *   <li><b>A request has an unknown outcome:</b> {@link Mutex} finds out for claims. The leader writes the assignment
- *       again.
- *   <li><b>The client is closed:</b> the member loses all partitions, and claims none again.
+ *   <li><b>Guarantee:</b> at most one member holds a partition at a time, and each holder has a larger fencing token
+ *       than all previous ones. As long as there are members, every partition is assigned, and their shares differ by
+ *       at most one partition.
+ *   <li><b>If the connection is lost</b>, partitions stay assigned, and {@link Partition#isHeld()} returns false until
+ *       the client reconnects.
+ *   <li><b>If the session expires, or another client deletes a mutex's znode</b>, the assigner calls
+ *       {@link PartitionListener#onEnded} with {@code lost} set to true. Once the work has stopped, the member reclaims
+ *       its assigned partitions.
+ *   <li><b>If another client deletes or overwrites the assignment</b>, members continue with the last valid one, and
+ *       the leader rewrites it.
+ *   <li><b>On close</b>, the member leaves the group, stops its work, and releases its partitions one by one.
+ *   <li><b>If the outcome of a request is unknown</b>, {@link Mutex} resolves it for claims, and the leader rewrites
+ *       the assignment.
+ *   <li><b>If the client is closed</b>, the member loses all its partitions and does not reclaim them.
  * </ul>
  *
- * <p>Znodes: {@code <path>/members/<id>}, {@code <path>/leader}, {@code <path>/assignment} and
+ * <p>The recipe uses the znodes {@code <path>/members/<id>}, {@code <path>/leader}, {@code <path>/assignment} and
  * {@code <path>/claims/<partition>}.
  */
+@Incubating
 public final class PartitionAssigner implements AutoCloseable {
     private static final Logger LOG = SafeLogger.of(PartitionAssigner.class);
     private static final Duration UNLIMITED = Duration.ofDays(10_000);
 
+    private final RecipeContext context;
     private final BatonClient client;
-    private final Callbacks callbacks;
     private final String path;
     private final PartitionAssignerOptions options;
     private final SortedSet<String> partitions;
     private final PartitionListener listener;
-    private final Membership membership;
-    private final PartitionAssignmentLeader leader;
-    private final ListenerRegistration watch;
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private final SerialExecutor serial = new SerialExecutor();
+    private final FailureLog claimFailures;
 
-    // The executor guards these.
+    /** Leaves the group and the election, and closes the watch. */
+    private Runnable leave = () -> {};
+
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
     private final PartitionMachine machine = new PartitionMachine(new Commands());
     private final Map<Integer, Claim> claims = new TreeMap<>();
     private boolean closed;
     private int failures;
 
-    /** The number of claims whose release has not ended. */
+    /** The number of claims that are still being released. */
     private int releasing;
 
     private volatile SortedMap<String, String> assignment = Collections.emptySortedMap();
@@ -92,6 +94,7 @@ public final class PartitionAssigner implements AutoCloseable {
 
     private static final class Claim {
         final CompletableFuture<LockHandle> future;
+        final CompletableFuture<@Nullable Void> workEnded = new CompletableFuture<>();
 
         @Nullable
         Partition partition;
@@ -110,24 +113,33 @@ public final class PartitionAssigner implements AutoCloseable {
             Collection<String> partitions,
             PartitionAssignerOptions options,
             PartitionListener listener) {
-        this.client = ClientHooks.onEventLoop(client);
-        this.callbacks = Callbacks.of(client);
-        this.path = RecipeUtils.path(path);
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
+        this.path = Arguments.path(path);
         this.options = options;
         this.listener = listener;
+        this.claimFailures = new FailureLog(LOG, path);
         this.partitions = Collections.unmodifiableSortedSet(new TreeSet<>(partitions));
-        this.partitions.forEach(partition -> RecipeUtils.name("partition", partition));
-        this.membership = ProcessGroup.on(this.client, path + "/members").join(options.id(), new byte[0]);
-        this.leader = new PartitionAssignmentLeader(this.client, path, path + "/assignment", this.partitions, options);
-        this.watch =
-                NodeWatch.start(client, path + "/assignment", snapshot -> serial.execute(() -> onAssignment(snapshot)));
+        this.partitions.forEach(partition -> Arguments.name("partition", partition));
+    }
+
+    private void start() {
+        Membership membership = ProcessGroup.on(client, path + "/members").join(options.id(), new byte[0]);
+        var leader = new PartitionAssignmentLeader(client, path, path + "/assignment", partitions, options);
+        ListenerRegistration watch = NodeWatch.start(client, path + "/assignment", this::onAssignment);
+        leave = () -> {
+            watch.close();
+            leader.close();
+            membership.close();
+        };
     }
 
     /**
-     * Joins the members at a path until the result is closed. Returns at once; the client joins in the background.
+     * Joins the group at a path until the returned assigner is closed. Returns immediately and joins in the background.
      *
-     * @param partitions the names of all partitions, the same for all members; each must be a valid segment of a path
-     * @param listener starts and ends the work on the partitions of this member
+     * @param partitions the names of all partitions, which must be the same for all members; each must be a valid path
+     *     segment
+     * @param listener starts and stops the work on this member's partitions
      */
     @CheckReturnValue
     public static PartitionAssigner join(
@@ -136,7 +148,11 @@ public final class PartitionAssigner implements AutoCloseable {
             Collection<String> partitions,
             PartitionAssignerOptions options,
             PartitionListener listener) {
-        return new PartitionAssigner(client, path, partitions, options, listener);
+        Objects.requireNonNull(options, "options");
+        Objects.requireNonNull(listener, "listener");
+        PartitionAssigner assigner = new PartitionAssigner(client, path, partitions, options, listener);
+        assigner.context.execute(assigner::start);
+        return assigner;
     }
 
     /** Returns the partitions that this member works on, in the order of their assignment. */
@@ -149,23 +165,21 @@ public final class PartitionAssigner implements AutoCloseable {
         return assignment;
     }
 
-    /** Leaves the group. Completes when all work has ended and all partitions are released. */
+    /** Leaves the group. The future completes when all work has stopped and all partitions are released. */
     @CheckReturnValue
     public CompletableFuture<Void> closeAsync() {
-        serial.execute(() -> {
+        context.execute(() -> {
             if (!closed) {
                 closed = true;
-                watch.close();
-                var unused = leader.close();
-                membership.close();
+                leave.run();
                 machine.assign(new TreeSet<>());
                 endIfIdle();
             }
         });
-        return callbacks.result(ended.copy());
+        return context.observe(ended);
     }
 
-    /** Leaves the group, as {@link #closeAsync()}, and does not wait until the work has ended. */
+    /** Leaves the group like {@link #closeAsync()}, without waiting for the work to stop. */
     @Override
     public void close() {
         var unused = closeAsync();
@@ -173,26 +187,45 @@ public final class PartitionAssigner implements AutoCloseable {
 
     private void onAssignment(NodeSnapshot snapshot) {
         if (!snapshot.exists()) {
-            return; // the leader will write it
+            return; // the leader will write the assignment
         }
         SortedMap<String, String> next;
         try {
             next = AssignmentJson.read(snapshot.bytes());
         } catch (IOException e) {
-            LOG.warn("the znode has no valid assignment, the member keeps the last one path={}", path, e);
+            LOG.warn("the znode contains no valid assignment, keeping the last one path={}", path, e);
             return;
         }
         assignment = Collections.unmodifiableSortedMap(next);
         if (!closed) {
+            warnIfPartitionsDiffer(next.keySet());
             SortedSet<String> mine = new TreeSet<>(partitions);
             mine.removeIf(partition -> !options.id().equals(next.get(partition)));
             machine.assign(mine);
         }
     }
 
-    /** Passes an event to the machine, after those that wait. */
+    /**
+     * Warns if the members disagree about the partitions. The leader assigns those in its own list, and a member claims
+     * only those that are also in its list.
+     */
+    private void warnIfPartitionsDiffer(Set<String> assigned) {
+        // The assignment is empty while the leader knows no member.
+        if (assigned.isEmpty() || assigned.equals(partitions)) {
+            return;
+        }
+        LOG.warn(
+                "the assignment and this member have different partition lists, so some partitions may have no"
+                        + " owner until all members use the same list path={} member={} unassigned={} unknown={}",
+                path,
+                options.id(),
+                partitions.stream().filter(name -> !assigned.contains(name)).toList(),
+                assigned.stream().filter(name -> !partitions.contains(name)).toList());
+    }
+
+    /** Queues an event for the machine, behind any pending events. */
     private void post(Runnable event) {
-        serial.execute(() -> {
+        context.execute(() -> {
             event.run();
             endIfIdle();
         });
@@ -223,15 +256,14 @@ public final class PartitionAssigner implements AutoCloseable {
     }
 
     private void failed(String partition, int ticket, Throwable error) {
-        if (client.state().isFinal()) {
+        if (client.state().isFinal() || context.isClosing()) {
             close();
             post(() -> machine.refused(partition, ticket));
             return;
         }
-        LOG.debug("a claim failed path={} partition={} error={}", path, partition, error.toString());
+        claimFailures.failed("cannot claim partition " + partition + "; it has no owner until a retry succeeds", error);
         failures++;
-        var unused = RecipeTimer.afterNanos(
-                RecipeTimer.pauseNanos(failures), () -> post(() -> machine.refused(partition, ticket)));
+        context.scheduleNanos(Requests.backoffNanos(failures), () -> post(() -> machine.refused(partition, ticket)));
     }
 
     /** Executes the commands of the machine. */
@@ -242,7 +274,7 @@ public final class PartitionAssigner implements AutoCloseable {
             CompletableFuture<LockHandle> future =
                     Mutex.on(client, path + "/claims/" + partition, owner).acquireAsync(UNLIMITED);
             claims.put(ticket, new Claim(future));
-            future.whenComplete((handle, error) -> serial.execute(() -> {
+            future.whenComplete((handle, error) -> context.execute(() -> {
                 if (error == null) {
                     granted(partition, ticket, handle);
                 } else if (claims.remove(ticket) != null) {
@@ -267,17 +299,24 @@ public final class PartitionAssigner implements AutoCloseable {
             List<Partition> more = new ArrayList<>(held);
             more.add(partition);
             held = List.copyOf(more);
-            LOG.debug("work starts {}", partition);
-            callbacks.execute(() -> listener.onAssigned(partition));
+            LOG.debug("starting work on a partition {}", partition);
+            context.delayCloseUntil(Objects.requireNonNull(claims.get(ticket)).workEnded);
+            context.callback(() -> listener.onAssigned(partition));
         }
 
         @Override
         public void end(String name, int ticket, boolean lost) {
             Partition partition = partitionOf(ticket);
             held = held.stream().filter(other -> other != partition).toList();
-            LOG.debug("work ends lost={} {}", lost, partition);
-            callbacks.execute(() ->
-                    endWork(partition, lost).whenComplete((done, error) -> post(() -> machine.ended(name, ticket))));
+            LOG.debug("stopping work on a partition lost={} {}", lost, partition);
+            Claim claim = Objects.requireNonNull(claims.get(ticket));
+            context.callback(() -> endWork(partition, lost).whenComplete((done, error) -> {
+                claim.workEnded.complete(null);
+                if (error != null) {
+                    LOG.warn("a partition listener failed {}", partition, error);
+                }
+                post(() -> machine.ended(name, ticket));
+            }));
         }
     }
 
@@ -293,8 +332,7 @@ public final class PartitionAssigner implements AutoCloseable {
         try {
             return Objects.requireNonNull(listener.onEnded(partition, lost));
         } catch (Throwable e) {
-            LOG.warn("a partition listener failed {}", partition, e);
-            return CompletableFuture.completedFuture(null);
+            return CompletableFuture.failedFuture(e);
         }
     }
 

@@ -1,15 +1,17 @@
 package dev.baton.recipes.group;
 
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.client.Incubating;
+import dev.baton.client.internal.Arguments;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Options of a member of a {@link PartitionAssigner}. Immutable: each {@code with} method returns a changed copy. */
+/** Options for a member of a {@link PartitionAssigner}. Immutable: each {@code with} method returns a modified copy. */
+@Incubating
 public final class PartitionAssignerOptions {
 
     private final Values values;
 
-    /** The values; they change only before the options exist. */
+    /** The option values, which are never modified once they belong to an options object. */
     private static final class Values {
         private final String id;
         private Duration quietPeriod = Duration.ofSeconds(1);
@@ -21,9 +23,7 @@ public final class PartitionAssignerOptions {
 
     private PartitionAssignerOptions(Values values) {
 
-        if (values.quietPeriod.isNegative()) {
-            throw new IllegalArgumentException("quietPeriod is " + values.quietPeriod + "; it must not be negative");
-        }
+        Arguments.notNegative("quietPeriod", values.quietPeriod);
         this.values = values;
     }
 
@@ -35,17 +35,16 @@ public final class PartitionAssignerOptions {
     }
 
     /**
-     * Returns the options of a member with a quiet period of 1 s. The id must be unique among the
-     * members.
+     * Returns options with the given member id, which must be unique in the group, and a quiet period of one second.
      */
     public static PartitionAssignerOptions of(String id) {
-        return new PartitionAssignerOptions(new Values(RecipeUtils.name("member id", id)));
+        return new PartitionAssignerOptions(new Values(Arguments.name("member id", id)));
     }
 
     /**
-     * Sets how long the group must stay unchanged before partitions move. A member that returns within this time keeps
-     * its partitions. If the group changes all the time, partitions move after ten such periods. The option of the
-     * leader counts.
+     * Sets how long the group must stay unchanged before partitions are rebalanced. A member that returns within this
+     * time keeps its partitions. If the group keeps changing, partitions move after ten such periods. The leader's
+     * setting applies.
      */
     public PartitionAssignerOptions withQuietPeriod(Duration newPeriod) {
         return with(v -> v.quietPeriod = newPeriod);

@@ -1,13 +1,13 @@
 package dev.baton.recipes.group;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.Transaction;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.node.NodeWatch;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.node.SerialExecutor;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.leader.EndReason;
 import dev.baton.recipes.leader.LeaderLatch;
@@ -20,30 +20,29 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Stands for election, and writes the assignment of partitions while it is the leader. It does so after changes of the
- * group, and after another client has overwritten the assignment. The leadership fences each write.
+ * Takes part in the election and, while it is the leader, writes the partition assignment whenever the group changes or
+ * another client overwrites it. Each write is fenced by the leadership. Confined to the event loop.
  */
 final class PartitionAssignmentLeader implements LeaderListener {
     private static final Logger LOG = SafeLogger.of(PartitionAssignmentLeader.class);
     private static final long RETRY_NANOS = 200_000_000;
 
+    private final RecipeContext context;
     private final BatonClient client;
     private final String path;
     private final SortedSet<String> partitions;
+    private final FailureLog failures;
     private final LeaderLatch latch;
     private final GroupView members;
     private final ListenerRegistration changes;
     private final ListenerRegistration watch;
-    private final SerialExecutor serial = new SerialExecutor();
 
-    // The executor guards these.
     private @Nullable Leadership leadership;
-    private @Nullable ScheduledFuture<?> timer;
+    private Timer timer = Timer.NONE;
     private final Debouncer debouncer;
     private SortedMap<String, String> last = Collections.emptySortedMap();
     private boolean busy;
@@ -55,29 +54,29 @@ final class PartitionAssignmentLeader implements LeaderListener {
             String path,
             SortedSet<String> partitions,
             PartitionAssignerOptions options) {
+        this.context = RecipeContext.of(client);
         this.client = client;
         this.path = path;
         this.partitions = partitions;
-        this.debouncer = new Debouncer(RecipeTimer.boundedNanos(options.quietPeriod()));
+        this.failures = new FailureLog(LOG, path);
+        this.debouncer = new Debouncer(RecipeContext.nanos(options.quietPeriod()));
         this.latch = LeaderLatch.on(client, root + "/leader", LeaderOptions.of(options.id()));
         this.members = ProcessGroup.on(client, root + "/members").view();
-        this.changes = members.addListener(now -> serial.execute(this::divideWhenQuiet));
-        this.watch = NodeWatch.start(client, path, snapshot -> serial.execute(() -> onAssignment(snapshot)));
+        this.changes = members.addListener(now -> divideWhenQuiet());
+        this.watch = NodeWatch.start(client, path, this::onAssignment);
         latch.addListener(this);
         latch.start();
     }
 
     @Override
     public void onElected(Leadership elected) {
-        serial.execute(() -> {
-            leadership = elected;
-            divideWhenQuiet();
-        });
+        leadership = elected;
+        divideWhenQuiet();
     }
 
     @Override
     public void onEnded(Leadership ended, EndReason reason) {
-        serial.execute(() -> leadership = null);
+        leadership = null;
     }
 
     /** Handles an assignment that any client has written or deleted. */
@@ -102,8 +101,8 @@ final class PartitionAssignmentLeader implements LeaderListener {
         if (leadership == null || closed) {
             return;
         }
-        RecipeUtils.cancel(timer);
-        timer = RecipeTimer.afterNanos(nanos, () -> serial.execute(this::divide));
+        timer.cancel();
+        timer = context.scheduleNanos(nanos, this::divide);
     }
 
     private void divide() {
@@ -121,10 +120,11 @@ final class PartitionAssignmentLeader implements LeaderListener {
         SortedMap<String, String> lastKnown = last;
         NodeWatch.readAsync(client, path)
                 .thenCompose(snapshot -> write(present, now, snapshot, lastKnown))
-                .whenComplete((done, error) -> serial.execute(() -> {
+                .whenComplete((done, error) -> context.execute(() -> {
                     busy = false;
                     if (error != null) {
-                        LOG.debug("the assignment was not written path={} error={}", path, error.toString());
+                        failures.failed(
+                                "cannot write the assignment; no partition moves until a retry succeeds", error);
                         schedule(RETRY_NANOS);
                     }
                 }));
@@ -142,8 +142,10 @@ final class PartitionAssignmentLeader implements LeaderListener {
         Transaction change = snapshot.exists()
                 ? client.transaction().setData(path, json, snapshot.version())
                 : client.transaction().create(path, json);
-        LOG.info("partitions assigned path={} members={} token={}", path, ids, present.fencingToken());
-        return present.fence(change).commitAsync();
+        return present.fence(change)
+                .commitAsync()
+                .thenRun(() ->
+                        LOG.info("partitions assigned path={} members={} token={}", path, ids, present.fencingToken()));
     }
 
     /** Returns null if the znode does not exist or has no valid assignment. */
@@ -152,7 +154,7 @@ final class PartitionAssignmentLeader implements LeaderListener {
             return snapshot.exists() ? AssignmentJson.read(snapshot.bytes()) : null;
         } catch (IOException e) {
             LOG.warn(
-                    "the znode has no valid assignment, the leader writes it again path={} reason={}",
+                    "the znode contains no valid assignment, rewriting it path={} reason={}",
                     path,
                     String.valueOf(e.getMessage()));
             return null;
@@ -165,16 +167,14 @@ final class PartitionAssignmentLeader implements LeaderListener {
         return ids;
     }
 
-    /** Ends the participation in the election. Completes when its znode is deleted. */
-    CompletableFuture<Void> close() {
-        serial.execute(() -> {
-            closed = true;
-            leadership = null;
-            RecipeUtils.cancel(timer);
-        });
+    /** Leaves the election. */
+    void close() {
+        closed = true;
+        leadership = null;
+        timer.cancel();
         changes.close();
         watch.close();
         members.close();
-        return latch.closeAsync();
+        latch.close();
     }
 }

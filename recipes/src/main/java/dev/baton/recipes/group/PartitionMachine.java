@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Decides for one member what to do with its partitions. The member claims each assigned partition, starts the work
- * when it holds the claim, and releases the claim after the work has ended.
+ * Decides what one member does with its partitions. The member claims each assigned partition, starts work once it
+ * holds the claim, and releases the claim after the work has stopped.
  *
  * <pre>
  *   idle --assigned--> CLAIMING --granted--> WORKING --lost, or not assigned--> ENDING --ended--> released, idle
@@ -16,14 +16,14 @@ import java.util.TreeSet;
  *     +-------------------+ refused, or not assigned
  * </pre>
  *
- * <p>Only one member can hold a claim. So the next member starts after this one has released the claim or its session
- * has ended, and it gets a larger fencing token. A member never works twice on a partition at the same time, even after
- * a loss. Pure; takes one event at a time.
+ * <p>Only one member can hold a claim, so the next member starts only after this one has released the claim or its
+ * session has expired, and it gets a larger fencing token. A member never runs two jobs for the same partition
+ * concurrently, even after a loss. The machine does no I/O and handles one event at a time.
  */
 final class PartitionMachine {
     /**
-     * The requests of the machine. A ticket names one claim. The driver reports each result later, never during the
-     * call.
+     * The commands that the machine issues. A ticket identifies one claim. The driver reports each result later, never
+     * during the call.
      */
     interface Commands {
         /**
@@ -63,7 +63,7 @@ final class PartitionMachine {
         this.commands = commands;
     }
 
-    /** Takes a new assignment: the partitions of this member. */
+    /** Applies a new assignment, given as the set of this member's partitions. */
     void assign(SortedSet<String> partitions) {
         assigned = new TreeSet<>(partitions);
         for (String partition : List.copyOf(entries.keySet())) {

@@ -2,9 +2,10 @@ package dev.baton.recipes.group;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.client.internal.Arguments;
+import java.util.Objects;
 
-/** A group of processes at a path. Thread-safe; needs no {@code close}. */
+/** A group of processes at a path. It is thread-safe and does not need to be closed. */
 public final class ProcessGroup {
     private final BatonClient client;
     private final String path;
@@ -16,7 +17,8 @@ public final class ProcessGroup {
 
     /** Returns the group at a path. Sends no request. */
     public static ProcessGroup on(BatonClient client, String path) {
-        return new ProcessGroup(client, RecipeUtils.path(path));
+        Objects.requireNonNull(client, "client");
+        return new ProcessGroup(client, Arguments.path(path));
     }
 
     /** Returns the path of the group. */
@@ -25,22 +27,22 @@ public final class ProcessGroup {
     }
 
     /**
-     * Joins the group until the result is closed. Returns at once; the client joins in the background.
+     * Joins the group until the returned membership is closed. Returns immediately and joins in the background.
      *
-     * @param id unique in the group; must be a valid segment of a path
-     * @param data what other members should know, for example an address
+     * @param id the member's id, which must be unique in the group and a valid path segment
+     * @param data the data to share with other members, for example an address
      */
     public Membership join(String id, byte[] data) {
-        return new Membership(client, path, RecipeUtils.name("member id", id), data);
+        return new Membership(client, path, Arguments.name("member id", id), data);
     }
 
-    /** Follows the members of the group until the result is closed. The process does not need to join. */
+    /** Returns a view that tracks the group's members until it is closed. The process does not need to be a member. */
     @CheckReturnValue
     public GroupView view() {
         return view(GroupViewOptions.DEFAULT);
     }
 
-    /** Does the same as {@link #view()}, with options. */
+    /** Like {@link #view()}, but with the given options. */
     @CheckReturnValue
     public GroupView view(GroupViewOptions options) {
         return new GroupView(client, path, options);

@@ -9,10 +9,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides partitions evenly among members, and moves as few as possible.
+ * Distributes partitions evenly among members, moving as few as possible.
  *
- * <p>Each member gets the same share, rounded down. The members that have the most partitions now get one more, until
- * all partitions have a member. A member keeps its partitions up to its share.
+ * <p>Each member gets an equal share, rounded down. The remaining partitions go to the members that currently have the
+ * most, one each. A member keeps its existing partitions up to its share.
  */
 final class StickyAssignment {
     private StickyAssignment() {}

@@ -1,107 +1,115 @@
 package dev.baton.recipes.leader;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.event.ListenerRegistration;
-import dev.baton.client.internal.ClientHooks;
 import dev.baton.client.internal.ExponentialBackoff;
+import dev.baton.client.internal.FailureLog;
+import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.HealthCheck;
-import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.contention.ContentionDriver;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.HealthChecker;
 import dev.baton.recipes.internal.contention.HeldNode;
 import dev.baton.recipes.internal.contention.SessionMonitor;
-import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.OrderedNotifier;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.SerialExecutor;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Drives one {@link ElectionMachine}. Any thread can add an event. One thread at a time takes the events in order, and
- * executes the commands of the machine.
+ * Drives one {@link ElectionMachine}. The methods that the latch uses may be called from any thread; the state is
+ * confined to the event loop.
  */
 final class ElectionDriver implements ElectionMachine.Commands {
     private static final Logger LOG = SafeLogger.of(LeaderLatch.class);
     private static final Duration FOREVER = Duration.ofDays(10_000);
     private static final Duration PAUSE_AFTER_REJECTION = Duration.ofSeconds(1);
-    private static final long REFUSAL_LOG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    private final RecipeContext context;
     private final BatonClient client;
-    private final Callbacks callbacks;
     private final String path;
     private final LeaderOptions options;
     private final SessionMonitor monitor;
     private final ElectionMachine machine;
-    private final AtomicBoolean begun = new AtomicBoolean();
+    private final FailureLog failures;
+    private volatile boolean begun;
     private volatile boolean closed;
-    private final SerialExecutor serial = new SerialExecutor();
-    private final OrderedNotifier<Consumer<LeaderListener>> calls = new OrderedNotifier<>();
-    private final LatestLeadership latest = new LatestLeadership();
+    private final LeaderEvents events = new LeaderEvents();
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
-    // The executor guards these.
     private @Nullable Run run;
     private long cooldownEndNanos;
+    private Timer cooldownTimer = Timer.NONE;
 
-    /** Whether a leader has a task, which keeps the znode until it returns. */
-    private volatile boolean hasTask;
-
-    /** When the last warning about a refusal was logged; 0 before the first. */
-    private volatile long refusalLoggedNanos;
+    /** Whether a task runs while this participant leads. If so, the znode is kept until the task returns. */
+    private boolean hasTask;
 
     private volatile @Nullable Leadership leadership;
-    private volatile @Nullable Leadership lastLeadership;
-    private volatile CompletableFuture<Leadership> nextLeadership = new CompletableFuture<>();
+    private @Nullable Leadership lastLeadership;
+    private boolean started;
+    private CompletableFuture<Leadership> nextLeadership = new CompletableFuture<>();
 
     ElectionDriver(BatonClient client, String path, LeaderOptions options) {
-        this.client = ClientHooks.onEventLoop(client);
-        this.callbacks = Callbacks.of(client);
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
         this.path = path;
         this.options = options;
-        this.monitor = new SessionMonitor(client, path);
+        this.failures = new FailureLog(LOG, path);
+        this.monitor = new SessionMonitor(context);
         this.machine = new ElectionMachine(this);
-        calls.subscribe(call -> call.accept(latest));
     }
 
     boolean isStarted() {
-        return begun.get();
+        return begun;
     }
 
-    /** Takes part in the election from now on. A second call does nothing. */
+    RecipeContext context() {
+        return context;
+    }
+
+    /** Joins the election. Further calls have no effect. */
     void start(@Nullable LeaderTaskRunner runner) {
         if (closed) {
-            throw new IllegalStateException("the latch at " + path + " is closed; create another one");
+            throw new IllegalStateException("the latch at " + path + " is closed; create a new one");
         }
-        if (!begun.compareAndSet(false, true)) {
+        begun = true;
+        context.execute(() -> begin(runner));
+    }
+
+    private void begin(@Nullable LeaderTaskRunner runner) {
+        if (started) {
             return;
         }
+        started = true;
         if (runner != null) {
             hasTask = true;
-            addRunner(runner);
+            // Use a dedicated worker, so that no callback can delay the task and the task's executor cannot block the
+            // event loop.
+            var unused = events.add(context.newWorker(), runner);
         }
         HealthCheck health = options.health();
         if (health != null) {
-            onHealthCheck(false); // until the first check has succeeded
-            HealthChecker checker = new HealthChecker(health, path, this::onHealthCheck);
+            onHealthCheck(false); // unhealthy until the first check succeeds
+            HealthChecker checker = new HealthChecker(context, health, path, this::onHealthCheck);
             checker.start();
             gone.whenComplete((done, error) -> checker.stop());
         }
+        ListenerRegistration closeStep = context.beforeClose(() -> {
+            post(() -> {}); // An empty event is enough, because posting any event checks whether the client is closing.
+            return CompletableFuture.completedFuture(null);
+        });
+        gone.whenComplete((done, error) -> closeStep.close());
         post(machine::start);
     }
 
@@ -110,39 +118,32 @@ final class ElectionDriver implements ElectionMachine.Commands {
     }
 
     ListenerRegistration addListener(LeaderListener listener) {
-        return callbacks.<Consumer<LeaderListener>>subscribe(
-                forwarder -> {
-                    ListenerRegistration registration =
-                            calls.subscribe(forwarder, () -> forwarder.accept(latest.repetition()));
-                    calls.deliver();
-                    return registration;
-                },
-                call -> call.accept(listener));
-    }
-
-    /** Adds the runner of the leader's task. No callback of the user can delay it. */
-    private void addRunner(LeaderTaskRunner runner) {
-        SerialExecutor thread = new SerialExecutor(RecipeTimer::background);
-        calls.subscribe(call -> thread.execute(() -> call.accept(runner)));
+        return events.add(context::callback, listener);
     }
 
     Optional<Leadership> leadership() {
-        return Optional.ofNullable(leadership);
+        return Optional.ofNullable(leadership).filter(current -> !current.hasEnded());
     }
 
     CompletableFuture<Leadership> elected() {
-        CompletableFuture<Leadership> next = nextLeadership;
-        Leadership now = leadership;
-        return now != null ? CompletableFuture.completedFuture(now) : callbacks.result(next.copy());
+        // A leadership whose lease has run out may already be over, which only the event loop can tell.
+        return leadership()
+                .filter(Leadership::isHeld)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> context.call(() -> Futures.copyOf(nextLeadership)));
     }
 
     CompletableFuture<Void> gone() {
-        return callbacks.result(gone.copy());
+        return context.observe(gone);
     }
 
-    /** Ends the given leadership, unless it is over. If it has several resignations, the longest cooldown counts. */
+    /**
+     * Resigns from the given leadership unless it is already over. If called more than once, the longest cooldown
+     * applies.
+     */
     void resign(Leadership from, Duration cooldown, EndReason reason) {
-        long endNanos = System.nanoTime() + RecipeTimer.boundedNanos(cooldown);
+        from.renounce();
+        long endNanos = System.nanoTime() + RecipeContext.nanos(cooldown);
         post(() -> {
             if (from != lastLeadership) {
                 return;
@@ -151,37 +152,46 @@ final class ElectionDriver implements ElectionMachine.Commands {
             machine.resign(reason);
             if (machine.isCooling() && (!wasCooling || endNanos - cooldownEndNanos > 0)) {
                 cooldownEndNanos = endNanos;
-                var unused =
-                        RecipeTimer.afterNanos(endNanos - System.nanoTime(), () -> post(() -> endCooldown(endNanos)));
+                cooldownTimer.cancel();
+                cooldownTimer = context.scheduleNanos(endNanos - System.nanoTime(), () -> post(machine::cooledDown));
             }
         });
     }
 
-    private void endCooldown(long endNanos) {
-        if (endNanos == cooldownEndNanos) {
-            machine.cooledDown();
-        }
-    }
-
     /** Resigns from the current leadership, or extends the cooldown after the last one. */
     void resign(Duration cooldown) {
-        Leadership last = lastLeadership;
-        if (last != null) {
-            resign(last, cooldown, EndReason.RESIGNED);
+        Leadership current = leadership;
+        if (current != null) {
+            resign(current, cooldown, EndReason.RESIGNED);
+            return;
         }
+        context.execute(() -> {
+            // Only extend the cooldown of the previous leadership. If a new one has begun since the call, the caller
+            // did not mean to resign from it.
+            if (lastLeadership != null && leadership == null) {
+                resign(lastLeadership, cooldown, EndReason.RESIGNED);
+            }
+        });
     }
 
-    /** Ends the participation. */
+    /** Leaves the election. */
     void close() {
         closed = true;
+        leadership().ifPresent(Leadership::renounce);
         post(() -> machine.stop(EndReason.CLOSED));
     }
 
-    /** Passes an event to the machine, after those that wait. */
+    /** Queues an event for the machine, behind any pending events. */
     private void post(Runnable event) {
-        serial.execute(() -> {
+        context.execute(() -> {
             event.run();
+            // Stop the machine if the client is closing. An active participation detects that itself, but there is none
+            // during a cooldown or while the health check is failing.
+            if (run == null && (context.isClosing() || client.state().isFinal())) {
+                machine.stop(EndReason.CLIENT_CLOSED);
+            }
             if (machine.isStopped() && (run == null || run.releasedDuringTask)) {
+                cooldownTimer.cancel();
                 monitor.close();
                 gone.complete(null);
                 nextLeadership.completeExceptionally(
@@ -203,17 +213,16 @@ final class ElectionDriver implements ElectionMachine.Commands {
 
     @Override
     public void pause() {
-        var unused =
-                RecipeTimer.after(ExponentialBackoff.randomised(PAUSE_AFTER_REJECTION), () -> post(machine::pauseOver));
+        context.schedule(ExponentialBackoff.randomised(PAUSE_AFTER_REJECTION), () -> post(machine::backoffElapsed));
     }
 
-    /** One participation in the election, from the creation of a znode to its end. */
+    /** One participation in the election, from the creation of a znode to its deletion. */
     private final class Run implements ContentionDriver.Listener {
         private @Nullable ContentionDriver driver;
         private @Nullable HeldNode node;
         private @Nullable Leadership leadership;
 
-        /** Whether the znode was deleted while the leader's task still runs. */
+        /** Whether the znode was deleted while the leader's task was still running. */
         private boolean releasedDuringTask;
 
         /** Passes an event to the machine, unless this run is over by then. */
@@ -227,11 +236,11 @@ final class ElectionDriver implements ElectionMachine.Commands {
 
         @Override
         public boolean admitted(HeldNode held) {
-            held.logNoLoss();
+            held.suppressLossWarning();
             held.lost().thenAccept(loss -> postIfCurrent(() -> machine.lost(reasonOf(loss))));
             postIfCurrent(() -> {
                 node = held;
-                // not before the admission: there would be no leadership to end
+                // Subscribe only after admission. Before that, there is no leadership to revoke.
                 held.revocation().thenRun(() -> postIfCurrent(machine::revocationRequested));
                 machine.admitted();
             });
@@ -253,12 +262,12 @@ final class ElectionDriver implements ElectionMachine.Commands {
 
         @Override
         public void lost(LostReason reason) {
-            // the end of the run follows
+            // Nothing to do: the machine is notified when the participation finishes.
         }
 
         /**
-         * Ends the run when the leader's task has returned. Otherwise this participant could be elected again and do no
-         * work.
+         * Finishes the run once the leader's task has returned. Finishing earlier would let this participant be
+         * re-elected while it cannot start a new task.
          */
         void finish() {
             if (leadership == null || leadership.taskReturned().isDone()) {
@@ -281,17 +290,8 @@ final class ElectionDriver implements ElectionMachine.Commands {
     }
 
     private void reportRefusal(Throwable cause) {
-        long now = System.nanoTime();
-        if (refusalLoggedNanos == 0 || now - refusalLoggedNanos > REFUSAL_LOG_NANOS) {
-            refusalLoggedNanos = now;
-            LOG.warn(
-                    "the ensemble refuses this participant, and the latch tries again every second path={} id={}",
-                    path,
-                    options.id(),
-                    cause);
-        }
-        calls.publish(listener -> listener.onElectionFailed(cause));
-        calls.deliver();
+        failures.failed("cannot join the election as " + options.id() + "; retrying every second", cause);
+        events.failed(cause);
     }
 
     @Override
@@ -302,39 +302,17 @@ final class ElectionDriver implements ElectionMachine.Commands {
         }
         HeldNode held = current.node;
         Leadership elected = new Leadership(held, hasTask);
+        context.delayCloseUntil(elected.taskReturned());
         leadership = elected;
         lastLeadership = elected;
         current.leadership = elected;
         LOG.info("elected path={} id={} {}", path, options.id(), held);
-        CompletableFuture<Leadership> waiting = nextLeadership;
-        calls.publish(listener -> listener.onElected(elected));
-        held.addListener(new LeaseListener(elected));
-        calls.deliver();
-        waiting.complete(elected);
-    }
-
-    /** Reports when a leadership is suspended and when it continues. */
-    private final class LeaseListener implements Consumer<LockState> {
-        private final Leadership subject;
-        private boolean suspended;
-
-        LeaseListener(Leadership subject) {
-            this.subject = subject;
+        if (closed) {
+            elected.renounce(); // close() was called before it could see this leadership
         }
-
-        @Override
-        public void accept(LockState state) {
-            if (state == LockState.SUSPENDED) {
-                suspended = true;
-                calls.publish(listener -> listener.onSuspended(subject));
-            } else if (state == LockState.HELD && suspended) {
-                suspended = false;
-                calls.publish(listener -> listener.onResumed(subject));
-            } else {
-                return;
-            }
-            calls.deliver();
-        }
+        events.elected(elected);
+        var unused = held.addListener(Runnable::run, state -> events.leaseChanged(elected, state));
+        nextLeadership.complete(elected);
     }
 
     @Override
@@ -351,8 +329,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
         } else {
             LOG.info("the leadership has ended reason={} path={} id={} {}", reason, path, options.id(), ended);
         }
-        calls.publish(listener -> listener.onEnded(ended, reason));
-        calls.deliver();
+        events.ended(ended, reason);
     }
 
     @Override

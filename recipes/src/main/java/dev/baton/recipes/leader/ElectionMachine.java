@@ -1,15 +1,15 @@
 package dev.baton.recipes.leader;
 
 /**
- * Takes part in elections one after the other: waits, leads, and takes part again after the end of a leadership. It
- * pauses while the process is unhealthy, after a resignation with a cooldown, and after {@link #stop}. A run is
- * one participation. The next one begins when the node of the previous one is deleted.
+ * Takes part in successive elections: it waits, leads, and rejoins when the leadership ends. It stays out while the
+ * process is unhealthy, during the cooldown after a resignation, and after {@link #stop}. A run is one participation;
+ * the next run begins once the previous run's znode is deleted.
  *
- * <p>The machine ends each announced leadership once, before the removal of its node. Pure; takes one event
- * at a time, and ignores late events, which do not fit its phase.
+ * <p>The machine ends each announced leadership exactly once, before its znode is removed. It does no I/O, handles one
+ * event at a time, and ignores stale events that do not match its current phase.
  */
 final class ElectionMachine {
-    /** The requests of the machine. The driver reports each result later, never during the call. */
+    /** The commands that the machine issues. The driver reports each result later, never during the call. */
     interface Commands {
         /** Begins a run. */
         void contend();
@@ -23,7 +23,7 @@ final class ElectionMachine {
         /** Ends the run and removes its node. */
         void withdraw();
 
-        /** Calls {@link ElectionMachine#pauseOver} after a pause. */
+        /** Calls {@link ElectionMachine#backoffElapsed} after a backoff. */
         void pause();
     }
 
@@ -46,13 +46,13 @@ final class ElectionMachine {
         this.commands = commands;
     }
 
-    /** Takes part in elections from now on. */
+    /** Starts taking part in elections. */
     void start() {
         started = true;
         contendIfEligible();
     }
 
-    /** Takes part in no further election. */
+    /** Stops taking part in elections, permanently. */
     void stop(EndReason reason) {
         stopped = true;
         leave(reason);
@@ -90,7 +90,7 @@ final class ElectionMachine {
         }
     }
 
-    /** Reports that another client asks for the leadership. */
+    /** Reports that another client has asked the leader to resign. */
     void revocationRequested() {
         if (phase == Phase.LEADING) {
             leave(EndReason.PREEMPTED);
@@ -113,19 +113,19 @@ final class ElectionMachine {
         }
     }
 
-    /** Reports that the run is over, because the server rejected a request. */
+    /** Reports that the run is over because the server rejected a request. */
     void refused() {
         if (phase == Phase.CONTENDING) {
             phase = Phase.PAUSING;
             commands.pause();
         } else {
-            // the run was withdrawn before the rejection arrived, and no other event reports its end
+            // The run was withdrawn before the rejection arrived, and no other event will report that it has finished.
             finished();
         }
     }
 
-    /** Reports that the pause after a rejection is over. */
-    void pauseOver() {
+    /** Reports that the backoff after a rejection has elapsed. */
+    void backoffElapsed() {
         if (phase == Phase.PAUSING) {
             phase = Phase.IDLE;
             contendIfEligible();
@@ -151,7 +151,7 @@ final class ElectionMachine {
         }
     }
 
-    /** Returns whether the participant takes part in no further election. */
+    /** Returns whether the participant has stopped taking part in elections. */
     boolean isStopped() {
         return stopped;
     }

@@ -13,7 +13,7 @@ final class ElectionParticipants {
 
     private ElectionParticipants() {}
 
-    /** Lists the participants in their order, the leader first and with the value that it has published. */
+    /** Lists the participants in order, starting with the leader and its published value. */
     static CompletableFuture<List<Participant>> listWithValues(BatonClient client, String parent) {
         return ParticipantInspector.listAsync(client, parent, ElectionParticipants::participantOf)
                 .thenCombine(
@@ -36,7 +36,7 @@ final class ElectionParticipants {
      * Asks the leader to resign. Completes with the leader that received the request, or empty if there is none.
      */
     static CompletableFuture<Optional<Participant>> askLeader(BatonClient client, String parent) {
-        return ParticipantInspector.askFirstAsync(
+        return ParticipantInspector.revokeFirstAsync(
                 client,
                 parent,
                 ElectionParticipants::participantOf,

@@ -2,36 +2,41 @@ package dev.baton.recipes.leader;
 
 /** The reason why a leadership has ended. */
 public enum EndReason {
-    /** The leader called {@link LeaderLatch#resign}, or its {@link LeaderTask} has returned or failed. */
+    /** The leader called {@link LeaderLatch#resign}, or its {@link LeaderTask} returned or threw an exception. */
     RESIGNED,
-    /** The health check of {@link LeaderOptions#withHealthCheck} failed. */
+    /** The health check set by {@link LeaderOptions#withHealthCheck} failed. */
     UNHEALTHY,
     /**
-     * Another client asked for the leadership: {@link LeaderLatch#requestRevocation} or Curator's {@code Revoker}.
+     * Another client asked the leader to resign, using {@link LeaderLatch#requestRevocation} or Curator's
+     * {@code Revoker}.
      */
     PREEMPTED,
     /** The process closed its latch. */
     CLOSED,
     /**
-     * For most of the session timeout, the client could not prove that its session lives. The latch ended the leader's
-     * task before another client could lead.
+     * The client could not prove that its session was alive for most of the session timeout. The latch stopped the
+     * leader's task before another client could become leader, {@linkplain dev.baton.recipes.FencedLease except behind
+     * an observer master}.
      */
     LEASE_EXPIRING,
     /**
-     * The session ended: the server reported it, or the session timeout has passed since the last proof of the session.
+     * The session expired: either the server said so, or a full session timeout has passed since the session was last
+     * known to be alive.
      */
     SESSION_LOST,
     /**
-     * The leader's znode was deleted, so the next participant can lead. Another client deleted it, or the server ended
-     * the session and reported the deletion first.
+     * The leader's znode was deleted, so the next participant can lead. Either another client deleted it, or the server
+     * expired the session and reported the deletion first.
      */
     NODE_DELETED,
-    /** Another znode has replaced the leader's, or the client has no right to read it. */
+    /** The leader's znode was replaced by another, or the client lacks permission to read it. */
     UNVERIFIABLE,
-    /** The client was closed, which ended the session. */
+    /** The client was closed, and its session with it. */
     CLIENT_CLOSED;
 
-    /** Returns whether the leadership was lost: neither the application nor another client has asked for its end. */
+    /**
+     * Returns whether the leadership was lost, as opposed to ended at the request of the application or another client.
+     */
     boolean isLoss() {
         return this == UNHEALTHY
                 || this == LEASE_EXPIRING

@@ -2,52 +2,53 @@ package dev.baton.recipes.leader;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.event.ListenerRegistration;
-import dev.baton.client.internal.ClientHooks;
-import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.client.internal.Arguments;
+import dev.baton.recipes.internal.node.Waits;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * A participant of a leader election: among all participants at a path, the ensemble elects one leader at a time.
+ * A participant in a leader election. Among all participants at a path, the ensemble elects one leader at a time.
  * Thread-safe.
  *
- * <p>{@link #start} or {@link #runWhileLeader} makes this process a participant, and {@link #close} ends that. In
- * between, the latch takes part in the next election after each leadership. Participants lead in the order in which
- * they reached the ensemble.
+ * <p>Join the election with {@link #start} or {@link #runWhileLeader}, and leave it with {@link #close}. In between,
+ * the latch automatically rejoins whenever its leadership ends. Participants become leader in the order in which their
+ * requests reached the ensemble.
  *
  * <ul>
- *   <li><b>The connection breaks</b>, or the session lease is about to end: {@link Leadership#isHeld()} returns false,
- *       and listeners receive {@link LeaderListener#onSuspended}. After the reconnection the client reads its znode
- *       again. If it is unchanged, the same leadership continues.
- *   <li><b>The session is lost</b>, or another client deletes the znode: the leadership ends. The latch takes part
- *       again with a new znode.
- *   <li><b>The client is closed:</b> the leadership ends, and the latch takes part in no further election.
- *   <li><b>The creation of the znode has no reply:</b> the client finds the znode by its unique name. It leaves no
- *       znode behind.
+ *   <li><b>If the connection is lost</b>, or the session lease is about to expire, {@link Leadership#isHeld()} returns
+ *       false and listeners receive {@link LeaderListener#onSuspended}. After reconnecting, the client re-reads its
+ *       znode. If the znode is unchanged, the same leadership resumes.
+ *   <li><b>If the session expires</b>, or another client deletes the znode, the leadership ends and the latch rejoins
+ *       with a new znode.
+ *   <li><b>If the client is closed</b>, the leadership ends and the latch does not rejoin.
+ *   <li><b>If the reply to the create request is lost</b>, the client finds the znode by its unique name, so no
+ *       orphaned znode is left behind.
  * </ul>
  *
- * <p>The znodes are those of Curator's {@code LeaderLatch}, or of its {@code LeaderSelector} with
- * {@link LeaderOptions.Layout#SELECTOR}, so clients of both kinds elect one leader. Each participant has an ephemeral
- * znode {@code _c_<uuid>-latch-<number>} with its id as data. The lowest number leads; each other participant watches
- * the znode before its own.
+ * <p>The znode layout is that of Curator's {@code LeaderLatch}, or of its {@code LeaderSelector} with
+ * {@link LeaderOptions.Layout#SELECTOR}, so Baton and Curator clients can take part in the same election. Each
+ * participant has an ephemeral znode {@code _c_<uuid>-latch-<number>} whose data is its id. The participant with the
+ * lowest number leads, and every other participant watches its predecessor.
  */
 public final class LeaderLatch implements AutoCloseable {
+    private final RecipeContext context;
     private final BatonClient client;
-    private final Callbacks callbacks;
     private final String path;
     private final LeaderOptions options;
     private final ElectionDriver driver;
 
     private LeaderLatch(BatonClient client, String path, LeaderOptions options) {
-        this.client = ClientHooks.onEventLoop(client);
-        this.callbacks = Callbacks.of(client);
-        this.path = RecipeUtils.path(path);
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
+        this.path = Arguments.path(path);
         this.options = options;
         this.driver = new ElectionDriver(client, path, options);
     }
@@ -61,19 +62,23 @@ public final class LeaderLatch implements AutoCloseable {
         return on(client, path, LeaderOptions.DEFAULT);
     }
 
-    /** Returns a latch with the id that other participants see, see {@link LeaderOptions#of}. Sends no request. */
+    /**
+     * Returns a latch with the given id, which other participants can see. Sends no request. See
+     * {@link LeaderOptions#of}.
+     */
     @CheckReturnValue
     public static LeaderLatch on(BatonClient client, String path, String id) {
         return on(client, path, LeaderOptions.of(id));
     }
 
     /**
-     * Returns a latch. Sends no request.
+     * Returns a latch with the given options. Sends no request.
      *
-     * @param path any path except the root; only for this election, without other children
+     * @param path any path except the root; it must be dedicated to this election and have no other children
      */
     @CheckReturnValue
     public static LeaderLatch on(BatonClient client, String path, LeaderOptions options) {
+        Objects.requireNonNull(options, "options");
         return new LeaderLatch(client, path, options);
     }
 
@@ -83,7 +88,7 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * Takes part in the election from now on. A second call does nothing.
+     * Joins the election. Further calls have no effect.
      *
      * @throws IllegalStateException if the latch is closed
      */
@@ -93,21 +98,22 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * Takes part in the election from now on, and runs a task whenever this process leads. Each leadership calls the
-     * task once, on a new daemon thread, and never before the previous call has returned.
+     * Joins the election and runs a task whenever this process is the leader. The task is called once per leadership,
+     * on a new daemon thread, and never before the previous call has returned.
      *
      * <ul>
-     *   <li><b>The leadership ends</b>, or the client can soon no longer prove it: the latch interrupts the task.
-     *       {@link #close}, {@link #resign}, a failed health check and a revocation end the leadership, but the znode
-     *       stays until the task has returned. So no other process leads meanwhile, unless the session ends or
-     *       {@link LeaderOptions#withRevocationGrace} sets a limit.
-     *   <li><b>The task returns:</b> the leadership ends, and the latch takes part again, behind the participants that
-     *       wait.
-     *   <li><b>The task throws:</b> the latch logs the exception and ends the leadership. It takes part again after one
+     *   <li><b>If the leadership ends</b>, or the client is about to become unable to prove it, the latch interrupts
+     *       the task. {@link #close}, {@link #resign}, a failed health check and a revocation all end the leadership,
+     *       but the znode remains until the task has returned. No other process can lead in the meantime, unless the
+     *       session expires or {@link LeaderOptions#withRevocationGrace} sets a limit.
+     *   <li><b>If the client is closed</b>, the latch interrupts the task. To allow a graceful shutdown, the session
+     *       stays open until the task has returned or the close timeout has elapsed.
+     *   <li><b>If the task returns</b>, the leadership ends and the latch rejoins behind the waiting participants.
+     *   <li><b>If the task throws an exception</b>, the latch logs it, ends the leadership and rejoins after one
      *       second.
      * </ul>
      *
-     * @throws IllegalStateException if the latch was started before, or is closed
+     * @throws IllegalStateException if the latch has already been started, or is closed
      */
     public LeaderLatch runWhileLeader(LeaderTask task) {
         return runWhileLeader(task, run -> {
@@ -118,15 +124,17 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * Runs a task whenever this process leads, as {@link #runWhileLeader(LeaderTask)}, on threads of an executor.
+     * Like {@link #runWhileLeader(LeaderTask)}, but runs the task on the given executor.
      *
-     * @param executor runs each call on another thread than the caller's. If it rejects one, the latch logs that and
-     *     ends the leadership. It takes part again after one second
+     * @param executor must not run the task on the submitting thread. If it rejects the task, the latch logs the
+     *     rejection, ends the leadership and rejoins after one second
      */
     public LeaderLatch runWhileLeader(LeaderTask task, Executor executor) {
+        Objects.requireNonNull(task, "task");
+        Objects.requireNonNull(executor, "executor");
         if (driver.isStarted()) {
             throw new IllegalStateException("the latch at " + path
-                    + " was started before; call runWhileLeader instead of start, and only once");
+                    + " has already been started; call runWhileLeader instead of start, and only once");
         }
         driver.start(new LeaderTaskRunner(driver, options.revocationGrace(), executor, task));
         return this;
@@ -136,17 +144,20 @@ public final class LeaderLatch implements AutoCloseable {
      * Adds a listener, which receives the current leadership first, if there is one, and then each change, in order.
      */
     public ListenerRegistration addListener(LeaderListener listener) {
+        Objects.requireNonNull(listener, "listener");
         return driver.addListener(listener);
     }
 
     /**
-     * Adds two callbacks, which receive the current leadership first, if there is one, and then each beginning and end
-     * of a leadership. They must not block, see {@link LeaderListener}.
+     * Adds callbacks for the start and the end of each leadership. If this process is already the leader, they receive
+     * the current leadership first. They must not block; see {@link LeaderListener}.
      *
      * @param onElected receives each leadership when it begins
      * @param onEnded receives the reason when a leadership ends
      */
     public ListenerRegistration addListener(Consumer<Leadership> onElected, Consumer<EndReason> onEnded) {
+        Objects.requireNonNull(onElected, "onElected");
+        Objects.requireNonNull(onEnded, "onEnded");
         return addListener(new LeaderListener() {
             @Override
             public void onElected(Leadership leadership) {
@@ -160,24 +171,21 @@ public final class LeaderLatch implements AutoCloseable {
         });
     }
 
-    /** Returns whether this client can prove that it leads now. Sends no request. */
+    /** Returns whether this client can currently prove that it is the leader. Sends no request. */
     public boolean isLeader() {
         return driver.leadership().filter(Leadership::isHeld).isPresent();
     }
 
-    /**
-     * Returns the current leadership of this process, if there is one. It can be suspended, see
-     * {@link Leadership#isHeld()}.
-     */
+    /** Returns this process's current leadership, if any. It may be suspended; see {@link Leadership#isHeld()}. */
     public Optional<Leadership> leadership() {
         return driver.leadership();
     }
 
     /**
-     * Returns a future of the current leadership of this process, or of its next one.
+     * Returns a future that completes with this process's current leadership, or else with its next one.
      *
-     * @return fails with {@link dev.baton.client.error.ClientClosedException} if the latch or the client is closed
-     *     before. Dependent stages must not block
+     * @return a future that fails with {@link dev.baton.client.error.ClientClosedException} if the latch or the client
+     *     is closed first. Dependent stages must not block
      */
     @CheckReturnValue
     public CompletableFuture<Leadership> elected() {
@@ -185,61 +193,60 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * Waits for {@link #elected()}. Call {@link #start} first.
+     * Waits for {@link #elected()} to complete. Call {@link #start} first.
      *
-     * @return whether this process was elected in time. The leadership can be suspended or end at any moment, see
-     *     {@link #isLeader()}
+     * @return whether this process was elected before the timeout. The leadership can be suspended or end at any
+     *     moment; see {@link #isLeader()}
      */
     @CheckReturnValue
     public boolean await(Duration timeout) throws InterruptedException {
-        return RecipeUtils.isInTime(client, this::elected, timeout);
+        return Waits.awaitCompletion(client, this::elected, timeout);
     }
 
     /**
-     * Ends the leadership of this process, if there is one, so that the next participant can lead.
+     * Gives up this process's leadership, if any, so that the next participant can lead.
      *
-     * @param cooldown how long this latch takes part in no election; zero to take part at once, behind the participants
-     *     that wait. The longest time counts if there are several calls
+     * @param cooldown how long this latch stays out of the election; zero to rejoin immediately, behind the waiting
+     *     participants. If called more than once, the longest cooldown applies
      */
     public void resign(Duration cooldown) {
-        if (cooldown.isNegative()) {
-            throw new IllegalArgumentException("cooldown is " + cooldown + "; it must not be negative");
-        }
+        Arguments.notNegative("cooldown", cooldown);
         driver.resign(cooldown);
     }
 
-    /** Returns all participants in their order, as the connected server knows them. The first one leads. */
-    public List<Participant> participants() throws InterruptedException {
-        return RecipeUtils.await(client, this::participantsAsync);
+    /** Returns all participants in order, as seen by the connected server. The first one is the leader. */
+    public List<Participant> participants() {
+        return context.awaitRead("participants", path, this::participantsAsync);
     }
 
-    /** Returns all participants, as {@link #participants()}. */
+    /** Asynchronous version of {@link #participants()}. */
     @CheckReturnValue
     public CompletableFuture<List<Participant>> participantsAsync() {
-        return callbacks.unwrappedResult(ElectionParticipants.listWithValues(client, path));
+        return context.call(() -> ElectionParticipants.listWithValues(client, path));
     }
 
     /**
-     * Asks the leader to end its leadership: a latch of Baton does so with {@link EndReason#PREEMPTED}. Curator's
-     * clients ignore the request, and lose their id, because the request replaces the data of their znode.
+     * Asks the leader to resign. A Baton latch does so with {@link EndReason#PREEMPTED}. Curator clients ignore the
+     * request, and lose their id because the request overwrites the data of their znode.
      *
      * @return the leader that received the request, or empty if there is none
      */
-    public Optional<Participant> requestRevocation() throws InterruptedException {
-        return RecipeUtils.await(client, this::requestRevocationAsync);
+    public Optional<Participant> requestRevocation() {
+        return context.awaitWrite("requestRevocation", path, this::requestRevocationAsync);
     }
 
-    /** Asks the leader to end its leadership, as {@link #requestRevocation()}. */
+    /** Asynchronous version of {@link #requestRevocation()}. */
     @CheckReturnValue
     public CompletableFuture<Optional<Participant>> requestRevocationAsync() {
-        return callbacks.unwrappedResult(ElectionParticipants.askLeader(client, path));
+        return context.call(view -> ElectionParticipants.askLeader(view, path));
     }
 
     /**
-     * Ends the participation. If this process leads, the leadership ends at once, but behind a call of a
-     * listener that is under way.
+     * Leaves the election. If this process is the leader, the leadership ends immediately. Listeners are notified after
+     * any listener call that is in progress.
      *
-     * @return completes, never exceptionally, when the znode is deleted or certain to end with its session
+     * @return a future that completes, never exceptionally, when the znode is deleted or is certain to disappear with
+     *     its session
      */
     @CheckReturnValue
     public CompletableFuture<Void> closeAsync() {
@@ -247,7 +254,7 @@ public final class LeaderLatch implements AutoCloseable {
         return driver.gone();
     }
 
-    /** Ends the participation, as {@link #closeAsync()}, and does not wait until the znode is deleted. */
+    /** Leaves the election like {@link #closeAsync()}, without waiting for the znode to be deleted. */
     @Override
     public void close() {
         var unused = closeAsync();

@@ -1,32 +1,36 @@
 package dev.baton.recipes.leader;
 
 /**
- * Receives the current leadership of a latch first, if there is one, and then each change, in order.
- * {@link LeaderLatch#addListener(LeaderListener)} registers it.
+ * Receives a latch's current leadership, if any, and then each change in order. Register it with
+ * {@link LeaderLatch#addListener(LeaderListener)}.
  *
- * <p>The calls come one at a time, on the client's callback thread. Use
- * {@link LeaderLatch#runWhileLeader(LeaderTask)} for work that blocks, since other callbacks wait for this one.
+ * <p>The methods are called one at a time on the client's callback thread. Blocking there delays all other callbacks,
+ * so use {@link LeaderLatch#runWhileLeader(LeaderTask)} for blocking work.
  */
 public interface LeaderListener {
-    /** This process leads now. */
+    /** Called when this process becomes the leader. */
     void onElected(Leadership leadership);
 
-    /** The leadership has ended, and the client removes its znode. The next one is a new {@link Leadership}. */
+    /**
+     * Called when the leadership has ended and the client removes its znode. A re-election creates a new
+     * {@link Leadership}.
+     */
     void onEnded(Leadership leadership, EndReason reason);
 
     /**
-     * The client can no longer prove the leadership: the connection broke, or the session lease is about to end. This
-     * call comes before the ensemble can elect another leader because this session ended. Stop work that is not
-     * protected by the fencing token.
+     * Called when the client can no longer prove its leadership, because the connection was lost or the session lease
+     * is about to expire. This happens before the ensemble can expire the session and elect another leader,
+     * {@linkplain dev.baton.recipes.FencedLease except behind an observer master}. Stop any work that is not protected
+     * by the fencing token.
      */
     default void onSuspended(Leadership leadership) {}
 
-    /** The client has read its znode again after {@link #onSuspended}, and the leadership continues. */
+    /** Called after {@link #onSuspended} when the client has re-read its znode and the leadership continues. */
     default void onResumed(Leadership leadership) {}
 
     /**
-     * The ensemble rejects this participant, for example because rights are missing. The latch tries again after a
-     * pause.
+     * Called when the ensemble rejects this participant, for example for lack of permission. The latch backs off and
+     * retries.
      */
     default void onElectionFailed(Throwable cause) {}
 }

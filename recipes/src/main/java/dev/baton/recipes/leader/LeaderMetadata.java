@@ -10,10 +10,10 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value that a leader has published: the data of the election's own znode, which Curator's clients do not read. It
- * stays after the leadership, so it names its leader.
+ * The value published by a leader. It is stored in the election's parent znode, whose data Curator clients do not read.
+ * Because it outlives the leadership, it identifies the leader that wrote it.
  *
- * @param fencingToken the fencing token of the leader
+ * @param fencingToken the leader's fencing token
  */
 record LeaderMetadata(long fencingToken, String value) {
     private static final String MARK = "#leader=0x";
@@ -23,7 +23,7 @@ record LeaderMetadata(long fencingToken, String value) {
         return (MARK + Long.toHexString(fencingToken) + "\n" + value).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Reads the data of the election's znode; empty if it has another format. */
+    /** Decodes the data of the election's znode, or returns empty if it has a different format. */
     static Optional<LeaderMetadata> decode(byte @Nullable [] data) {
         String text = data == null ? "" : new String(data, StandardCharsets.UTF_8);
         int end = text.indexOf('\n');
@@ -38,7 +38,7 @@ record LeaderMetadata(long fencingToken, String value) {
         }
     }
 
-    /** Reads the latest published value, also of an earlier leader. */
+    /** Reads the latest published value, which may be that of an earlier leader. */
     static CompletableFuture<Optional<LeaderMetadata>> read(BatonClient client, String election) {
         return client.getDataAsync(election)
                 .thenApply(node -> decode(node.data()))
@@ -51,7 +51,7 @@ record LeaderMetadata(long fencingToken, String value) {
                 });
     }
 
-    /** Returns the participant with the value, if it has published it. */
+    /** Attaches the value to the participant if that participant published it. */
     static Participant addTo(Participant participant, Optional<LeaderMetadata> published) {
         return participant.withValue(published
                 .filter(one -> one.fencingToken() == participant.fencingToken())

@@ -1,22 +1,21 @@
 package dev.baton.recipes.leader;
 
+import dev.baton.client.internal.Arguments;
 import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.internal.contention.HealthChecker;
-import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.lock.LockOwner;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Options of a {@link LeaderLatch}. Immutable: each {@code with} method returns a changed copy. */
+/** Options for a {@link LeaderLatch}. Immutable: each {@code with} method returns a modified copy. */
 public final class LeaderOptions {
-    /** The znodes that Baton shares with Curator's clients. */
+    /** The znode layout, which determines which Curator recipe can share the election. */
     public enum Layout {
-        /** Znodes of Curator's {@code LeaderLatch}: {@code _c_<uuid>-latch-<number>}. */
+        /** The layout of Curator's {@code LeaderLatch}: {@code _c_<uuid>-latch-<number>}. */
         LATCH("latch-"),
-        /**
-         * Znodes of Curator's {@code LeaderSelector}, which are those of its mutex: {@code _c_<uuid>-lock-<number>}.
-         */
+        /** The layout of Curator's {@code LeaderSelector}, and of its mutex: {@code _c_<uuid>-lock-<number>}. */
         SELECTOR("lock-");
 
         private final String label;
@@ -30,12 +29,12 @@ public final class LeaderOptions {
         }
     }
 
-    /** The host name and the process id as the id, the layout of Curator's latch, and no health check. */
+    /** The default options: the host name and process id as the id, Curator's latch layout, and no health check. */
     public static final LeaderOptions DEFAULT = new LeaderOptions(new Values());
 
     private final Values values;
 
-    /** The values; they change only before the options exist. */
+    /** The option values, which are never modified once they belong to an options object. */
     private static final class Values {
         private String id = "";
         private Layout layout = Layout.LATCH;
@@ -59,39 +58,40 @@ public final class LeaderOptions {
     }
 
     /**
-     * Returns the default options with an id.
+     * Returns the default options with the given id.
      *
-     * @param id names this participant for {@link Participant#id()}, for example the name of the pod
+     * @param id identifies this participant in {@link Participant#id()}, for example the pod name
      */
     public static LeaderOptions of(String id) {
-        return DEFAULT.with(v -> v.id = id);
+        return DEFAULT.with(v -> v.id = Arguments.notBlank("id", id));
     }
 
     /**
-     * Shares the znodes of the given layout with Curator's clients. All participants of an election need the same
-     * layout.
+     * Sets the znode layout, for sharing the election with Curator clients. All participants in an election must use
+     * the same layout.
      */
     public LeaderOptions withLayout(Layout newLayout) {
+        Objects.requireNonNull(newLayout, "layout");
         return with(v -> v.layout = newLayout);
     }
 
     /**
-     * Lets the process lead only while a health check succeeds.
+     * Allows the process to lead only while a health check passes.
      *
-     * @param check from {@link HealthCheck#polling}
+     * @param check a check created by {@link HealthCheck#polling}
      */
     public LeaderOptions withHealthCheck(HealthCheck check) {
         return with(v -> v.health = HealthChecker.requirePolling(check));
     }
 
     /**
-     * Limits how long the ensemble waits for a {@link LeaderTask} that was interrupted. After this time another
-     * participant can lead although the task still runs. Only resources that check the
-     * {@linkplain Leadership#fencingToken() fencing token} are safe from the old task then. By default the wait ends
-     * with the session.
+     * Limits how long the ensemble waits for an interrupted {@link LeaderTask} to return. After this grace period,
+     * another participant can become leader even though the task is still running, and only resources that check the
+     * {@linkplain Leadership#fencingToken() fencing token} are safe from it. By default, the wait lasts as long as the
+     * session.
      */
     public LeaderOptions withRevocationGrace(Duration newGrace) {
-        RecipeUtils.positiveOrNull("revocationGrace", newGrace);
+        Arguments.positive("revocationGrace", newGrace);
         return with(v -> v.revocationGrace = newGrace);
     }
 

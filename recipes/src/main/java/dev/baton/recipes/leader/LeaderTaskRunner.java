@@ -1,12 +1,12 @@
 package dev.baton.recipes.leader;
 
+import dev.baton.client.RecipeContext.Timer;
+import dev.baton.client.error.RequestInterruptedException;
+import dev.baton.client.internal.Durations;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.contention.LeaseWatchdog;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
 import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -23,7 +23,7 @@ final class LeaderTaskRunner implements LeaderListener {
     private final Executor executor;
     private final LeaderTask task;
 
-    /** The call of the current or the last leadership. */
+    /** The task invocation for the current or most recent leadership. */
     private @Nullable TaskRun run;
 
     LeaderTaskRunner(ElectionDriver driver, @Nullable Duration grace, Executor executor, LeaderTask task) {
@@ -56,7 +56,7 @@ final class LeaderTaskRunner implements LeaderListener {
         }
     }
 
-    /** One call of the task: waits for a thread, runs, and is over. */
+    /** One invocation of the task, which waits for a thread, runs and finishes. */
     private final class TaskRun implements Runnable {
         private enum Phase {
             WAITING,
@@ -67,18 +67,21 @@ final class LeaderTaskRunner implements LeaderListener {
         private final Leadership leadership;
         private final LeaseWatchdog watchdog;
 
-        /** Why the leadership ends, unless it has ended before the task returns. */
+        /** The reason for ending the leadership, if it has not already ended when the task returns. */
         private volatile EndReason reason = EndReason.RESIGNED;
 
         // guarded by this
         private Phase phase = Phase.WAITING;
         private @Nullable Thread worker;
-        private @Nullable ScheduledFuture<?> timer;
+        private Timer timer = Timer.NONE;
 
         TaskRun(Leadership leadership) {
             this.leadership = leadership;
             this.watchdog = new LeaseWatchdog(
-                    () -> leadership.remainingLease().toNanos(), MARGIN_NANOS_MAX, this::leaseExpiring);
+                    driver.context(),
+                    () -> leadership.remainingLease().toNanos(),
+                    MARGIN_NANOS_MAX,
+                    this::leaseExpiring);
         }
 
         void begin() {
@@ -99,10 +102,10 @@ final class LeaderTaskRunner implements LeaderListener {
             }
             Duration pause = Duration.ZERO;
             try {
-                if (!leadership.ended().isDone()) {
+                if (!leadership.hasEnded()) {
                     task.lead(leadership);
                 }
-            } catch (InterruptedException e) {
+            } catch (InterruptedException | RequestInterruptedException e) {
                 LOG.debug("leader's task interrupted {}", leadership);
             } catch (Throwable e) {
                 LOG.warn("leader's task failed, resigning {}", leadership, e);
@@ -122,7 +125,7 @@ final class LeaderTaskRunner implements LeaderListener {
             if (from == Phase.RUNNING) {
                 // clears a late interrupt, which is not meant for the thread's next task
                 Thread.interrupted();
-                RecipeUtils.cancel(timer);
+                timer.cancel();
             }
             return true;
         }
@@ -132,7 +135,7 @@ final class LeaderTaskRunner implements LeaderListener {
             stop();
         }
 
-        /** Interrupts the task, or prevents that it starts. */
+        /** Interrupts the task, or prevents it from starting. */
         void stop() {
             if (replace(Phase.WAITING, Phase.OVER)) {
                 end(Duration.ZERO);
@@ -145,21 +148,23 @@ final class LeaderTaskRunner implements LeaderListener {
                 return;
             }
             worker.interrupt();
-            if (grace != null && timer == null) {
-                timer = RecipeTimer.after(grace, this::removeNodeDuringTask);
+            Duration period = grace;
+            if (period != null && timer == Timer.NONE) {
+                timer = driver.context().schedule(period, () -> removeNodeDuringTask(period));
             }
         }
 
         /** Removes the znode although the task has not returned. */
-        private void removeNodeDuringTask() {
+        private void removeNodeDuringTask(Duration period) {
             synchronized (this) {
                 if (phase != Phase.RUNNING) {
                     return;
                 }
             }
             LOG.warn(
-                    "leader's task has not returned after its interrupt, another leader can run beside it grace={} {}",
-                    grace,
+                    "leader's task has not returned since it was interrupted, so it may overlap with the next leader"
+                            + " grace={} {}",
+                    Durations.format(period),
                     leadership);
             driver.resign(leadership, Duration.ZERO, reason);
             leadership.allowNodeRemoval();

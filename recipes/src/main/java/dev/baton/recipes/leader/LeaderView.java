@@ -2,94 +2,91 @@ package dev.baton.recipes.leader;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.ClientHooks;
-import dev.baton.recipes.internal.node.Callbacks;
+import dev.baton.recipes.internal.node.Listeners;
 import dev.baton.recipes.internal.node.NodeWatch;
-import dev.baton.recipes.internal.node.OrderedNotifier;
-import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
 import dev.baton.wire.path.ZnodePath;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the leader at a path, without taking part in the election. Listeners receive the leaders in the order of
- * their leaderships, and never an earlier leader again. The view can miss short leaderships. While the connection is
- * broken, it keeps the leader that it knows. Thread-safe.
+ * Tracks the current leader of an election without taking part in it. Listeners receive the leaders in the order in
+ * which they led, and never see an earlier leader again unless the ensemble is restored from a backup. The view can
+ * miss short leaderships. While disconnected, it keeps the last known leader. Thread-safe.
  */
 public final class LeaderView implements AutoCloseable {
+    private final RecipeContext context;
     private final BatonClient client;
-    private final Callbacks callbacks;
     private final String path;
-    private final OrderedNotifier<Optional<Participant>> listeners = new OrderedNotifier<>();
-    private final AtomicBoolean started = new AtomicBoolean();
-
-    private volatile ListenerRegistration watch = () -> {};
+    private final Listeners<Optional<Participant>> listeners = new Listeners<>();
+    private volatile boolean started;
     private volatile Optional<Participant> leader = Optional.empty();
-    private volatile boolean closed;
-
-    // only the listener of the watch uses these
+    private @Nullable ListenerRegistration watch;
+    private boolean closed;
     private boolean known;
-    private long lastToken;
 
     private LeaderView(BatonClient client, String path) {
-        this.client = ClientHooks.onEventLoop(client);
-        this.callbacks = Callbacks.of(client);
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
         this.path = path;
     }
 
     /** Returns a view of the election at a path. Sends no request. */
     @CheckReturnValue
     public static LeaderView on(BatonClient client, String path) {
-        return new LeaderView(client, RecipeUtils.path(path));
+        return new LeaderView(client, Arguments.path(path));
     }
 
     /**
-     * Follows the leader until {@link #close}. Returns at once. The first read or listener starts the view, too. A second
-     * call does nothing.
+     * Starts tracking the leader until {@link #close} is called, and returns immediately. Reading the leader or adding
+     * a listener also starts the view. Further calls have no effect.
      */
     public LeaderView start() {
-        if (!started.getAndSet(true) && !closed) {
-            watch = NodeWatch.follow(client, path, this::read, this::take);
-            if (closed) {
-                watch.close();
-            }
+        if (!started) {
+            started = true;
+            context.execute(() -> {
+                if (watch == null && !closed) {
+                    watch = NodeWatch.follow(client, path, this::read, this::take);
+                }
+            });
         }
         return this;
     }
 
-    /** Returns the leader that this view knows; empty if there is none, or if no server has answered yet. */
+    /** Returns the last known leader, or empty if there is none or no server has replied yet. */
     public Optional<Participant> leader() {
         start();
         return leader;
     }
 
     /**
-     * Adds a listener, which receives the current leader first, as soon as a server has answered, and then each change,
-     * in order. The value is empty while there is no leader. A new {@link Participant#value()} is a change, too; the
-     * view can miss values that follow each other quickly. The listener must not block.
+     * Adds a listener, which receives the current leader as soon as a server has replied, and then each change in
+     * order. The value is empty while there is no leader. A new {@link Participant#value()} also counts as a change,
+     * although values published in quick succession can be missed. The listener must not block.
      */
     public ListenerRegistration addListener(Consumer<Optional<Participant>> listener) {
         start();
-        return callbacks.subscribe(listeners, listener);
+        return listeners.add(context::callback, listener);
     }
 
-    /** Asks the leader to end its leadership, as {@link LeaderLatch#requestRevocation()}. */
-    public Optional<Participant> requestRevocation() throws InterruptedException {
-        return RecipeUtils.await(client, this::requestRevocationAsync);
+    /** Asks the leader to resign, like {@link LeaderLatch#requestRevocation()}. */
+    public Optional<Participant> requestRevocation() {
+        return context.awaitWrite("requestRevocation", path, this::requestRevocationAsync);
     }
 
-    /** Asks the leader to end its leadership, as {@link LeaderLatch#requestRevocation()}. */
+    /** Asks the leader to resign, like {@link LeaderLatch#requestRevocation()}, without blocking. */
     @CheckReturnValue
     public CompletableFuture<Optional<Participant>> requestRevocationAsync() {
-        return callbacks.unwrappedResult(ElectionParticipants.askLeader(client, path));
+        return context.call(view -> ElectionParticipants.askLeader(view, path));
     }
 
     /** Reads the leader, and the published value if the znode of the election has data. */
@@ -104,7 +101,8 @@ public final class LeaderView implements AutoCloseable {
                             .thenCombine(
                                     published, (first, value) -> first.map(one -> LeaderMetadata.addTo(one, value)));
                 })
-                // There is no election, or the first znode was deleted after the list. The watch reports what follows.
+                // The election does not exist, or the first znode was deleted after it was listed. The watch reports
+                // what happens next.
                 .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof NoNodeException
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : CompletableFuture.failedFuture(error));
@@ -119,27 +117,31 @@ public final class LeaderView implements AutoCloseable {
     }
 
     private void take(Optional<Participant> seen) {
-        long token = seen.map(Participant::fencingToken).orElse(0L);
-        boolean same = token == leader.map(Participant::fencingToken).orElse(0L);
-        boolean outdated = seen.isPresent() && token < lastToken;
-        // a request for revocation can replace the id
+        // Compare the znode paths as well as the tokens. A rebuilt ensemble reuses tokens, but paths are unique.
+        boolean same = seen.map(Participant::path).equals(leader.map(Participant::path))
+                && seen.map(Participant::fencingToken).equals(leader.map(Participant::fencingToken));
+        // For the same leader, keep the id that we already know, because a revocation request can overwrite it.
         Optional<Participant> next =
                 same ? leader.map(known -> known.withValue(seen.flatMap(Participant::value))) : seen;
-        if (closed || outdated || known && next.equals(leader)) {
+        if (closed || known && next.equals(leader)) {
             return;
         }
         known = true;
-        lastToken = Math.max(lastToken, token);
+
         leader = next;
         listeners.publish(next);
-        listeners.deliver();
     }
 
-    /** Stops following the leader. {@link #leader()} keeps its last result. */
+    /** Stops tracking the leader. {@link #leader()} keeps returning its last result. */
     @Override
     public void close() {
-        closed = true;
-        watch.close();
+        listeners.close();
+        context.execute(() -> {
+            closed = true;
+            if (watch != null) {
+                watch.close();
+            }
+        });
     }
 
     @Override

@@ -2,23 +2,27 @@ package dev.baton.recipes.leader;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.Transaction;
+import dev.baton.client.error.Applied;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.contention.HeldNode;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.Requests;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The period in which this process leads, from the election to its end. {@link FencedLease} describes how it
- * protects shared data. Thread-safe.
+ * One period during which this process is the leader. See {@link FencedLease} for how to protect shared data with it.
+ * Thread-safe.
  */
 public final class Leadership implements FencedLease {
     private static final Duration PUBLISH_LIMIT = Duration.ofMinutes(1);
@@ -28,8 +32,11 @@ public final class Leadership implements FencedLease {
     private final CompletableFuture<Void> taskReturned = new CompletableFuture<>();
     private final CompletableFuture<Void> nodeRemovable = new CompletableFuture<>();
 
-    /** The value of the latest call of {@link #publishAsync}. */
-    private volatile @Nullable LeaderMetadata metadata;
+    /** The value most recently passed to {@link #publishAsync}. */
+    private @Nullable LeaderMetadata metadata;
+
+    /** Set by the resigning thread, so that the leadership is already over when its call returns. */
+    private volatile boolean renounced;
 
     /**
      * Creates a leadership.
@@ -48,6 +55,11 @@ public final class Leadership implements FencedLease {
         return held.fencingToken();
     }
 
+    @Override
+    public List<ExclusiveHold> exclusiveHolds() {
+        return List.of(held.exclusiveHold());
+    }
+
     /** Returns the path of the leader's znode. */
     public String path() {
         return held.path();
@@ -60,19 +72,19 @@ public final class Leadership implements FencedLease {
 
     @Override
     public boolean isHeld() {
-        return !ended.isDone() && held.isProven();
+        return !hasEnded() && held.isProven();
     }
 
     @Override
     public void requireHeld() {
         if (!isHeld()) {
-            throw RecipeUtils.withStackTrace(notLeading());
+            throw Failures.withStackTrace(notLeading(Applied.NO));
         }
     }
 
     @Override
     public Duration remainingLease() {
-        return ended.isDone() ? Duration.ZERO : Duration.ofNanos(held.remainingNanos());
+        return hasEnded() ? Duration.ZERO : Duration.ofNanos(held.remainingNanos());
     }
 
     /**
@@ -81,7 +93,7 @@ public final class Leadership implements FencedLease {
      */
     @CheckReturnValue
     public CompletableFuture<EndReason> ended() {
-        return held.callbacks().result(ended.copy());
+        return held.context().observe(ended);
     }
 
     @Override
@@ -90,76 +102,100 @@ public final class Leadership implements FencedLease {
     }
 
     /**
-     * Publishes a value of this leader, for example its address, and replaces the previous one. Other clients read it
-     * with {@link Participant#value()} until the leadership ends. The client needs the right to write the data of the
-     * election's znode.
+     * Publishes a value, such as the leader's address, replacing the previous one. Other clients can read it with
+     * {@link Participant#value()} until the leadership ends. The client needs write permission on the election's znode.
      *
-     * @param value at most some kilobytes, since each change sends it to each {@link LeaderView}
+     * @param value the value; keep it to a few kilobytes, since every change is sent to every {@link LeaderView}
      * @throws LockLostException if the leadership has ended
      */
-    public void publish(String value) throws InterruptedException {
-        RecipeUtils.await(held.client(), () -> publishAsync(value));
+    public void publish(String value) {
+        held.context().awaitWrite("publish", path(), () -> publishAsync(value));
     }
 
     /**
-     * Publishes a value of this leader, as {@link #publish}. The client repeats the request for up to one minute while
-     * the connection is broken.
+     * Asynchronous version of {@link #publish}. While disconnected, the client retries for up to one minute.
      *
-     * @return completes when the ensemble has this value or a later one; fails with {@link LockLostException} if the
-     *     leadership has ended
+     * @return a future that completes when the ensemble has stored this value or a later one, or fails with
+     *     {@link LockLostException} if the leadership has ended
      */
     @CheckReturnValue
     public CompletableFuture<Void> publishAsync(String value) {
-        metadata = new LeaderMetadata(fencingToken(), value);
-        return held.callbacks().unwrappedResult(writePublished());
-    }
-
-    private CompletableFuture<Void> writePublished() {
-        return RecipeUtils.retry(PUBLISH_LIMIT, this::tryPublished).thenCompose(written -> {
-            // a later call can replace the value before this write
-            return written.equals(metadata) ? CompletableFuture.completedFuture(null) : writePublished();
+        Objects.requireNonNull(value, "value");
+        LeaderMetadata next = new LeaderMetadata(fencingToken(), value);
+        return held.context().call(() -> {
+            metadata = next;
+            return new Publication().write();
         });
     }
 
-    private CompletableFuture<LeaderMetadata> tryPublished() {
-        LeaderMetadata newest = Objects.requireNonNull(metadata);
-        if (ended.isDone()) {
-            return CompletableFuture.failedFuture(notLeading());
+    /** One call of {@link #publishAsync}. Confined to the event loop. */
+    private final class Publication {
+        /** Whether any write of this call may have been applied. */
+        private Applied applied = Applied.NO;
+
+        CompletableFuture<Void> write() {
+            return Requests.retry(held.client(), PUBLISH_LIMIT, this::attempt).thenCompose(written -> {
+                // a later call may have changed the value in the meantime
+                return written.equals(metadata) ? CompletableFuture.completedFuture(null) : write();
+            });
         }
-        String election = ZnodePath.parent(held.path());
-        return fence(held.client().transaction().setData(election, newest.encode()))
-                .commitAsync()
-                .handle((done, wrapped) -> {
-                    Throwable error = wrapped == null ? null : CallbackFuture.unwrapped(wrapped);
-                    if (error != null) {
-                        throw new CompletionException(error instanceof NoNodeException ? notLeading() : error);
-                    }
-                    return newest;
-                });
+
+        private CompletableFuture<LeaderMetadata> attempt() {
+            LeaderMetadata newest = Objects.requireNonNull(metadata);
+            if (hasEnded()) {
+                return CompletableFuture.failedFuture(notLeading(applied));
+            }
+            String election = ZnodePath.parent(held.path());
+            return fence(held.client().transaction().setData(election, newest.encode()))
+                    .commitAsync()
+                    .handle((done, wrapped) -> {
+                        Throwable error = wrapped == null ? null : CallbackFuture.unwrapped(wrapped);
+                        if (error == null || Failures.isOutcomeUnknown(error)) {
+                            applied = Applied.UNKNOWN;
+                        }
+                        if (error != null) {
+                            throw new CompletionException(
+                                    error instanceof NoNodeException ? notLeading(applied) : error);
+                        }
+                        return newest;
+                    });
+        }
     }
 
-    private LockLostException notLeading() {
+    private LockLostException notLeading(Applied applied) {
         return new LockLostException(
                 new ErrorContext("lead", held.path(), held.client().lastZxid()),
-                held.state().toString());
+                held.state().toString(),
+                applied,
+                null);
     }
 
     void end(EndReason reason) {
         ended.complete(reason);
     }
 
+    void renounce() {
+        renounced = true;
+    }
+
+    boolean hasEnded() {
+        return renounced || ended.isDone();
+    }
+
     /** Reports that the leader's task has returned, or will not start. */
     @SuppressWarnings("NullAway") // a CompletableFuture<Void> completes with null
     void endTask() {
-        // first: the removal of the znode depends on nodeRemovable
-        taskReturned.complete(null);
-        nodeRemovable.complete(null);
+        held.context().runOnLoop(() -> {
+            // Complete this first, because completing nodeRemovable triggers the removal of the znode.
+            taskReturned.complete(null);
+            nodeRemovable.complete(null);
+        });
     }
 
-    /** Lets the driver remove the znode although the leader's task still runs. */
+    /** Allows the driver to remove the znode even though the leader's task is still running. */
     @SuppressWarnings("NullAway") // a CompletableFuture<Void> completes with null
     void allowNodeRemoval() {
-        nodeRemovable.complete(null);
+        held.context().runOnLoop(() -> nodeRemovable.complete(null));
     }
 
     /** Returns a future that completes when the driver can remove the znode. */

@@ -5,18 +5,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * A participant of a leader election, as the ensemble knows it.
+ * A participant in a leader election, as recorded in the ensemble.
  *
- * @param id the id from its {@link LeaderOptions}; empty if it has none, or after a request for revocation
+ * @param id the id from its {@link LeaderOptions}; empty if it has none, or after a revocation request
  * @param path the path of its znode
- * @param fencingToken the zxid that created its znode, which is the fencing token if it leads
+ * @param fencingToken the zxid that created its znode, which is its fencing token while it leads
  * @param sessionId the session that owns its znode
- * @param value the value that it published as the leader, see {@link Leadership#publish}; empty for other participants
+ * @param value the value it published as leader (see {@link Leadership#publish}); empty for other participants
  */
 public record Participant(String id, String path, long fencingToken, long sessionId, Optional<String> value) {
 
     static Participant of(String path, byte[] data, long token, long sessionId) {
-        String id = ParticipantInspector.isAsked(data) ? "" : new String(data, StandardCharsets.UTF_8);
+        String id = ParticipantInspector.isRevocationRequested(data) ? "" : new String(data, StandardCharsets.UTF_8);
         return new Participant(id, path, token, sessionId, Optional.empty());
     }
 

@@ -1,6 +1,6 @@
 /**
- * Leader election: {@link dev.baton.recipes.leader.LeaderLatch} takes part in it, and
- * {@link dev.baton.recipes.leader.LeaderView} follows the leader.
+ * Leader election. Use {@link dev.baton.recipes.leader.LeaderLatch} to take part in an election, and
+ * {@link dev.baton.recipes.leader.LeaderView} to find out who the leader is.
  *
  * <pre>{@code
  * LeaderLatch latch = LeaderLatch.on(client, "/leaders/billing");
@@ -11,7 +11,7 @@
  * });
  * }</pre>
  *
- * <p>A leadership gives the same guarantees as a lock, see {@link dev.baton.recipes.FencedLease}.
+ * <p>A leadership gives the same guarantees as a lock; see {@link dev.baton.recipes.FencedLease}.
  */
 @NullMarked
 package dev.baton.recipes.leader;

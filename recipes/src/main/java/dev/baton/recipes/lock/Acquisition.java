@@ -6,15 +6,16 @@ import dev.baton.recipes.internal.contention.ContentionDriver;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.HeldNode;
 import dev.baton.recipes.internal.contention.SessionMonitor;
+import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
-import dev.baton.wire.path.ZnodePath;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Connects one participation in a lock with the future of its caller. */
+/** Completes the caller's future with the outcome of one attempt to acquire a lock. Confined to the event loop. */
 final class Acquisition<T> implements ContentionDriver.Listener {
     private final BatonClient client;
     private final ContentionSpec spec;
@@ -23,12 +24,19 @@ final class Acquisition<T> implements ContentionDriver.Listener {
     private final CompletableFuture<T> result = new CompletableFuture<>();
     private final @Nullable T whenBusy;
 
+    /** The result to return on timeout, or null to fail with an exception that names the holder. */
+    private final @Nullable T afterTimeout;
+
+    private @Nullable ContentionDriver driver;
+
     private Acquisition(
             BatonClient client,
             ContentionSpec spec,
             LockOptions options,
             Function<LockHandle, T> granted,
-            @Nullable T whenBusy) {
+            @Nullable T whenBusy,
+            @Nullable T afterTimeout) {
+        this.afterTimeout = afterTimeout;
         this.client = client;
         this.spec = spec;
         this.options = options;
@@ -36,23 +44,30 @@ final class Acquisition<T> implements ContentionDriver.Listener {
         this.whenBusy = whenBusy;
     }
 
-    /** Acquires a lock, and waits for it. */
+    /** Acquires a lock, waiting if necessary. */
     static CompletableFuture<LockHandle> acquire(SessionMonitor monitor, ContentionSpec spec, LockOptions options) {
-        return new Acquisition<LockHandle>(monitor.client(), spec, options, handle -> handle, null).start(monitor);
+        return new Acquisition<LockHandle>(monitor.client(), spec, options, handle -> handle, null, null)
+                .start(monitor);
     }
 
-    /** Acquires a lock if it is free, as {@link #acquire}. The timeout of {@code spec} limits the wait for a server. */
+    /**
+     * Acquires a lock if it becomes free before the timeout. If {@code spec} does not wait for other participants, its
+     * timeout only limits the wait for a server, and exceeding it is an error.
+     */
     static CompletableFuture<Optional<LockHandle>> tryAcquire(
             SessionMonitor monitor, ContentionSpec spec, LockOptions options) {
-        return new Acquisition<>(monitor.client(), spec, options, Optional::of, Optional.<LockHandle>empty())
+        Optional<LockHandle> none = Optional.empty();
+        return new Acquisition<>(monitor.client(), spec, options, Optional::of, none, spec.waits() ? none : null)
                 .start(monitor);
     }
 
     private CompletableFuture<T> start(SessionMonitor monitor) {
-        ContentionDriver driver = ContentionDriver.start(monitor, spec, this);
+        ContentionDriver started = ContentionDriver.start(monitor, spec, this);
+        started.requestedBy(options.thread());
+        driver = started;
         result.whenComplete((handle, error) -> {
             if (error != null) {
-                driver.abandon();
+                started.abandon();
             }
         });
         return result;
@@ -67,6 +82,12 @@ final class Acquisition<T> implements ContentionDriver.Listener {
     public void gaveUp(NotAdmittedReason reason, @Nullable Throwable cause) {
         if (reason == NotAdmittedReason.BUSY && whenBusy != null) {
             result.complete(whenBusy);
+        } else if (reason == NotAdmittedReason.TIMEOUT && afterTimeout != null) {
+            result.complete(afterTimeout);
+        } else if (reason == NotAdmittedReason.TIMEOUT) {
+            TimeoutReport.ofLock(client, spec, Objects.requireNonNull(driver))
+                    .thenAccept(situation -> result.completeExceptionally(new LockTimeoutException(
+                            Failures.context("lock", spec.parent(), client), spec.timeout(), situation)));
         } else {
             result.completeExceptionally(LockFailures.notAdmitted(client, spec, reason, cause));
         }
@@ -75,14 +96,5 @@ final class Acquisition<T> implements ContentionDriver.Listener {
     @Override
     public void lost(LostReason reason) {
         result.completeExceptionally(LockFailures.lostDuringAcquisition(client, spec, reason));
-    }
-
-    /** Returns the path, or throws an exception if it cannot be the path of a lock. */
-    static String checkedPath(String path) {
-        String defect = path.equals(ZnodePath.ROOT) ? "the root cannot be a lock" : ZnodePath.defectOf(path);
-        if (defect != null) {
-            throw new IllegalArgumentException("invalid path '" + path + "': " + defect);
-        }
-        return path;
     }
 }

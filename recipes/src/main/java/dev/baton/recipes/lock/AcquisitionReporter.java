@@ -1,9 +1,8 @@
 package dev.baton.recipes.lock;
 
+import dev.baton.client.RecipeContext;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.LockState;
-import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.OrderedNotifier;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -14,57 +13,62 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports one acquisition and its end to a {@link LockListener}. It depends only on the future and the handle of the
- * caller, so locks without a listener do not use it.
+ * Reports one acquisition, and the later release or loss, to a {@link LockListener}. It only observes the caller's
+ * future and handle, so locks without a listener bypass it. Confined to the event loop.
  */
 final class AcquisitionReporter {
     private final String path;
-    private final OrderedNotifier<Consumer<LockListener>> calls = new OrderedNotifier<>();
+    private final RecipeContext context;
+    private final LockListener target;
     private final long startNanos = System.nanoTime();
 
-    private AcquisitionReporter(Callbacks callbacks, String path, LockListener listener) {
+    private AcquisitionReporter(RecipeContext context, String path, LockListener listener) {
         this.path = path;
-        callbacks.subscribe(calls, call -> call.accept(listener));
+        this.context = context;
+        this.target = listener;
     }
 
-    /** Starts an acquisition, and reports it. Returns the future of the acquisition. */
+    /** Starts and reports an acquisition, and returns its future. */
     static CompletableFuture<LockHandle> waiting(
-            Callbacks callbacks,
+            RecipeContext context,
             String path,
             LockListener listener,
             Supplier<CompletableFuture<LockHandle>> acquisition) {
-        AcquisitionReporter reporter = new AcquisitionReporter(callbacks, path, listener);
+        AcquisitionReporter reporter = new AcquisitionReporter(context, path, listener);
         CompletableFuture<LockHandle> result = acquisition.get();
-        result.whenComplete((handle, error) -> reporter.ended(handle, error));
+        result.whenComplete((handle, error) -> reporter.ended(handle, error, GaveUpReason.FAILED));
         return result;
     }
 
-    /** Starts an acquisition that does not wait, and reports it. */
-    static CompletableFuture<Optional<LockHandle>> immediate(
-            Callbacks callbacks,
+    /** Starts an acquisition whose result can be empty, and reports it.
+     *
+     * @param ifEmpty the reason to report for an empty result
+     */
+    static CompletableFuture<Optional<LockHandle>> optional(
+            RecipeContext context,
             String path,
             LockListener listener,
+            GaveUpReason ifEmpty,
             Supplier<CompletableFuture<Optional<LockHandle>>> acquisition) {
-        AcquisitionReporter reporter = new AcquisitionReporter(callbacks, path, listener);
+        AcquisitionReporter reporter = new AcquisitionReporter(context, path, listener);
         CompletableFuture<Optional<LockHandle>> result = acquisition.get();
-        result.whenComplete((taken, error) -> reporter.ended(taken == null ? null : taken.orElse(null), error));
+        result.whenComplete(
+                (taken, error) -> reporter.ended(taken == null ? null : taken.orElse(null), error, ifEmpty));
         return result;
     }
 
-    /**
-     * Reports the end of an acquisition. It can run on the event loop, and after another thread has released the lock.
-     */
-    private void ended(@Nullable LockHandle handle, @Nullable Throwable error) {
+    /** Reports the outcome of an acquisition. Another thread may already have released the lock. */
+    private void ended(@Nullable LockHandle handle, @Nullable Throwable error, GaveUpReason ifEmpty) {
         Duration waited = since(startNanos);
         if (handle == null) {
-            GaveUpReason reason = error == null ? GaveUpReason.BUSY : reasonOf(CallbackFuture.unwrapped(error));
+            GaveUpReason reason = error == null ? ifEmpty : reasonOf(CallbackFuture.unwrapped(error));
             tell(listener -> listener.onGaveUp(path, waited, reason));
             return;
         }
         long heldSince = System.nanoTime();
-        // first: the handle may be released already
-        calls.publish(listener -> listener.onAcquired(path, waited));
-        DerivedHandle.follow(handle, state -> {
+
+        tell(listener -> listener.onAcquired(path, waited));
+        DerivedHandle.follow(handle, context::execute, state -> {
             if (state == LockState.RELEASED) {
                 Duration held = since(heldSince);
                 tell(listener -> listener.onReleased(path, held));
@@ -74,12 +78,10 @@ final class AcquisitionReporter {
             Duration held = since(heldSince);
             tell(listener -> listener.onLost(path, held, reason));
         });
-        calls.deliver();
     }
 
     private void tell(Consumer<LockListener> call) {
-        calls.publish(call);
-        calls.deliver();
+        context.callback(() -> call.accept(target));
     }
 
     private static Duration since(long nanos) {

@@ -4,10 +4,12 @@ import dev.baton.client.Transaction;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.node.Failures;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -22,7 +24,7 @@ final class CohortHandle extends DerivedHandle {
         super(shared);
         this.shared = shared;
         this.leave = leave;
-        this.sharedStates = follow(shared, this::publish);
+        this.sharedStates = follow(shared, Runnable::run, this::publish);
         CallbackFuture.sourceOf(shared.lost()).thenAccept(reason -> {
             if (!released.get()) {
                 lost.complete(reason);
@@ -30,14 +32,19 @@ final class CohortHandle extends DerivedHandle {
         });
     }
 
-    private void publish(LockState state) {
-        states.publish(state);
-        states.deliver();
-    }
-
     @Override
     public long fencingToken() {
         return shared.fencingToken();
+    }
+
+    @Override
+    public List<ExclusiveHold> exclusiveHolds() {
+        return shared.exclusiveHolds();
+    }
+
+    @Override
+    public long fencingToken(String lockPath) {
+        return shared.fencingToken(lockPath);
     }
 
     @Override
@@ -63,7 +70,7 @@ final class CohortHandle extends DerivedHandle {
     @Override
     public void requireHeld() {
         if (released.get()) {
-            throw RecipeUtils.withStackTrace(new LockLostException(new ErrorContext("lock", path(), 0), "RELEASED"));
+            throw Failures.withStackTrace(new LockLostException(new ErrorContext("lock", path(), 0), "RELEASED"));
         }
         shared.requireHeld();
     }
@@ -95,12 +102,13 @@ final class CohortHandle extends DerivedHandle {
     @Override
     public CompletableFuture<Void> releaseAsync() {
         release();
-        // the handle of the last member deletes the znode, and that need not be this one
+        // Wait for the znode's deletion only if the shared lock has been released, rather than handed to another
+        // member.
         return shared.state() == LockState.RELEASED ? shared.releaseAsync() : CompletableFuture.completedFuture(null);
     }
 
     @Override
     public String toString() {
-        return "LockHandle[" + path() + ", token=" + fencingToken() + ", " + state() + ", shared]";
+        return "LockHandle[" + state() + ", sharing " + shared + "]";
     }
 }

@@ -1,29 +1,36 @@
 package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.ErrorContext;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.Futures;
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.LockLostException;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.node.SerialExecutor;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock for many threads of one process that need it often. They wait in this process, and pass the lock on to each
- * other while the process holds one znode. All of them must use this object. Thread-safe.
+ * A lock for many threads of one process that acquire it frequently. The threads, called members, queue locally and
+ * hand the lock over to each other while the process holds a single znode. They must all use the same instance.
+ * Thread-safe.
  *
- * <p>After a number of hand-overs, or after a time, the process releases the lock, so that other processes get their
- * turn. Other processes wait longer than with a plain lock. After a request for revocation the process passes the lock
- * on no more.
+ * <p>After a maximum number of hand-overs, or a maximum time, the process releases the lock so that other processes get
+ * their turn. They still wait longer than with a plain lock. After a revocation request, the process stops handing the
+ * lock over.
  *
- * <p>All members of the process have the same fencing token while they share a znode. So a resource that checks tokens
- * distinguishes processes, not the members of one process. Loss and suspension apply to all members.
- * {@link LockOptions#withMaxHold} applies to the znode, so choose it longer than {@code handOverTime}.
+ * <p>Members that share a znode have the same fencing token, so a resource that checks tokens distinguishes processes,
+ * not the members of one process. Loss and suspension apply to all members. {@link LockOptions#withMaxHold} applies to
+ * the znode, so make it longer than {@code handOverTime}.
  */
 public final class CohortLock implements FencedLock {
     /** The timeout of one acquisition for the whole process. The members have separate timeouts. */
@@ -32,43 +39,60 @@ public final class CohortLock implements FencedLock {
     private final FencedLock lock;
     private final long handOverNanos;
     private final CohortMachine<Member> machine;
-    private final SerialExecutor serial = new SerialExecutor();
+    private final RecipeContext context;
 
-    // The executor guards these and the machine.
-    private @Nullable CompletableFuture<LockHandle> acquisition;
+    /**
+     * Guards the machine and the fields below. They are not confined to the event loop, because fast local hand-overs
+     * are the point of this class, and a detour through the loop makes them a third slower.
+     */
+    private final Executor steps = new CallerRunsQueue();
+
+    private @Nullable CompletableFuture<?> acquisition;
     private @Nullable LockHandle sharedHandle;
-    private long acquiredNanos;
 
-    /** A waiting member. @param lock the shared lock with the trace of this member */
-    private record Member(CompletableFuture<LockHandle> result, FencedLock lock) {}
+    private @Nullable Member holder;
+    private long grantedNanos;
+    private long acquiredNanos;
+    private boolean cancelled;
+
+    /** Completes with the result of the non-waiting attempt, if the current acquisition began with one. */
+    private CompletableFuture<Boolean> probed = CompletableFuture.completedFuture(true);
+
+    /**
+     * A waiting member.
+     *
+     * @param lock the shared lock, carrying this member's trace id
+     * @param brief whether its timeout is so short that it can expire before the server replies
+     */
+    private record Member(CompletableFuture<LockHandle> result, FencedLock lock, Thread thread, boolean brief) {}
 
     private CohortLock(FencedLock lock, int maxHandOvers, Duration handOverTime) {
         this.lock = lock;
-        this.handOverNanos = RecipeTimer.boundedNanos(handOverTime);
+        this.context = QueueLock.contextOf(lock);
+        this.handOverNanos = RecipeContext.nanos(handOverTime);
         this.machine = new CohortMachine<>(maxHandOvers, new Commands());
     }
 
     /**
-     * Returns a lock that shares another one among the threads of this process.
+     * Returns a lock that shares the given lock among the threads of this process.
      *
-     * @param maxHandOvers how often the process passes the lock on before it releases it; at least 1
+     * @param maxHandOvers how many times the process hands the lock over before releasing it; at least 1
      */
     public static CohortLock of(FencedLock lock, int maxHandOvers) {
         return of(lock, maxHandOvers, PROCESS_TIMEOUT);
     }
 
     /**
-     * Returns a lock that shares another one among the threads of this process, with a limit in time.
+     * Returns a lock that shares the given lock among the threads of this process, for a limited time per acquisition.
      *
-     * @param maxHandOvers how often the process passes the lock on before it releases it; at least 1
-     * @param handOverTime how long after its acquisition the process passes the lock on; positive. The last holder
-     *     keeps it until it releases it
+     * @param maxHandOvers how many times the process hands the lock over before releasing it; at least 1
+     * @param handOverTime for how long after acquiring the lock the process keeps handing it over; positive. The last
+     *     holder keeps the lock until it releases it
      */
     public static CohortLock of(FencedLock lock, int maxHandOvers, Duration handOverTime) {
-        if (maxHandOvers < 1) {
-            throw new IllegalArgumentException("maxHandOvers is " + maxHandOvers + "; it must be at least 1");
-        }
-        return new CohortLock(lock, maxHandOvers, RecipeUtils.positive(handOverTime));
+        Objects.requireNonNull(lock, "lock");
+        Arguments.atLeast("maxHandOvers", maxHandOvers, 1);
+        return new CohortLock(lock, maxHandOvers, Arguments.positive("handOverTime", handOverTime));
     }
 
     /** Returns the shared lock. */
@@ -82,19 +106,21 @@ public final class CohortLock implements FencedLock {
     }
 
     /** Returns whether the shared lock consists of several locks. */
-    boolean isOfSeveral() {
-        return lock instanceof MultiLock || lock instanceof CohortLock inner && inner.isOfSeveral();
+    boolean wrapsMultiLock() {
+        return lock instanceof MultiLock || lock instanceof CohortLock inner && inner.wrapsMultiLock();
     }
 
     @Override
     @CheckReturnValue
     public CompletableFuture<LockHandle> acquireAsync(Duration timeout) {
-        if (timeout.isNegative() || timeout.isZero()) {
-            throw new IllegalArgumentException("timeout is " + timeout + "; it must be positive");
-        }
-        Member member = new Member(new CompletableFuture<>(), QueueLock.withCurrentTrace(lock));
-        serial.execute(() -> join(member, timeout));
-        return QueueLock.callbacksOf(lock).result(member.result(), LockHandle::release);
+        Arguments.positive(timeout);
+        Member member = new Member(
+                new CompletableFuture<>(),
+                QueueLock.forCaller(lock, false),
+                Thread.currentThread(),
+                timeout.compareTo(QueueLock.replyTimeoutOf(lock)) < 0);
+        steps.execute(() -> join(member, timeout));
+        return CallbackFuture.of(member.result(), context::callback, LockHandle::release);
     }
 
     /** Acquires the lock if no member of this process and no other participant holds it or waits for it. */
@@ -106,17 +132,40 @@ public final class CohortLock implements FencedLock {
 
     private void join(Member member, Duration timeout) {
         CompletableFuture<LockHandle> result = member.result();
-        var timer = RecipeTimer.after(
+        Runnable giveUp = () -> steps.execute(() -> describeHolder(member)
+                .thenAccept(situation -> result.completeExceptionally(
+                        new LockTimeoutException(new ErrorContext("lock", path(), 0), timeout, situation))));
+        context.onTimeout(
+                result,
                 timeout,
-                () -> result.completeExceptionally(new LockTimeoutException(
-                        new ErrorContext("lock", path(), 0), timeout, "waiting in this process")));
+                () -> steps.execute(() -> {
+                    if (member.brief()) {
+                        context.onTimeout(result, QueueLock.replyTimeoutOf(lock).minus(timeout), giveUp);
+                        probed.thenRun(giveUp);
+                    } else {
+                        giveUp.run();
+                    }
+                }));
         result.whenComplete((handle, error) -> {
-            timer.cancel(false);
             if (error != null) {
-                serial.execute(() -> leave(member));
+                steps.execute(() -> leave(member));
             }
         });
         machine.join(member);
+    }
+
+    private CompletableFuture<String> describeHolder(Member waiter) {
+        Member current = holder;
+        if (sharedHandle == null || current == null) {
+            return QueueLock.describeHolder(lock);
+        }
+        return CompletableFuture.completedFuture(
+                current.thread() == waiter.thread()
+                        ? "held by the calling thread itself; the lock is not reentrant, so release the first handle"
+                        : "held by this process for "
+                                + Duration.ofNanos(System.nanoTime() - grantedNanos)
+                                        .toMillis() + " ms, acquired on thread '"
+                                + current.thread().getName() + "'");
     }
 
     private void leave(Member member) {
@@ -127,13 +176,24 @@ public final class CohortLock implements FencedLock {
     }
 
     /**
-     * Returns whether the process must release the lock, also because it cannot prove that it holds it. Then only the
-     * ensemble can admit the next participant.
+     * Returns whether the process must release the lock instead of handing it over. This includes the case where it
+     * cannot prove that it holds the lock, because then only the ensemble can safely admit the next holder.
      */
     private boolean mustRelease(LockHandle handle) {
-        return System.nanoTime() - acquiredNanos >= handOverNanos
-                || CallbackFuture.sourceOf(handle.revocationRequested()).isDone()
-                || !handle.isHeld();
+        return System.nanoTime() - acquiredNanos >= handOverNanos || isRevoked(handle) || !handle.isHeld();
+    }
+
+    /**
+     * Returns whether revocation of the shared lock has been requested. It asks the handle every time, because a cached
+     * future could complete later than the one that the holder has seen.
+     */
+    private static boolean isRevoked(LockHandle handle) {
+        CompletableFuture<Void> requested = handle.revocationRequested();
+        // Complete our copy of the future to detach it from the handle, which would otherwise retain one copy per
+        // hand-over.
+        return requested instanceof CallbackFuture
+                ? !CallbackFuture.awaited(requested).complete(null)
+                : requested.isDone();
     }
 
     private void acquired(@Nullable LockHandle handle, @Nullable Throwable error) {
@@ -145,8 +205,9 @@ public final class CohortLock implements FencedLock {
                             : new LockLostException(new ErrorContext("lock", path(), 0), "not acquired"));
         } else {
             sharedHandle = handle;
+
             acquiredNanos = System.nanoTime();
-            CallbackFuture.sourceOf(handle.lost()).thenRun(() -> serial.execute(() -> lost(handle)));
+            CallbackFuture.sourceOf(handle.lost()).thenRun(() -> steps.execute(() -> lost(handle)));
             machine.granted();
         }
     }
@@ -158,18 +219,75 @@ public final class CohortLock implements FencedLock {
         }
     }
 
-    /** Executes the commands of the machine, and passes each result to it through the executor. */
+    /**
+     * Runs steps one at a time and in order. A thread that adds a step while none is running executes the queue itself.
+     */
+    private static final class CallerRunsQueue implements Executor {
+        private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+        private final AtomicInteger unfinished = new AtomicInteger();
+
+        @Override
+        public void execute(Runnable step) {
+            waiting.add(step);
+            if (unfinished.getAndIncrement() > 0) {
+                return;
+            }
+            do {
+                try {
+                    waiting.remove().run();
+                } catch (Throwable e) {
+                    SafeLogger.of(CohortLock.class).error("internal error in a cohort lock", e);
+                }
+            } while (unfinished.decrementAndGet() > 0);
+        }
+    }
+
+    /** Executes the commands of the machine, and passes each result to it in a later task. */
     private final class Commands implements CohortMachine.Commands<Member> {
         @Override
         public void acquire(Member first) {
-            CompletableFuture<LockHandle> next = CallbackFuture.sourceOf(
-                    RecipeUtils.futureOf(() -> first.lock().acquireAsync(PROCESS_TIMEOUT)));
+            cancelled = false;
+            if (first.brief()) {
+                probe(first);
+            } else {
+                enqueue(first);
+            }
+        }
+
+        /**
+         * Tries the lock without waiting first, because a waiting acquisition does not reveal whether the lock is
+         * contended.
+         */
+        private void probe(Member first) {
+            CompletableFuture<Boolean> answered = new CompletableFuture<>();
+            CompletableFuture<Optional<LockHandle>> attempt =
+                    CallbackFuture.sourceOf(Futures.futureOf(first.lock()::tryAcquireAsync));
+            probed = answered;
+            acquisition = attempt;
+            attempt.whenComplete((taken, error) -> steps.execute(() -> {
+                if (error == null && taken.isPresent()) {
+                    acquired(taken.get(), null);
+                } else if (error != null && !(CallbackFuture.unwrapped(error) instanceof LockTimeoutException)) {
+                    acquired(null, error);
+                } else if (cancelled) {
+                    acquired(null, new CancellationException());
+                } else {
+                    enqueue(first);
+                }
+                answered.complete(true);
+            }));
+        }
+
+        private void enqueue(Member first) {
+            CompletableFuture<LockHandle> next =
+                    CallbackFuture.sourceOf(Futures.futureOf(() -> first.lock().acquireAsync(PROCESS_TIMEOUT)));
             acquisition = next;
-            next.whenComplete((handle, error) -> serial.execute(() -> acquired(handle, error)));
+            next.whenComplete((handle, error) -> steps.execute(() -> acquired(handle, error)));
         }
 
         @Override
         public void cancel() {
+            cancelled = true;
             Objects.requireNonNull(acquisition).cancel(false);
         }
 
@@ -182,8 +300,10 @@ public final class CohortLock implements FencedLock {
 
         @Override
         public void grant(Member member) {
+            holder = member;
+            grantedNanos = System.nanoTime();
             LockHandle own =
-                    new CohortHandle(Objects.requireNonNull(sharedHandle), () -> serial.execute(() -> leave(member)));
+                    new CohortHandle(Objects.requireNonNull(sharedHandle), () -> steps.execute(() -> leave(member)));
             if (!member.result().complete(own)) {
                 own.release();
             }

@@ -5,14 +5,15 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shares one remote lock among the members of a process. The holder passes the lock to the next waiting member without
- * a request to the ensemble. After a number of hand-overs, after a recall, or when no member waits, the process
- * releases the remote lock. At most one member holds the lock at a time. Pure; takes one event at a time.
+ * Shares one remote lock among the members of a process. The holder hands the lock to the next waiting member without
+ * contacting the ensemble. The process releases the remote lock after the maximum number of hand-overs, after a recall,
+ * or when no member is waiting. At most one member holds the lock at a time. The machine does no I/O and handles one
+ * event at a time.
  *
  * @param <M> the type of the members
  */
 final class CohortMachine<M> {
-    /** The requests of the machine. The driver reports each result later, never during the call. */
+    /** The commands that the machine issues. The driver reports each result later, never during the call. */
     interface Commands<M> {
         /**
          * Acquires the remote lock. {@link CohortMachine#granted} or {@link CohortMachine#refused} follows.
@@ -52,7 +53,7 @@ final class CohortMachine<M> {
     /**
      * Creates a machine without members.
      *
-     * @param maxHandOvers how often the process passes the lock on before it releases the remote lock
+     * @param maxHandOvers how many times the process hands the lock over before releasing the remote lock
      */
     CohortMachine(int maxHandOvers, Commands<M> commands) {
         this.commands = commands;
@@ -89,7 +90,7 @@ final class CohortMachine<M> {
         settle();
     }
 
-    /** The acquisition of the remote lock has failed, and so have those of all waiting members. */
+    /** The remote lock could not be acquired, which fails all waiting members. */
     void refused(Throwable error) {
         boolean wanted = remote == Remote.ACQUIRING;
         remote = Remote.NONE;
@@ -99,7 +100,7 @@ final class CohortMachine<M> {
         settle();
     }
 
-    /** The process has lost the remote lock. The holder learns it from its handle. */
+    /** The process has lost the remote lock. The holder finds out through its handle. */
     void lost() {
         holder = null;
         if (remote == Remote.HELD) {

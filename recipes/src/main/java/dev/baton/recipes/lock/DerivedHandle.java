@@ -1,48 +1,63 @@
 package dev.baton.recipes.lock;
 
+import dev.baton.client.RecipeContext;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
-import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.OrderedNotifier;
+import dev.baton.recipes.internal.node.Listeners;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** A handle whose state follows that of other handles. These can also be implementations of the application. */
+/** A handle whose state is derived from other handles, which may be implemented by the application. */
 abstract sealed class DerivedHandle implements LockHandle permits CohortHandle, MultiHandle {
     final CompletableFuture<LostReason> lost = new CompletableFuture<>();
-    final OrderedNotifier<LockState> states = new OrderedNotifier<>(LockState.HELD);
-    final Callbacks callbacks;
+    final Listeners<LockState> states = new Listeners<>(LockState.HELD);
+    final RecipeContext context;
 
     /** @param source the handle whose callback thread this one uses */
     DerivedHandle(LockHandle source) {
-        if (source instanceof NodeHandle node) {
-            callbacks = node.held.callbacks();
-        } else {
-            callbacks = source instanceof DerivedHandle derived ? derived.callbacks : Callbacks.withoutClient();
+        context = contextOf(source);
+    }
+
+    /** Returns the context of the client that holds a lock; for several locks, that of the first one. */
+    static RecipeContext contextOf(LockHandle handle) {
+        if (handle instanceof NodeHandle node) {
+            return node.held.context();
         }
+        return handle instanceof DerivedHandle derived ? derived.context : RecipeContext.withoutClient();
     }
 
     /**
-     * Follows a handle without the callback thread. The listener must be fast and run no code of the user. It receives
-     * the current state first, and runs on any thread, one call at a time.
+     * Listens to a handle, bypassing the callback thread. The listener receives the current state first.
+     *
+     * @param thread as in {@link Listeners#add}
      */
-    static ListenerRegistration follow(LockHandle handle, Consumer<LockState> listener) {
+    static ListenerRegistration follow(LockHandle handle, Executor thread, Consumer<LockState> listener) {
         if (handle instanceof DerivedHandle derived) {
-            ListenerRegistration registration = derived.states.subscribe(listener);
-            derived.states.deliver();
-            return registration;
+            return derived.states.add(thread, listener);
         }
-        return handle instanceof NodeHandle node ? node.held.addListener(listener) : handle.addListener(listener);
+        return handle instanceof NodeHandle node
+                ? node.held.addListener(thread, listener)
+                : handle.addListener(state -> thread.execute(() -> listener.accept(state)));
+    }
+
+    /** Notifies the listeners of a state. Nothing is published after a final state. */
+    final void publish(LockState state) {
+        if (state == LockState.LOST || state == LockState.RELEASED) {
+            states.end(state);
+        } else {
+            states.publish(state);
+        }
     }
 
     @Override
     public final CompletableFuture<LostReason> lost() {
-        return callbacks.result(lost.copy());
+        return context.observe(lost);
     }
 
     @Override
     public final ListenerRegistration addListener(Consumer<LockState> listener) {
-        return callbacks.subscribe(states, listener);
+        return states.add(context::callback, listener);
     }
 }

@@ -2,46 +2,48 @@ package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoNodeException;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.SessionMonitor;
-import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.wire.path.ZnodePath;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A lock that one writer or any number of readers can hold at a time. Keep the {@link LockHandle} that you acquire, see
- * {@link FencedLock}.
+ * A distributed lock that can be held by either one writer or any number of readers. Keep the {@link LockHandle} that
+ * you acquire; see {@link FencedLock}.
  *
- * <p>The lock is fair: it admits participants in the order in which they reached the ensemble. So a reader waits for
- * each writer before it. A holder of the write lock can change to the read lock with {@link #downgrade}. The opposite
- * is impossible, because two readers would wait for each other. Thread-safe, and has nothing to close.
+ * <p>The lock is fair: it admits participants in the order in which their requests reached the ensemble, so a reader
+ * waits for every writer ahead of it. A writer can switch to the read lock with {@link #downgrade}. Upgrading is not
+ * supported, because two readers that tried it would deadlock. This class is thread-safe and does not need to be
+ * closed.
  *
- * <p>Both locks behave like a {@link Mutex} when the connection breaks, the session is lost or the client is closed.
- * The fencing token of a writer is larger than those of all holders before it. The token of a reader is larger than
- * those of all writers before it.
+ * <p>Both locks behave like a {@link Mutex} when the connection is lost, the session expires or the client is closed. A
+ * writer's fencing token is larger than those of all previous holders. A reader's token is larger than those of all
+ * previous writers, except that a downgraded lock keeps its token.
  *
- * <p>The znodes are those of Curator's {@code InterProcessReadWriteLock}, so clients of both kinds exclude each other.
- * Below the lock's path each participant has an ephemeral znode, {@code _c_<uuid>-__READ__<number>} or
+ * <p>The znode layout is that of Curator's {@code InterProcessReadWriteLock}, so Baton and Curator clients exclude each
+ * other. Each participant has an ephemeral znode under the lock's path, either {@code _c_<uuid>-__READ__<number>} or
  * {@code _c_<uuid>-__WRIT__<number>}.
  */
 public final class DistributedReadWriteLock {
+    private final RecipeContext context;
     private final BatonClient client;
-    private final Callbacks callbacks;
     private final String path;
     private final QueueLock readers;
     private final QueueLock writers;
 
     private DistributedReadWriteLock(String path, LockOptions options, SessionMonitor monitor) {
         this.client = monitor.client();
-        this.callbacks = monitor.callbacks();
-        this.path = Acquisition.checkedPath(path);
+        this.context = monitor.context();
+        this.path = Arguments.path(path);
         options.requireCuratorLayout("a read-write lock");
         this.readers = new QueueLock(monitor, path, AdmissionRule.READER_LABEL, AdmissionRule.READER, options);
         this.writers = new QueueLock(monitor, path, AdmissionRule.WRITER_LABEL, AdmissionRule.WRITER, options);
@@ -50,7 +52,7 @@ public final class DistributedReadWriteLock {
     /**
      * Returns the lock at a path. Sends no request.
      *
-     * @param path any path except the root; only for this lock, without other children
+     * @param path any path except the root; it must be dedicated to this lock and have no other children
      */
     public static DistributedReadWriteLock on(BatonClient client, String path) {
         return on(client, path, LockOptions.DEFAULT);
@@ -58,7 +60,7 @@ public final class DistributedReadWriteLock {
 
     /** Returns the lock at a path, with options. Sends no request. */
     public static DistributedReadWriteLock on(BatonClient client, String path, LockOptions options) {
-        return new DistributedReadWriteLock(path, options, new SessionMonitor(client, path));
+        return new DistributedReadWriteLock(path, options, new SessionMonitor(RecipeContext.of(client)));
     }
 
     /** Returns the path of the lock. */
@@ -71,77 +73,85 @@ public final class DistributedReadWriteLock {
         return readers;
     }
 
-    /** Returns the write lock, which one writer can hold while there is no reader. */
+    /** Returns the write lock, which one writer can hold at a time, and only while there are no readers. */
     public FencedLock writeLock() {
         return writers;
     }
 
     /**
-     * Changes the write lock to the read lock. No other writer can hold the lock in between.
+     * Downgrades the write lock to the read lock. No other writer can acquire the lock in between.
      *
-     * @param writer a handle of this lock's {@link #writeLock()}. It is released when the call returns normally, and
+     * @param writer a handle of this lock's {@link #writeLock()}. It is released if the call returns normally, and left
      *     unchanged otherwise
-     * @return the handle of the read lock
+     * @return the handle of the read lock, which keeps the writer's fencing token
      * @throws LockLostException if the write lock was lost
-     * @throws LockTimeoutException if no server answers within the timeout of the client
+     * @throws LockTimeoutException if no server replies within the client's timeout
      */
     @CheckReturnValue
-    public LockHandle downgrade(LockHandle writer) throws InterruptedException {
-        return RecipeUtils.await(client, () -> downgradeAsync(writer), LockHandle::release);
+    public LockHandle downgrade(LockHandle writer) {
+        LockHandle reader = context.awaitRead("downgrade", path, () -> downgradeAsync(writer));
+        writer.release(); // this thread may have woken up before the event loop released the writer
+        return reader;
     }
 
-    /** Changes the write lock to the read lock, as {@link #downgrade}. */
+    /**
+     * Asynchronous version of {@link #downgrade}. If you cancel the future just as the downgrade succeeds, both locks
+     * are released, so check the writer's state after cancelling.
+     */
     @CheckReturnValue
     public CompletableFuture<LockHandle> downgradeAsync(LockHandle writer) {
         String name = ZnodePath.name(writer.path());
         if (!ZnodePath.parent(writer.path()).equals(path) || !name.contains(AdmissionRule.WRITER_LABEL)) {
             throw new IllegalArgumentException(writer + " does not hold the write lock of " + this);
         }
+        LockOptions own = readers.options.forCaller();
         ContentionSpec spec = ContentionSpec.of(
                         path,
                         AdmissionRule.READER_LABEL,
                         AdmissionRule.readerBehind(name),
                         true,
                         client.operationTimeout())
-                .withReplaced(name)
-                .withData(readers.options.ownerForCurrentThread()::encode);
-        CompletableFuture<LockHandle> reader = readers.contend(() -> spec);
-        reader.thenRun(writer::release);
-        return callbacks.result(reader, LockHandle::release);
+                .withReplaced(new ContentionSpec.ReplacedNode(name, writer.fencingToken()))
+                .withData(own.owner()::encode);
+        CompletableFuture<LockHandle> reader = context.call(() -> readers.contend(spec, own), LockHandle::release);
+        // Only a result that reaches the caller releases the writer; a cancelled call must leave it held.
+        CallbackFuture.sourceOf(reader).thenRun(writer::release);
+        return reader;
     }
 
     /**
-     * Returns the holders and then the waiting participants in their order, as the connected server knows them.
-     * {@link #isWriter} distinguishes writers from readers.
+     * Returns the holders followed by the waiting participants in order, as seen by the connected server. Use
+     * {@link #isWriter} to tell writers from readers.
      */
-    public List<LockParticipant> participants() throws InterruptedException {
-        return RecipeUtils.await(client, this::participantsAsync);
+    public List<LockParticipant> participants() {
+        return context.awaitRead("participants", path, this::participantsAsync);
     }
 
-    /** Returns the holders and the waiting participants, as {@link #participants()}. */
+    /** Asynchronous version of {@link #participants()}. */
     @CheckReturnValue
     public CompletableFuture<List<LockParticipant>> participantsAsync() {
-        return callbacks.result(LockParticipants.list(client, path));
+        return context.call(() -> LockParticipants.list(client, path));
     }
 
-    /** Returns whether a participant of such a lock is a writer. */
+    /** Returns whether a participant in a read-write lock is a writer. */
     public static boolean isWriter(LockParticipant participant) {
         return ZnodePath.name(participant.path()).contains(AdmissionRule.WRITER_LABEL);
     }
 
     /**
-     * Asks a holder to release the lock, see {@link LockHandle#revocationRequested()}.
+     * Asks a holder to release the lock. See {@link LockHandle#revocationRequested()}.
      *
-     * @return the holder, or empty if it has released the lock already
+     * @return the holder, or empty if it has already released the lock
      */
-    public Optional<LockParticipant> requestRevocation(LockParticipant holder) throws InterruptedException {
-        return RecipeUtils.await(client, () -> requestRevocationAsync(holder));
+    public Optional<LockParticipant> requestRevocation(LockParticipant holder) {
+        return context.awaitWrite("requestRevocation", path, () -> requestRevocationAsync(holder));
     }
 
-    /** Asks a holder to release the lock, as {@link #requestRevocation}. */
+    /** Asynchronous version of {@link #requestRevocation}. */
     @CheckReturnValue
     public CompletableFuture<Optional<LockParticipant>> requestRevocationAsync(LockParticipant holder) {
-        return callbacks.result(LockParticipants.revoke(client, holder)
+        Objects.requireNonNull(holder, "holder");
+        return context.call(view -> LockParticipants.revoke(view, holder)
                 .thenApply(Optional::of)
                 .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof NoNodeException
                         ? CompletableFuture.completedFuture(Optional.empty())

@@ -2,34 +2,42 @@ package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.Futures;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.SessionMonitor;
-import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A limited number of permits, which all clients that use the same path of an ensemble share. Keep the
- * {@link LockHandle} that you acquire: only it releases the permits. The loss of one of its permits is the loss of all.
- * Thread-safe.
+ * A counting semaphore whose permits are shared by all clients that use the same path in an ensemble. Keep the
+ * {@link LockHandle} that you acquire, because it is the only way to release the permits. If a handle loses one of its
+ * permits, it loses all of them. Thread-safe.
  *
- * <p>The semaphore is fair: acquisitions succeed in the order in which they reached the ensemble, whatever number of
- * permits they want. A waiting acquisition behaves like that of a {@link Mutex} when the connection breaks, the session
- * is lost or the client is closed. If it loses a znode before it has all its permits, it returns them and waits again,
- * behind the others.
+ * <p>The semaphore is fair: acquisitions succeed in the order in which they reached the ensemble, regardless of how
+ * many permits they request. The exception is a call that does not wait, or whose timeout is under two seconds and has
+ * expired. Such a call never overtakes the first waiting acquisition, but can take a free permit before the next one
+ * has moved up.
  *
- * <p>All clients must use the same limit. {@link #on(BatonClient, String, String, int)} keeps it in a znode, so that it can change.
+ * <p>A waiting acquisition behaves like that of a {@link Mutex} when the connection is lost, the session expires or the
+ * client is closed. If it loses a znode before it has all its permits, it returns them and goes to the back of the
+ * queue.
  *
- * <p>The znodes are those of Curator's {@code InterProcessSemaphoreV2}, so clients of both kinds share the permits.
- * Acquisitions wait in a queue at {@code <path>/locks}, which is a mutex. The first one creates an ephemeral znode
- * {@code _c_<uuid>-lease-<number>} below {@code <path>/leases} for each permit. It waits until the limit allows them,
+ * <p>All clients must use the same limit. {@link #on(BatonClient, String, String, int)} stores the limit in a znode, so
+ * that it can be changed at run time.
+ *
+ * <p>The znode layout is that of Curator's {@code InterProcessSemaphoreV2}, so Baton and Curator clients can share the
+ * permits. Acquisitions queue on a mutex at {@code <path>/locks}. The one at the head creates an ephemeral znode
+ * {@code _c_<uuid>-lease-<number>} under {@code <path>/leases} for each permit, waits until they are within the limit,
  * and then leaves the queue.
  */
 public final class DistributedSemaphore implements AutoCloseable {
@@ -38,8 +46,8 @@ public final class DistributedSemaphore implements AutoCloseable {
     @SuppressWarnings("NullAway") // a CompletableFuture<Void> completes with null
     private static final CompletableFuture<Void> CONSTANT = CompletableFuture.completedFuture(null);
 
+    private final RecipeContext context;
     private final BatonClient client;
-    private final Callbacks callbacks;
     private final String path;
     private final String leases;
     private final int maxPermits;
@@ -47,26 +55,34 @@ public final class DistributedSemaphore implements AutoCloseable {
     private final Mutex queue;
 
     private final SessionMonitor monitor;
-    private final ActiveAcquisitions activeAcquisitions = new ActiveAcquisitions();
+
     private final @Nullable LimitNode limitNode;
+    private final Set<PermitAcquisition> acquisitions = new LinkedHashSet<>();
+    private volatile boolean closed;
 
     private DistributedSemaphore(
-            BatonClient client, String path, int maxPermits, @Nullable LimitNode node, LockOptions options) {
-        this.client = ClientHooks.onEventLoop(client);
-        this.callbacks = Callbacks.of(client);
+            BatonClient client, String path, int maxPermits, @Nullable String limitPath, LockOptions options) {
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
         this.path = path;
         this.leases = ZnodePath.child(path, "leases");
         this.maxPermits = maxPermits;
-        this.limitNode = node;
+        this.limitNode = limitPath == null
+                ? null
+                : new LimitNode(
+                        this.client,
+                        limitPath,
+                        maxPermits,
+                        () -> acquisitions.forEach(PermitAcquisition::limitChanged));
         this.options = options;
         this.queue = Mutex.on(this.client, ZnodePath.child(path, "locks"));
-        this.monitor = new SessionMonitor(client, leases);
+        this.monitor = new SessionMonitor(context);
     }
 
     /**
-     * Returns a semaphore with a constant limit. Sends no request.
+     * Returns a semaphore with a fixed limit. Sends no request.
      *
-     * @param path any path except the root; only for this semaphore, without other children
+     * @param path any path except the root; it must be dedicated to this semaphore and have no other children
      * @param maxPermits the number of permits, which must be the same in all clients; at least 1
      */
     @CheckReturnValue
@@ -75,28 +91,27 @@ public final class DistributedSemaphore implements AutoCloseable {
     }
 
     /**
-     * Returns a semaphore with a constant limit and with options, which apply to the permits of each acquisition. Sends
-     * no request.
+     * Returns a semaphore with a fixed limit and with options that apply to the permits of each acquisition. Sends no
+     * request.
      *
-     * @param options the semaphore does not use the layout and the listener
+     * @param options the options; a semaphore does not use the layout or the listener
      */
     @CheckReturnValue
     public static DistributedSemaphore on(BatonClient client, String path, int maxPermits, LockOptions options) {
-        if (maxPermits < 1) {
-            throw new IllegalArgumentException("maxPermits is " + maxPermits + "; it must be at least 1");
-        }
-        return new DistributedSemaphore(client, RecipeUtils.path(path), maxPermits, null, options);
+        Objects.requireNonNull(options, "options");
+        Arguments.atLeast("maxPermits", maxPermits, 1);
+        return new DistributedSemaphore(client, Arguments.path(path), maxPermits, null, options);
     }
 
     /**
-     * Returns a semaphore whose limit is in a znode. Sends no request, see {@link #start}. The data are those of
-     * Curator's {@code SharedCount}: four bytes, the highest first.
+     * Returns a semaphore whose limit is stored in a znode. Sends no request; see {@link #start}. The limit has the
+     * format of Curator's {@code SharedCount}: a four-byte big-endian integer.
      *
-     * <p>A larger limit admits waiting acquisitions. A smaller limit takes no permits away, but the semaphore grants no
-     * new ones until enough have been released. Acquisitions wait until the client has read the limit.
+     * <p>Raising the limit admits waiting acquisitions. Lowering it revokes no permits, but no new ones are granted
+     * until enough have been released. Acquisitions wait until the client has read the limit.
      *
-     * @param limitPath the path of the limit; not below {@code path}
-     * @param maxPermits the limit while this znode does not exist
+     * @param limitPath the path of the znode that stores the limit; must not be under {@code path}
+     * @param maxPermits the limit to use while that znode does not exist
      */
     @CheckReturnValue
     public static DistributedSemaphore on(BatonClient client, String path, String limitPath, int maxPermits) {
@@ -104,23 +119,25 @@ public final class DistributedSemaphore implements AutoCloseable {
     }
 
     /**
-     * Returns a semaphore whose limit is in a znode, with options, see
-     * {@link #on(BatonClient, String, int, LockOptions)}.
+     * Returns a semaphore whose limit is stored in a znode, with options as in {@link #on(BatonClient, String, int,
+     * LockOptions)}.
      */
     @CheckReturnValue
     public static DistributedSemaphore on(
             BatonClient client, String path, String limitPath, int maxPermits, LockOptions options) {
-        LimitNode node = new LimitNode(ClientHooks.onEventLoop(client), RecipeUtils.path(limitPath), maxPermits);
-        return new DistributedSemaphore(client, RecipeUtils.path(path), maxPermits, node, options);
+        Objects.requireNonNull(options, "options");
+        Arguments.atLeast("maxPermits", maxPermits, 0);
+        return new DistributedSemaphore(client, Arguments.path(path), maxPermits, Arguments.path(limitPath), options);
     }
 
     /**
-     * Follows a shared limit until {@link #close}. Returns at once. The first acquisition or read of the limit starts to
-     * follow it, too. A second call does nothing, and a constant limit needs none.
+     * Starts watching a shared limit until {@link #close} is called, and returns immediately. Acquiring permits or
+     * reading the limit also starts the watch. Further calls have no effect, and a semaphore with a fixed limit need
+     * not be started.
      */
     public DistributedSemaphore start() {
         if (limitNode != null) {
-            limitNode.follow(activeAcquisitions::ruleChanged);
+            context.runOnLoop(limitNode::follow);
         }
         return this;
     }
@@ -131,8 +148,7 @@ public final class DistributedSemaphore implements AutoCloseable {
     }
 
     /**
-     * Returns the number of permits that this client knows. A shared limit has its initial value until the client has
-     * read it.
+     * Returns the limit as last seen by this client. A shared limit has its initial value until the client has read it.
      */
     public int maxPermits() {
         start();
@@ -142,189 +158,199 @@ public final class DistributedSemaphore implements AutoCloseable {
     /**
      * Changes a shared limit for all clients.
      *
-     * @param newMax the number of permits; 0 admits no further acquisition
-     * @throws IllegalStateException if the limit of this semaphore is constant
+     * @param newMax the number of permits; 0 blocks all further acquisitions
+     * @throws IllegalStateException if this semaphore has a fixed limit
      */
-    public void setMaxPermits(int newMax) throws InterruptedException {
-        RecipeUtils.await(client, () -> setMaxPermitsAsync(newMax));
+    public void setMaxPermits(int newMax) {
+        context.awaitWrite("setMaxPermits", path, () -> setMaxPermitsAsync(newMax));
     }
 
-    /** Changes a shared limit for all clients, as {@link #setMaxPermits}. */
+    /** Asynchronous version of {@link #setMaxPermits}. */
     @CheckReturnValue
     public CompletableFuture<Void> setMaxPermitsAsync(int newMax) {
         if (limitNode == null) {
             throw new IllegalStateException("the limit of " + this
-                    + " is constant; give DistributedSemaphore.on the path of a limit to change it");
+                    + " is fixed; to make it adjustable, pass a limit path to DistributedSemaphore.on");
         }
-        if (newMax < 0) {
-            throw new IllegalArgumentException("maxPermits is " + newMax + "; it must not be negative");
-        }
-        return callbacks.unwrappedResult(limitNode.set(newMax));
+        Arguments.atLeast("maxPermits", newMax, 0);
+        return context.call(view -> limitNode.set(view, newMax));
     }
 
-    /** Acquires one permit, see {@link #acquire(int, Duration)}. */
+    /** Acquires one permit. See {@link #acquire(int, Duration)}. */
     @CheckReturnValue
     public LockHandle acquire(Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(client, () -> acquireAsync(timeout), LockHandle::release);
+        return context.await(() -> acquireAsync(timeout));
     }
 
-    /** Does the same as {@link #acquire(Duration)} and returns a future. Cancel it to stop waiting. */
+    /** Asynchronous version of {@link #acquire(Duration)}. Cancel the future to stop waiting. */
     @CheckReturnValue
     public CompletableFuture<LockHandle> acquireAsync(Duration timeout) {
         return acquireAsync(1, timeout);
     }
 
     /**
-     * Acquires permits, all together, and waits for them if necessary. Keep the handle: only it releases the permits.
+     * Acquires the given number of permits, all or none, waiting if necessary. Keep the handle, because it is the only
+     * way to release the permits.
      *
-     * <p>The fencing token is larger than those of all earlier acquisitions. But clients that hold permits at the same
-     * time have different tokens. So a resource can reject smaller tokens only if one handle has all permits.
+     * <p>The fencing token is larger than those of all earlier acquisitions. However, concurrent holders have different
+     * tokens, so a resource can reject smaller tokens only if a single handle holds all the permits.
      *
-     * @param permits how many; at least 1. A number above the limit waits until the limit has grown
-     * @param timeout how long to wait at most, including the time without a connection; positive
-     * @throws LockTimeoutException if the time is up
-     * @throws InterruptedException if the thread is interrupted; then this call leaves no permits behind
+     * @param permits the number of permits; at least 1. A request for more than the limit waits until the limit is
+     *     raised
+     * @param timeout the maximum time to wait, including time spent disconnected; positive
+     * @throws LockTimeoutException if the timeout expires
+     * @throws InterruptedException if the thread is interrupted, in which case no permits remain held
      */
     @CheckReturnValue
     public LockHandle acquire(int permits, Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(client, () -> acquireAsync(permits, timeout), LockHandle::release);
+        return context.await(() -> acquireAsync(permits, timeout));
     }
 
-    /** Does the same as {@link #acquire(int, Duration)} and returns a future. Cancel it to stop waiting. */
+    /** Asynchronous version of {@link #acquire(int, Duration)}. Cancel the future to stop waiting. */
     @CheckReturnValue
     public CompletableFuture<LockHandle> acquireAsync(int permits, Duration timeout) {
-        return callbacks.result(waitFor(permits, timeout), LockHandle::release);
+        PermitAcquisition acquisition =
+                new PermitAcquisition(this, checked(permits), true, Arguments.positive(timeout), true);
+        return context.call(
+                () -> Futures.mapped(begin(acquisition), Optional::orElseThrow, LockHandle::release),
+                LockHandle::release);
     }
 
-    /** Acquires one permit if it is available and no other acquisition waits. */
+    /** Acquires one permit if it is available and no blocked acquisition needs it. */
     @CheckReturnValue
-    public Optional<LockHandle> tryAcquire() throws InterruptedException {
-        return RecipeUtils.await(client, () -> tryAcquireAsync(), taken -> taken.ifPresent(LockHandle::release));
+    public Optional<LockHandle> tryAcquire() {
+        return context.awaitRead("tryAcquire", path, () -> tryAcquireAsync());
     }
 
-    /** Does the same as {@link #tryAcquire()} and returns a future. Cancel it to stop waiting. */
+    /** Asynchronous version of {@link #tryAcquire()}. Cancel the future to stop waiting. */
     @CheckReturnValue
     public CompletableFuture<Optional<LockHandle>> tryAcquireAsync() {
         return tryAcquireAsync(1, Duration.ZERO);
     }
 
-    /** Acquires permits if they are available and no other acquisition waits. */
+    /**
+     * Acquires permits if they are available and no blocked acquisition needs them. Concurrent calls that together
+     * request more than is available can all fail.
+     */
     @CheckReturnValue
-    public Optional<LockHandle> tryAcquire(int permits) throws InterruptedException {
-        return RecipeUtils.await(client, () -> tryAcquireAsync(permits), taken -> taken.ifPresent(LockHandle::release));
+    public Optional<LockHandle> tryAcquire(int permits) {
+        return context.awaitRead("tryAcquire", path, () -> tryAcquireAsync(permits));
     }
 
-    /** Does the same as {@link #tryAcquire(int)} and returns a future. Cancel it to stop waiting. */
+    /** Asynchronous version of {@link #tryAcquire(int)}. Cancel the future to stop waiting. */
     @CheckReturnValue
     public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(int permits) {
         return tryAcquireAsync(permits, Duration.ZERO);
     }
 
-    /** Acquires one permit if that succeeds in time, see {@link #tryAcquire(int, Duration)}. */
+    /** Acquires one permit if it becomes available before the timeout. See {@link #tryAcquire(int, Duration)}. */
     @CheckReturnValue
     public Optional<LockHandle> tryAcquire(Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(client, () -> tryAcquireAsync(timeout), taken -> taken.ifPresent(LockHandle::release));
+        return context.await(() -> tryAcquireAsync(timeout));
     }
 
-    /** Does the same as {@link #tryAcquire(Duration)} and returns a future. Cancel it to stop waiting. */
+    /** Asynchronous version of {@link #tryAcquire(Duration)}. Cancel the future to stop waiting. */
     @CheckReturnValue
     public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Duration timeout) {
         return tryAcquireAsync(1, timeout);
     }
 
     /**
-     * Acquires permits if that succeeds in time. Otherwise as {@link #acquire(int, Duration)}.
+     * Acquires permits if they become available before the timeout. Otherwise behaves like {@link #acquire(int,
+     * Duration)}.
      *
-     * @param timeout how long to wait at most. With zero the call waits only for a server, and throws
-     *     {@link LockTimeoutException} after the timeout of the client
-     * @return the handle, or empty if the time is up
+     * @param timeout the maximum time to wait. If zero, the call waits only for a server, and throws
+     *     {@link LockTimeoutException} if none replies within the client's timeout
+     * @return the handle, or empty if the timeout expires
      */
     @CheckReturnValue
     public Optional<LockHandle> tryAcquire(int permits, Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(
-                client, () -> tryAcquireAsync(permits, timeout), taken -> taken.ifPresent(LockHandle::release));
+        return context.await(() -> tryAcquireAsync(permits, timeout));
     }
 
-    /** Does the same as {@link #tryAcquire(int, Duration)} and returns a future. Cancel it to stop waiting. */
+    /** Asynchronous version of {@link #tryAcquire(int, Duration)}. Cancel the future to stop waiting. */
     @CheckReturnValue
     public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(int permits, Duration timeout) {
-        CompletableFuture<Optional<LockHandle>> outcome = timeout.isZero()
-                ? new PermitAcquisition(this, checked(permits), false, client.operationTimeout()).start()
-                : LockFailures.emptyAfterTimeout(waitFor(permits, timeout));
-        return callbacks.result(outcome, taken -> taken.ifPresent(LockHandle::release));
+        PermitAcquisition acquisition = timeout.isZero()
+                ? new PermitAcquisition(this, checked(permits), false, client.operationTimeout(), true)
+                : new PermitAcquisition(this, checked(permits), true, Arguments.positive(timeout), false);
+        return context.call(() -> begin(acquisition), taken -> taken.ifPresent(LockHandle::release));
     }
 
-    private CompletableFuture<LockHandle> waitFor(int permits, Duration timeout) {
-        return RecipeUtils.mapped(
-                new PermitAcquisition(this, checked(permits), true, timeout).start(),
-                Optional::orElseThrow,
-                LockHandle::release);
+    private CompletableFuture<Optional<LockHandle>> begin(PermitAcquisition acquisition) {
+        if (closed) {
+            throw closed();
+        }
+        acquisitions.add(acquisition);
+        CompletableFuture<Optional<LockHandle>> outcome = acquisition.start();
+        outcome.whenComplete((permits, error) -> acquisitions.remove(acquisition));
+        return outcome;
     }
 
     private int checked(int count) {
-        if (count < 1) {
-            throw new IllegalArgumentException("permits is " + count + "; it must be at least 1");
-        }
-        if (limitNode != null && limitNode.isClosed()) {
+        Arguments.atLeast("permits", count, 1);
+        if (closed) {
             throw closed();
         }
         return count;
     }
 
     /**
-     * Returns how many permits are taken, as the connected server knows it. This includes those that the first waiting
-     * acquisition wants.
+     * Returns the number of permits taken, as seen by the connected server. This includes the permits requested by the
+     * first waiting acquisition.
      */
-    public int permitsTaken() throws InterruptedException {
-        return RecipeUtils.await(client, this::permitsTakenAsync);
+    public int permitsTaken() {
+        return context.awaitRead("permitsTaken", path, this::permitsTakenAsync);
     }
 
-    /** Returns how many permits are taken, as {@link #permitsTaken()}. */
+    /** Asynchronous version of {@link #permitsTaken()}. */
     @CheckReturnValue
     public CompletableFuture<Integer> permitsTakenAsync() {
-        return callbacks.unwrappedResult(client.existsAsync(leases)
+        return context.call(() -> client.existsAsync(leases)
                 .thenApply(stat -> stat.map(s -> s.numChildren()).orElse(0)));
     }
 
     /**
-     * Returns one entry for each permit, in order, as the connected server knows them. Entries behind the limit belong
-     * to the first waiting acquisition.
+     * Returns one entry per permit, in order, as seen by the connected server. Entries beyond the limit belong to the
+     * first waiting acquisition.
      */
-    public List<LockParticipant> participants() throws InterruptedException {
-        return RecipeUtils.await(client, this::participantsAsync);
+    public List<LockParticipant> participants() {
+        return context.awaitRead("participants", path, this::participantsAsync);
     }
 
-    /** Returns one entry for each permit, as {@link #participants()}. */
+    /** Asynchronous version of {@link #participants()}. */
     @CheckReturnValue
     public CompletableFuture<List<LockParticipant>> participantsAsync() {
-        return callbacks.result(LockParticipants.list(client, leases));
+        return context.call(() -> LockParticipants.list(client, leases));
     }
 
     /**
-     * Asks the client that has had a permit for the longest time to release it, see
-     * {@link LockHandle#revocationRequested()}.
+     * Asks the client that has held a permit longest to release it. See {@link LockHandle#revocationRequested()}.
      *
      * @return the holder that received the request, or empty if there is none
      */
-    public Optional<LockParticipant> requestRevocation() throws InterruptedException {
-        return RecipeUtils.await(client, this::requestRevocationAsync);
+    public Optional<LockParticipant> requestRevocation() {
+        return context.awaitWrite("requestRevocation", path, this::requestRevocationAsync);
     }
 
-    /** Asks a holder to release its permit, as {@link #requestRevocation()}. */
+    /** Asynchronous version of {@link #requestRevocation()}. */
     @CheckReturnValue
     public CompletableFuture<Optional<LockParticipant>> requestRevocationAsync() {
-        return callbacks.unwrappedResult(LockParticipants.revokeFirst(client, leases));
+        return context.call(view -> LockParticipants.revokeFirst(view, leases));
     }
 
     /**
-     * Stops following a shared limit; a semaphore with a constant limit ignores the call. Waiting and later
-     * acquisitions fail with {@link IllegalStateException}. Permits that are held stay.
+     * Stops watching a shared limit. Waiting and subsequent acquisitions fail with {@link IllegalStateException};
+     * permits already held are not released. Has no effect on a semaphore with a fixed limit.
      */
     @Override
     public void close() {
         if (limitNode != null) {
-            limitNode.close();
-            activeAcquisitions.acquisitions().forEach(acquisition -> acquisition.fail(closed()));
+            closed = true;
+            context.execute(() -> {
+                List.copyOf(acquisitions).forEach(acquisition -> acquisition.fail(closed()));
+                limitNode.close();
+            });
         }
     }
 
@@ -332,31 +358,17 @@ public final class DistributedSemaphore implements AutoCloseable {
         return new IllegalStateException(this + " is closed");
     }
 
-    /** Registers an acquisition, which {@link #close} ends. */
-    void begin(PermitAcquisition acquisition) {
-        if (limitNode != null) {
-            activeAcquisitions.begin(acquisition);
-            if (limitNode.isClosed()) {
-                acquisition.fail(closed());
-            }
-        }
-    }
-
     BatonClient client() {
         return client;
     }
 
-    /** Returns the queue for an acquisition. Another thread can have begun it, so the owner has its trace. */
+    /** Returns the mutex on which an acquisition queues. Its znode identifies the caller. */
     FencedLock queueFor(LockOwner owner) {
-        return queue.with(LockOptions.DEFAULT.withOwner(owner));
+        return queue.with(LockOptions.DEFAULT.forCaller(owner, null));
     }
 
     SessionMonitor monitor() {
         return monitor;
-    }
-
-    ActiveAcquisitions activeAcquisitions() {
-        return activeAcquisitions;
     }
 
     LockOptions options() {
@@ -371,6 +383,11 @@ public final class DistributedSemaphore implements AutoCloseable {
 
     String limitPath() {
         return limitNode == null ? path : limitNode.path();
+    }
+
+    /** Describes the holders that blocked an acquisition until it timed out. */
+    CompletableFuture<String> describeHolders() {
+        return TimeoutReport.ofSemaphore(client, leases, queue.path());
     }
 
     ContentionSpec contest(boolean waits, Duration timeout, LockOwner owner) {

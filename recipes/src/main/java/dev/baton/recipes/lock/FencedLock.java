@@ -2,19 +2,20 @@ package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.error.BatonException;
+import dev.baton.client.error.RequestInterruptedException;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.LockLostException;
-import dev.baton.recipes.internal.node.RecipeUtils;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A lock that a client acquires and holds through a {@link LockHandle}. It is a {@link Mutex}, one of the two locks of
- * a {@link DistributedReadWriteLock}, a {@link CohortLock}, or a {@link MultiLock}.
+ * A distributed lock that is held through a {@link LockHandle}: a {@link Mutex}, either side of a
+ * {@link DistributedReadWriteLock}, a {@link CohortLock} or a {@link MultiLock}.
  *
  * <p><b>Keep the handle.</b> The lock belongs to the handle, not to the thread or to this object. Code that drops the
- * handle cannot release the lock, and cannot find out that the lock is lost:
+ * handle can neither release the lock nor find out that it was lost:
  *
  * <pre>{@code
  * mutex.acquire(timeout);                            // wrong: no code can release this lock
@@ -25,40 +26,45 @@ import java.util.concurrent.CompletableFuture;
  * }
  * }</pre>
  *
- * <p>{@link #withLock} keeps the handle for you. An interrupted blocking call leaves no lock behind. Locks are
- * thread-safe. They are not reentrant, see {@link #asJavaLock()}.
+ * <p>{@link #withLock} manages the handle for you. A blocking call that is interrupted never leaves the lock held.
+ * Locks are thread-safe but not reentrant; for reentrancy, see {@link #asJavaLock()}.
+ *
+ * <p>A timeout limits the wait for other participants and for a connection. A connected client waits up to two seconds
+ * for the server's replies even if the timeout is shorter, so a free lock is acquired even with a very short timeout.
+ * To wait indefinitely, pass {@code ChronoUnit.FOREVER.getDuration()}.
  */
 public interface FencedLock {
     /** Returns the path of the lock. */
     String path();
 
     /**
-     * Acquires the lock and waits for it if another participant holds it.
+     * Acquires the lock, waiting if another participant holds it.
      *
-     * @param timeout how long to wait at most, including the time without a connection; zero for the same
-     *     as {@link #tryAcquire()}
-     * @return completes with the handle. Fails with {@link LockTimeoutException} if the time is up, or as the class
-     *     describes. Cancel it to stop waiting. If you complete it yourself, for example with {@code orTimeout}, the
-     *     client releases the lock
+     * @param timeout the maximum time to wait, including time spent disconnected; positive
+     * @return a future that completes with the handle. It fails with {@link LockTimeoutException} if the timeout
+     *     expires, or as described by the implementing class. Cancel it to stop waiting. If you complete it yourself,
+     *     for example with {@code orTimeout}, the client releases the lock
      */
     @CheckReturnValue
     CompletableFuture<LockHandle> acquireAsync(Duration timeout);
 
     /**
-     * Acquires the lock if no other participant holds it or waits for it.
+     * Acquires the lock if no other participant holds it or is waiting for it.
      *
-     * @return completes with the handle, or with an empty result if another participant was there first. Fails with
-     *     {@link LockTimeoutException} if no server answers within the timeout of the client, or as the class describes
+     * @return a future that completes with the handle, or with an empty result if another participant was first. It
+     *     fails with {@link LockTimeoutException} if no server replies within the client's timeout, or as described by
+     *     the implementing class
      */
     @CheckReturnValue
     CompletableFuture<Optional<LockHandle>> tryAcquireAsync();
 
     /**
-     * Acquires the lock if that succeeds in time.
+     * Acquires the lock if it becomes available before the timeout.
      *
-     * @param timeout how long to wait at most, including the time without a connection; zero for the same
-     *     as {@link #tryAcquire()}
-     * @return completes with the handle, or with an empty result if the time is up; otherwise as {@link #acquireAsync}
+     * @param timeout the maximum time to wait, including time spent disconnected; zero behaves like
+     *     {@link #tryAcquire()}
+     * @return a future that completes with the handle, or with an empty result if the timeout expires; otherwise as for
+     *     {@link #acquireAsync}
      */
     @CheckReturnValue
     default CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Duration timeout) {
@@ -66,77 +72,78 @@ public interface FencedLock {
     }
 
     /**
-     * Acquires the lock and waits for it if another participant holds it. Keep the returned handle: only the handle
-     * releases the lock.
+     * Acquires the lock, waiting if another participant holds it. Keep the returned handle, because it is the only way
+     * to release the lock.
      *
-     * @param timeout how long to wait at most, including the time without a connection; positive
-     * @throws LockTimeoutException if the time is up
-     * @throws IllegalStateException on the client's callback thread, which must not wait for the client
-     * @throws BatonException as the class describes
+     * @param timeout the maximum time to wait, including time spent disconnected; positive
+     * @throws LockTimeoutException if the timeout expires
+     * @throws IllegalStateException if called on the client's callback thread, which must not block on the client
+     * @throws BatonException as described by the implementing class
      * @throws InterruptedException if the thread is interrupted
      */
     @CheckReturnValue
     default LockHandle acquire(Duration timeout) throws InterruptedException {
         QueueLock.checkBlockingCall(this);
-        return RecipeUtils.await(acquireAsync(timeout), LockHandle::release);
+        return QueueLock.contextOf(this).await(() -> acquireAsync(timeout));
     }
 
     /**
-     * Acquires the lock if no other participant holds it or waits for it.
+     * Acquires the lock if no other participant holds it or is waiting for it.
      *
-     * @return the handle, or empty if another participant was there first
-     * @throws LockTimeoutException if no server answers within the timeout of the client
-     * @throws IllegalStateException on the client's callback thread, which must not wait for the client
-     * @throws BatonException as the class describes
-     * @throws InterruptedException if the thread is interrupted
+     * @return the handle, or empty if another participant was first
+     * @throws LockTimeoutException if no server replies within the client's timeout
+     * @throws IllegalStateException if called on the client's callback thread, which must not block on the client
+     * @throws BatonException as described by the implementing class
+     * @throws RequestInterruptedException if the thread is interrupted; the interrupt status stays set, and the lock is
+     *     not left held
      */
     @CheckReturnValue
-    default Optional<LockHandle> tryAcquire() throws InterruptedException {
+    default Optional<LockHandle> tryAcquire() {
         QueueLock.checkBlockingCall(this);
-        return RecipeUtils.await(tryAcquireAsync(), handle -> handle.ifPresent(LockHandle::release));
+        return QueueLock.contextOf(this).awaitRead("lock", path(), this::tryAcquireAsync);
     }
 
     /**
-     * Acquires the lock if that succeeds in time.
+     * Acquires the lock if it becomes available before the timeout.
      *
-     * @param timeout how long to wait at most, including the time without a connection; zero for the same
-     *     as {@link #tryAcquire()}
-     * @return the handle, or empty if the time is up
-     * @throws IllegalStateException on the client's callback thread, which must not wait for the client
-     * @throws BatonException as the class describes
+     * @param timeout the maximum time to wait, including time spent disconnected; zero behaves like
+     *     {@link #tryAcquire()}
+     * @return the handle, or empty if the timeout expires
+     * @throws IllegalStateException if called on the client's callback thread, which must not block on the client
+     * @throws BatonException as described by the implementing class
      * @throws InterruptedException if the thread is interrupted
      */
     @CheckReturnValue
     default Optional<LockHandle> tryAcquire(Duration timeout) throws InterruptedException {
-        if (timeout.isZero()) {
-            return tryAcquire();
-        }
         QueueLock.checkBlockingCall(this);
-        return RecipeUtils.await(
-                LockFailures.emptyAfterTimeout(CallbackFuture.awaited(acquireAsync(timeout))),
-                handle -> handle.ifPresent(LockHandle::release));
+        // The default tryAcquireAsync(timeout) completes on the callback thread, which a listener may block.
+        return QueueLock.contextOf(this)
+                .await(() -> timeout.isZero() || this instanceof QueueLock
+                        ? tryAcquireAsync(timeout)
+                        : LockFailures.emptyAfterTimeout(CallbackFuture.awaited(acquireAsync(timeout))));
     }
 
     /**
-     * Acquires the lock, runs a task on this thread, and releases the lock. The client cancels the task before the
-     * ensemble can admit another participant because this session ended, see {@link LockHandle#run}.
+     * Acquires the lock, runs a task on the calling thread, and releases the lock. The client cancels the task before
+     * the ensemble can expire the session and admit another participant; see {@link LockHandle#run}.
      *
-     * @param timeout how long to wait for the lock at most; positive
-     * @return what the task returned
-     * @throws LockTimeoutException if the lock was not acquired in time
+     * @param timeout the maximum time to wait for the lock; positive
+     * @return the task's result
+     * @throws LockTimeoutException if the lock was not acquired before the timeout
      * @throws LockLostException if the client cancelled the task, or could not start it in time
      * @throws InterruptedException if another thread interrupts this one
      */
     default <T> T withLock(Duration timeout, LockedTask<T> task) throws InterruptedException {
+        Objects.requireNonNull(task, "task");
         try (LockHandle handle = acquire(timeout)) {
             return handle.run(task);
         }
     }
 
     /**
-     * Returns this lock as a reentrant {@link java.util.concurrent.locks.Lock} of the JDK, which belongs to a thread.
-     * Its {@code lock()} waits without a limit. Its {@code unlock()} throws {@link LockLostException} if the lock was
-     * lost before.
+     * Returns a view of this lock as a reentrant {@link java.util.concurrent.locks.Lock} that is owned by a thread. Its
+     * {@code lock()} waits indefinitely, and its {@code unlock()} throws {@link LockLostException} if the lock was lost
+     * while held.
      */
     default JavaLock asJavaLock() {
         return new JavaLock(this);

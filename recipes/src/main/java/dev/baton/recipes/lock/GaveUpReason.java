@@ -1,16 +1,16 @@
 package dev.baton.recipes.lock;
 
-/** The reason why an acquisition ended without the lock. */
+/** The reason why a lock was not acquired. */
 public enum GaveUpReason {
-    /** Another participant held the lock or waited for it, and the call did not wait. */
+    /** Another participant held the lock or was waiting for it, and the call does not wait. */
     BUSY,
-    /** The time was up. */
+    /** The timeout expired. */
     TIMEOUT,
     /** The caller cancelled the future, or another thread interrupted the caller. */
     CANCELLED,
     /**
-     * Another failure: the server rejected a request, the client was closed, or the lock was lost during its
-     * acquisition.
+     * Any other failure: the server rejected a request, the client was closed, or the lock was lost while it was being
+     * acquired.
      */
     FAILED
 }

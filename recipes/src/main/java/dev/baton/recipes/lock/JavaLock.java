@@ -3,7 +3,7 @@ package dev.baton.recipes.lock;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.node.Failures;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,19 +13,20 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
 /**
- * A distributed lock for code that uses the JDK's interface, see {@link FencedLock#asJavaLock()}. A thread owns the
- * lock, and the lock is reentrant. Thread-safe.
+ * Adapts a distributed lock to the JDK's lock interface; see {@link FencedLock#asJavaLock()}. The lock is reentrant and
+ * owned by a thread. Thread-safe.
  *
  * <ul>
- *   <li><b>Several objects for one lock</b> of a client are equivalent. A thread that has locked one of them also holds
- *       the others, and can unlock any of them. Only a {@link CohortLock} is always separate.
- *   <li><b>The lock is lost while a thread holds it:</b> this thread acquires the lock anew with its next call. The new
- *       fencing token is larger. If {@code tryLock} then returns false, the thread holds the lock no longer. Otherwise its
- *       last {@link #unlock()} reports the loss.
+ *   <li><b>Instances for the same lock and client are interchangeable.</b> A thread that has locked one of them also
+ *       holds the others, and can unlock any of them. The exception is {@link CohortLock}, whose instances are always
+ *       separate.
+ *   <li><b>If the lock is lost while a thread holds it</b>, that thread's next locking call acquires it again, with a
+ *       larger fencing token. If that call is {@code tryLock} and returns false, the thread no longer holds the lock.
+ *       Otherwise its final {@link #unlock()} reports the loss.
  * </ul>
  */
 public final class JavaLock implements Lock {
-    /** The timeout of one acquisition; {@code lock()} repeats it without an end. */
+    /** The timeout of one attempt; {@code lock()} retries indefinitely. */
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofDays(1);
 
     /** The locks that the current thread holds, by the identity of the lock. */
@@ -34,7 +35,7 @@ public final class JavaLock implements Lock {
     private final FencedLock lock;
     private final Object identity;
 
-    /** A lock that a thread has acquired and not yet released as often. */
+    /** A lock that a thread has locked more often than it has unlocked it. */
     private static final class Hold {
         LockHandle handle;
         int count = 1;
@@ -67,7 +68,7 @@ public final class JavaLock implements Lock {
                 : lock;
     }
 
-    /** Acquires the lock and waits for it without a limit. An interrupt does not end the wait. */
+    /** Acquires the lock, waiting indefinitely. The wait is not interruptible. */
     @Override
     public void lock() {
         acquireUninterruptibly(this::waitForLock);
@@ -78,10 +79,10 @@ public final class JavaLock implements Lock {
         acquire(this::waitForLock);
     }
 
-    /** Acquires the lock if it is free. Waits for the replies of the server, also if the thread is interrupted. */
+    /** Acquires the lock if it is free. Waits for the server's replies even if the thread is interrupted. */
     @Override
     public boolean tryLock() {
-        return acquireUninterruptibly(lock::tryAcquire);
+        return acquireUninterruptibly(() -> lock.tryAcquire(Duration.ZERO));
     }
 
     @Override
@@ -139,11 +140,11 @@ public final class JavaLock implements Lock {
     }
 
     /**
-     * Releases the lock once.
+     * Decrements the hold count, and releases the lock when it reaches zero.
      *
      * @throws IllegalMonitorStateException if this thread does not hold the lock
-     * @throws LockLostException if this is the last release, and the lock was lost at any time since this thread first
-     *     acquired it. The lock counts as released
+     * @throws LockLostException if this is the final release and the lock was lost at any time since this thread first
+     *     acquired it. The lock still counts as released
      */
     @Override
     public void unlock() {
@@ -156,14 +157,14 @@ public final class JavaLock implements Lock {
         boolean lost = hold.isOrWasLost();
         hold.handle.release();
         if (lost) {
-            throw RecipeUtils.withStackTrace(
-                    new LockLostException(new ErrorContext("unlock", lock.path(), 0), "lost before its release"));
+            throw Failures.withStackTrace(new LockLostException(
+                    new ErrorContext("unlock", lock.path(), 0), "the lock was lost before it was released"));
         }
     }
 
     /**
-     * Returns the handle of the lock that this thread holds, for its fencing token and state. Do not release it:
-     * {@link #unlock()} does.
+     * Returns the handle of the lock held by this thread, for access to its fencing token and state. Do not release the
+     * handle; call {@link #unlock()} instead.
      *
      * @throws IllegalMonitorStateException if this thread does not hold the lock
      */
@@ -180,10 +181,10 @@ public final class JavaLock implements Lock {
         return hold().isOrWasLost();
     }
 
-    /** Throws an exception: a distributed lock has no conditions. */
+    /** Always throws an exception, because distributed locks do not support conditions. */
     @Override
     public Condition newCondition() {
-        throw new UnsupportedOperationException("a distributed lock has no conditions");
+        throw new UnsupportedOperationException("a distributed lock does not support conditions");
     }
 
     private Hold hold() {
@@ -191,7 +192,7 @@ public final class JavaLock implements Lock {
         if (hold == null) {
             forget();
             throw new IllegalMonitorStateException("this thread does not hold " + lock.path()
-                    + ": it has not acquired it, or it has lost it and tryLock returned false");
+                    + ": either it never acquired the lock, or it lost the lock and tryLock returned false");
         }
         return hold;
     }

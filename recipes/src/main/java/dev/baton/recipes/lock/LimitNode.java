@@ -8,13 +8,12 @@ import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The limit of a semaphore in a znode, which one watch follows. The client orders values by the zxids of their
- * transactions, so a late reply does not restore an old value. The semaphore grants no permits before the first reply.
- * Thread-safe.
+ * A semaphore's limit, stored in a znode and kept up to date by a watch. The semaphore grants no permits until the
+ * first reply arrives. Confined to the event loop, except for {@link #value}.
  */
 final class LimitNode {
     private static final Logger LOG = SafeLogger.of(LimitNode.class);
@@ -23,18 +22,14 @@ final class LimitNode {
     private final String path;
     private final int initially;
     private final CompletableFuture<Void> known = new CompletableFuture<>();
-    private final AtomicBoolean started = new AtomicBoolean();
-
+    private final Runnable changed;
     private volatile int value;
-    private volatile boolean seen;
-    private volatile boolean closed;
-    private volatile ListenerRegistration watch = () -> {};
-    private volatile Runnable changed = () -> {};
+    private boolean seen;
+    private boolean closed;
+    private @Nullable ListenerRegistration watch;
 
-    /** The zxid of the last value; only the listener of the watch uses it. */
-    private long zxid;
-
-    LimitNode(BatonClient client, String path, int initially) {
+    LimitNode(BatonClient client, String path, int initially, Runnable changed) {
+        this.changed = changed;
         this.client = client;
         this.path = path;
         this.initially = initially;
@@ -45,7 +40,7 @@ final class LimitNode {
         return path;
     }
 
-    /** Returns the limit that the client knows; the initial one before the first reply. */
+    /** Returns the last known limit, or the initial limit before the first reply. */
     int value() {
         return value;
     }
@@ -60,34 +55,27 @@ final class LimitNode {
         return known;
     }
 
-    /** Follows the znode until the client or this object is closed. A second call does nothing. */
-    void follow(Runnable onChange) {
-        if (!started.getAndSet(true) && !closed) {
-            changed = onChange;
+    /** Watches the znode until the client or this object is closed. Further calls have no effect. */
+    void follow() {
+        if (watch == null && !closed) {
             watch = NodeWatch.start(client, path, this::take, () -> known.complete(null));
-            if (closed) {
-                watch.close();
-            }
         }
     }
 
-    /** Stops following the znode. */
+    /** Stops watching the znode. */
     void close() {
         closed = true;
-        watch.close();
+        if (watch != null) {
+            watch.close();
+        }
         known.complete(null);
         changed.run();
-    }
-
-    boolean isClosed() {
-        return closed;
     }
 
     private void take(NodeSnapshot node) {
         if (!node.exists()) {
             settle(initially);
-        } else if (node.mzxid() >= zxid) {
-            zxid = node.mzxid();
+        } else {
             byte[] data = node.bytes();
             if (data.length == Integer.BYTES) {
                 settle(Math.max(0, ByteBuffer.wrap(data).getInt()));
@@ -105,10 +93,9 @@ final class LimitNode {
     }
 
     /** Writes the limit, and creates the znode if it is missing. */
-    CompletableFuture<Void> set(int newValue) {
+    CompletableFuture<Void> set(BatonClient view, int newValue) {
         byte[] data = ByteBuffer.allocate(Integer.BYTES).putInt(newValue).array();
-        return client.createAsync(
-                        path, data, CreateOptions.DEFAULT.withParents().withOverwrite())
+        return view.createAsync(path, data, CreateOptions.DEFAULT.withParents().withOverwrite())
                 .thenApply(written -> null);
     }
 

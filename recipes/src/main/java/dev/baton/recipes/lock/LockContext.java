@@ -1,35 +1,37 @@
 package dev.baton.recipes.lock;
 
+import dev.baton.client.RecipeContext;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.internal.contention.LeaseWatchdog;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.node.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The lock from the point of view of a task in {@link FencedLock#withLock} or {@link LockHandle#run}. It also tells the
- * task when to stop. Thread-safe; of no use after the task has returned.
+ * The view of a lock that is passed to a task in {@link FencedLock#withLock} or {@link LockHandle#run}. It also tells
+ * the task when to stop. Thread-safe, but only valid until the task returns.
  */
 public final class LockContext implements FencedLease {
     /**
-     * The lease that is left when the client cancels the task. An eighth of the lease at the start counts if that is
-     * shorter.
+     * How long before the lease expires the client cancels the task, unless an eighth of the initial lease is shorter.
      */
     private static final Duration CANCEL_AHEAD_MAX = Duration.ofMillis(500);
 
     private static final Logger LOG = SafeLogger.of(LockContext.class);
 
     private final LockHandle handle;
+    private final RecipeContext recipe;
     private final Thread worker = Thread.currentThread();
     private final LeaseWatchdog watchdog;
 
@@ -42,16 +44,20 @@ public final class LockContext implements FencedLease {
 
     private LockContext(LockHandle handle) {
         this.handle = handle;
+        this.recipe = DerivedHandle.contextOf(handle);
         this.watchdog = new LeaseWatchdog(
+                recipe,
                 () -> handle.remainingLease().toNanos(),
                 CANCEL_AHEAD_MAX.toNanos(),
-                () -> cancel("the session lease is about to end"));
+                () -> cancel("the session lease is about to expire"));
     }
 
     static <T> T run(String path, LockHandle handle, LockedTask<T> task) throws InterruptedException {
         LockContext context = new LockContext(handle);
-        ListenerRegistration states = DerivedHandle.follow(handle, context::onState);
+        ListenerRegistration states = DerivedHandle.follow(handle, Runnable::run, context::onState);
+        CompletableFuture<@Nullable Void> returned = new CompletableFuture<>();
         try {
+            context.recipe.delayCloseUntil(returned);
             context.watchdog.check();
             if (context.isCancelled()) {
                 context.end();
@@ -60,6 +66,7 @@ public final class LockContext implements FencedLease {
             return context.run(path, task);
         } finally {
             states.close();
+            returned.complete(null);
         }
     }
 
@@ -81,9 +88,18 @@ public final class LockContext implements FencedLease {
         return handle.fencingToken();
     }
 
+    @Override
+    public List<ExclusiveHold> exclusiveHolds() {
+        return handle.exclusiveHolds();
+    }
+
+    /** Returns the fencing token for one part of a {@link MultiLock}. See {@link LockHandle#fencingToken(String)}. */
+    public long fencingToken(String lockPath) {
+        return handle.fencingToken(lockPath);
+    }
+
     /**
-     * Returns whether this client can prove that it holds the lock now. The result is false after the task was
-     * cancelled.
+     * Returns whether this client can currently prove that it holds the lock. Always false once the task is cancelled.
      */
     @Override
     public boolean isHeld() {
@@ -95,7 +111,7 @@ public final class LockContext implements FencedLease {
         handle.requireHeld();
     }
 
-    /** Returns the time that is left until the client cancels the task, unless it extends the lease before. */
+    /** Returns the time left until the client cancels the task, unless the lease is renewed first. */
     @Override
     public Duration remainingLease() {
         return Duration.ofNanos(Math.max(0, handle.remainingLease().toNanos() - watchdog.marginNanos()));
@@ -106,15 +122,15 @@ public final class LockContext implements FencedLease {
         return handle.fence(transaction);
     }
 
-    /** Returns whether the task must stop now. The result never becomes false again. */
+    /** Returns whether the task has been cancelled and must stop. Cancellation is permanent. */
     public boolean isCancelled() {
         return cancelled != null;
     }
 
     /**
-     * Adds an action, for example one that closes a socket. The client runs it once, when it cancels the task and
-     * before it interrupts the thread. If the task is cancelled already, the action runs at once. While it blocks, the
-     * client does not interrupt the thread.
+     * Adds a cancellation action, for example one that closes a socket. The client runs it once when it cancels the
+     * task, before interrupting the thread, so an action that blocks delays the interrupt. If the task is already
+     * cancelled, the action runs immediately.
      */
     public void onCancel(Runnable action) {
         synchronized (this) {
@@ -147,8 +163,8 @@ public final class LockContext implements FencedLease {
             interrupt();
             return;
         }
-        // on another thread, since this one can be the event loop
-        RecipeTimer.background(() -> {
+        // Switch to a worker, because this thread may be the event loop.
+        recipe.newWorker().execute(() -> {
             actions.forEach(this::runGuarded);
             interrupt();
         });
@@ -161,16 +177,16 @@ public final class LockContext implements FencedLease {
         }
     }
 
-    /** Runs one action, and logs its exception: the other actions and the interrupt must follow. */
+    /** Runs one action, logging any exception so that the remaining actions and the interrupt still happen. */
     private void runGuarded(Runnable action) {
         try {
             action.run();
         } catch (Throwable t) {
-            LOG.warn("action on cancellation failed lock={}", handle, t);
+            LOG.warn("a cancellation action threw an exception lock={}", handle, t);
         }
     }
 
-    /** Ends the task: the client sends no further interrupt, and clears one that has arrived. */
+    /** Marks the task as finished: prevents further interrupts, and clears one that has already been delivered. */
     private void end() {
         watchdog.stop();
         synchronized (this) {
@@ -184,7 +200,7 @@ public final class LockContext implements FencedLease {
     private void throwIfCancelled(String path, @Nullable Throwable failure) {
         String why = cancelled;
         if (why != null) {
-            throw RecipeUtils.withStackTrace(new LockLostException(
+            throw Failures.withStackTrace(new LockLostException(
                     new ErrorContext("lock", path, 0), "the task was cancelled: " + why, failure));
         }
     }

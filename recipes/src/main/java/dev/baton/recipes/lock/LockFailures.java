@@ -5,12 +5,13 @@ import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.Futures;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.HeldNode;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
 import dev.baton.wire.path.ZnodePath;
 import java.util.Optional;
@@ -18,23 +19,18 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the exceptions of an acquisition that fails and of a lock that is not held. */
+/** Creates the exceptions for failed acquisitions and for locks that are no longer held. */
 final class LockFailures {
     private LockFailures() {}
 
-    /** Returns the error of a participation that has ended without an admission. */
+    /** Returns the exception for a participant that gave up or failed before it was admitted. */
     static Throwable notAdmitted(
             BatonClient client, ContentionSpec spec, NotAdmittedReason reason, @Nullable Throwable cause) {
-        ErrorContext context = RecipeUtils.context("lock", spec.parent(), client);
+        ErrorContext context = Failures.context("lock", spec.parent(), client);
         return switch (reason) {
-            case TIMEOUT -> new LockTimeoutException(context, spec.timeout(), RecipeUtils.describeState(client));
             case CANCELLED -> new CancellationException("the acquisition of " + spec.parent() + " was cancelled");
             case REPLACED_NODE_GONE -> new LockLostException(context, "the write lock was lost");
-            case NOT_OURS -> new LockLostException(context, "this session does not hold it");
-            case BUSY ->
-                spec.existing() != null
-                        ? new LockLostException(context, "this session only waited for it, and waits no longer")
-                        : new IllegalStateException("an acquisition that waits cannot end with BUSY");
+            case BUSY, TIMEOUT -> new IllegalStateException("unexpected outcome of an acquisition: " + reason);
             case CLOSED, REFUSED -> cause != null ? cause : new ClientClosedException(context, Applied.NO);
         };
     }
@@ -42,15 +38,15 @@ final class LockFailures {
     /** Returns the error of a participant that has lost its znode before the caller received the handle. */
     static Throwable lostDuringAcquisition(BatonClient client, ContentionSpec spec, LostReason reason) {
         return new LockLostException(
-                RecipeUtils.context("lock", spec.parent(), client), "lost during its acquisition: " + reason);
+                Failures.context("lock", spec.parent(), client), "lost while it was being acquired: " + reason);
     }
 
-    /** Returns the error for a znode that the client cannot prove to hold, with the stack of the caller. */
+    /** Returns the exception, with the caller's stack trace, for a znode that the client cannot prove it holds. */
     static RuntimeException notHeld(HeldNode held) {
         LockState now = held.state();
-        return RecipeUtils.withStackTrace(new LockLostException(
-                RecipeUtils.context("lock", ZnodePath.parent(held.path()), held.client()),
-                now == LockState.HELD ? "the session lease has ended" : now.toString()));
+        return Failures.withStackTrace(new LockLostException(
+                Failures.context("lock", ZnodePath.parent(held.path()), held.client()),
+                now == LockState.HELD ? "the session lease has expired" : now.toString()));
     }
 
     /** Returns the result of an acquisition, which is empty after a {@link LockTimeoutException}. */
@@ -60,6 +56,6 @@ final class LockFailures {
                 .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof LockTimeoutException
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : CompletableFuture.failedFuture(error));
-        return RecipeUtils.cancelling(acquisition, outcome, taken -> taken.ifPresent(LockHandle::release));
+        return Futures.cancelling(acquisition, outcome, taken -> taken.ifPresent(LockHandle::release));
     }
 }

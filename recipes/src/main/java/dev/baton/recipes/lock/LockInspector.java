@@ -3,13 +3,11 @@ package dev.baton.recipes.lock;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoNodeException;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.LostReason;
-import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.node.SerialExecutor;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
 import dev.baton.wire.path.ZnodePath;
@@ -18,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,25 +24,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Shows the holders and the waiting participants of all locks below some paths. It is for operators and tools: it is no
- * participant, and changes locks only with {@link #forceUnlock}. Thread-safe, and has nothing to close.
+ * Lists the holders and waiters of all locks under the given paths. It is intended for operators and tools: it does not
+ * take part in the locks, and only {@link #forceUnlock} modifies them. It is thread-safe and does not need to be
+ * closed.
  *
- * <p>It sees mutexes and read-write locks of Baton's, Curator's and kazoo's clients. Of a semaphore it sees the queue,
- * not the permits. The results are as the connected server knows them, which can be a little behind the leader.
+ * <p>It recognizes the mutexes and read-write locks of Baton, Curator and kazoo clients. For a semaphore, it shows the
+ * queue but not the permits. Results come from the connected server, which can lag slightly behind the leader.
  */
 public final class LockInspector {
     private static final int BATCH_MAX = 256;
 
+    private final RecipeContext context;
     private final BatonClient client;
-    private final Callbacks callbacks;
     private final List<String> roots;
 
     /**
      * A lock and its participants.
      *
      * @param path the path of the lock
-     * @param holders the holder, or several readers in their order
-     * @param waiters the waiting participants in their order. A reader of Curator is here, too, while its own process
+     * @param holders the holder, or several readers in order
+     * @param waiters the waiting participants in order. A Curator reader is also listed here while its own process
      *     holds the write lock
      */
     public record LockStatus(String path, List<LockParticipant> holders, List<LockParticipant> waiters) {
@@ -54,74 +54,68 @@ public final class LockInspector {
     }
 
     private LockInspector(BatonClient client, List<String> roots) {
-        this.client = ClientHooks.onEventLoop(client);
-        this.callbacks = Callbacks.of(client);
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
         this.roots = roots;
     }
 
     /**
-     * Returns an inspector for the locks at and below some paths. Sends no request.
+     * Returns an inspector for the locks at and under the given paths. Sends no request.
      *
-     * @param paths paths of locks or of their ancestors. The inspector lists all znodes below, so the root of a large
-     *     tree takes long
+     * @param paths the paths of locks or of their ancestors. The inspector lists all descendants, so inspecting the
+     *     root of a large tree is slow
      */
     public static LockInspector on(BatonClient client, String... paths) {
-        for (String path : paths) {
-            String defect = ZnodePath.defectOf(path);
-            if (defect != null) {
-                throw new IllegalArgumentException("invalid path '" + path + "': " + defect);
-            }
-        }
+        Arguments.notBlank("path", List.of(paths)).forEach(Arguments::anyPath);
         return new LockInspector(client, List.of(paths));
     }
 
     /**
-     * Returns all locks with a holder, in the order of their paths. The result is no snapshot: the client reads the
-     * participants one after the other.
+     * Returns all locks that have a holder, sorted by path. The result is not an atomic snapshot, because the
+     * participants are read one by one.
      *
-     * @return fails as a single request, for example if the client has no right to read one of the znodes. Paths that
-     *     do not exist have no locks
+     * @return a future that fails if any request fails, for example if the client lacks permission to read one of the
+     *     znodes. Paths that do not exist are treated as having no locks
      */
     @CheckReturnValue
     public CompletableFuture<List<LockStatus>> locksAsync() {
-        return callbacks.result(new LockScan(client, roots).begin());
+        return context.call(() -> new LockScan(client, roots).begin());
     }
 
-    /** Returns all locks with a holder, as {@link #locksAsync()}. */
-    public List<LockStatus> locks() throws InterruptedException {
-        return RecipeUtils.await(client, () -> locksAsync());
+    /** Blocking version of {@link #locksAsync()}. */
+    public List<LockStatus> locks() {
+        return context.awaitRead("locks", null, () -> locksAsync());
     }
 
     /**
-     * Takes the lock from a holder that does not react to a request for revocation. The client deletes the holder's
-     * znode, and the ensemble admits the next participant at once. Use it as the last resort.
+     * Forcibly takes the lock from a holder that ignores a revocation request. The client deletes the holder's znode,
+     * and the ensemble immediately admits the next participant. Use this as a last resort.
      *
-     * <p><b>The holder can still be at work.</b> It loses the lock with {@link LostReason#NODE_DELETED} when the
-     * server's event reaches it. A process that hangs notices nothing, and continues beside the next holder later. Only
-     * resources that check the fencing token are safe from it, see {@link dev.baton.recipes.FencedLease}.
+     * <p><b>The holder may still be working.</b> It loses the lock with {@link LostReason#NODE_DELETED} when the watch
+     * event reaches it. A hung process notices nothing, and may later resume alongside the next holder. Only resources
+     * that check the fencing token are safe from it; see {@link dev.baton.recipes.FencedLease}.
      *
-     * @param holder a participant from this inspector, or from {@code participants()} of a lock or semaphore. The call
-     *     has no effect on later holders, even if the same process holds the lock again. A waiting participant loses
-     *     its place
-     * @return whether the participant was still there
+     * @param holder a participant returned by this inspector, or by {@code participants()} of a lock or semaphore. The
+     *     call does not affect later holders, even if the same process has acquired the lock again. A waiting
+     *     participant loses its place in the queue
+     * @return whether the participant still existed
      */
-    public boolean forceUnlock(LockParticipant holder) throws InterruptedException {
-        return RecipeUtils.await(client, () -> forceUnlockAsync(holder));
+    public boolean forceUnlock(LockParticipant holder) {
+        return context.awaitWrite("forceUnlock", null, () -> forceUnlockAsync(holder));
     }
 
-    /** Takes the lock from a holder, as {@link #forceUnlock}. */
+    /** Asynchronous version of {@link #forceUnlock}. */
     @CheckReturnValue
     public CompletableFuture<Boolean> forceUnlockAsync(LockParticipant holder) {
-        return callbacks.unwrappedResult(LockParticipants.remove(client, holder));
+        Objects.requireNonNull(holder, "holder");
+        return context.call(view -> LockParticipants.remove(view, holder));
     }
 
-    /** Reads the locks below some paths, with a limited number of requests at a time. */
+    /** Reads the locks under some paths, with a bounded number of requests in flight. */
     private static final class LockScan {
         private final BatonClient client;
         private final CompletableFuture<List<LockStatus>> result = new CompletableFuture<>();
-        private final SerialExecutor serial = new SerialExecutor();
 
-        // only tasks of serial use these
         private final Queue<String> unlisted;
         private final Queue<String> unread = new ArrayDeque<>();
         private final SortedMap<String, Map<String, LockParticipant>> found = new TreeMap<>();
@@ -133,7 +127,7 @@ public final class LockInspector {
         }
 
         CompletableFuture<List<LockStatus>> begin() {
-            serial.execute(this::nextBatch);
+            nextBatch();
             return result;
         }
 
@@ -153,7 +147,7 @@ public final class LockInspector {
 
         private <T> void request(CompletableFuture<T> answer, Consumer<T> use) {
             pendingCount++;
-            answer.whenComplete((value, error) -> serial.execute(() -> {
+            answer.whenComplete((value, error) -> RecipeContext.of(client).execute(() -> {
                 pendingCount--;
                 if (error == null) {
                     use.accept(value);
@@ -174,7 +168,7 @@ public final class LockInspector {
 
         private void read(String path, NodeData node) {
             if (node.stat().ephemeralOwner() == 0) {
-                // no participant, but a lock or a parent with the name of one
+                // This is not a participant, but a lock or a parent whose name looks like one.
                 unlisted.add(path);
                 return;
             }

@@ -4,28 +4,28 @@ import dev.baton.recipes.LostReason;
 import java.time.Duration;
 
 /**
- * Receives the results of acquisitions, for metrics and alarms. It has no current state: it receives events from the
- * moment when {@link LockOptions#withListener} adds it. One listener can serve any number of locks.
+ * Receives the outcome of lock acquisitions, for metrics and alerts. Register it with {@link LockOptions#withListener};
+ * it receives only events from then on, not the current state. One listener can serve any number of locks.
  *
- * <p>Each acquisition leads to {@link #onAcquired} or {@link #onGaveUp}, and the first of these later to
- * {@link #onReleased} or {@link #onLost}, in this order. The calls come one at a time, on the client's callback thread.
- * The client logs exceptions of the listener.
+ * <p>Each acquisition results in either {@link #onAcquired} or {@link #onGaveUp}, and an acquired lock later results in
+ * either {@link #onReleased} or {@link #onLost}. The methods are called in this order, one at a time, on the client's
+ * callback thread. Exceptions thrown by the listener are logged.
  */
 public interface LockListener {
     /**
-     * The client has acquired the lock.
+     * Called when the client has acquired the lock.
      *
      * @param path the path that the recipe was created with
-     * @param waited the time since the call
+     * @param waited how long the acquisition took
      */
     default void onAcquired(String path, Duration waited) {}
 
-    /** The acquisition ended without the lock. */
+    /** Called when an acquisition ends without the lock. */
     default void onGaveUp(String path, Duration waited, GaveUpReason reason) {}
 
-    /** The client has released the lock. */
+    /** Called when the client has released the lock. */
     default void onReleased(String path, Duration held) {}
 
-    /** The client has lost the lock before it released it, see {@link LockHandle#lost()}. */
+    /** Called when the client has lost the lock before releasing it. See {@link LockHandle#lost()}. */
     default void onLost(String path, Duration held, LostReason reason) {}
 }

@@ -1,27 +1,29 @@
 package dev.baton.recipes.lock;
 
+import dev.baton.client.internal.Arguments;
 import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.contention.HealthChecker;
-import dev.baton.recipes.internal.node.RecipeUtils;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Options of a lock. Immutable: each {@code with} method returns a changed copy. Clients with different options still
- * exclude each other; only the {@link Layout} must fit.
+ * Options for a lock. Immutable: each {@code with} method returns a modified copy. Clients with different options still
+ * exclude each other, provided that their {@link Layout} is compatible.
  */
 public final class LockOptions {
     /**
-     * The znodes that Baton shares with clients of another kind. Baton's clients see the participants of all layouts.
-     * Curator's and kazoo's clients do not see each other's, so a lock can be shared with one of the two only.
+     * The znode layout, which determines which other client library can share the lock. Baton clients recognize the
+     * participants of all layouts. Curator and kazoo clients do not recognize each other's, so a lock can be shared
+     * with only one of the two.
      */
     public enum Layout {
-        /** Znodes of Curator's {@code InterProcessMutex}: {@code _c_<uuid>-lock-<number>}. */
+        /** The layout of Curator's {@code InterProcessMutex}: {@code _c_<uuid>-lock-<number>}. */
         CURATOR("lock-", true),
-        /** Znodes that kazoo's {@code Lock} understands: {@code _c_<uuid>-__lock__<number>}. */
+        /** A layout that kazoo's {@code Lock} understands: {@code _c_<uuid>-__lock__<number>}. */
         KAZOO("__lock__", false);
 
         private final String label;
@@ -36,18 +38,20 @@ public final class LockOptions {
             return label;
         }
 
-        /** Returns whether the other clients accept that the lock's own znode disappears with the last participant. */
+        /**
+         * Returns whether the other library tolerates the lock's parent znode disappearing with the last participant.
+         */
         boolean hasContainer() {
             return container;
         }
     }
 
-    /** No limits, no health check, and an owner without names. */
+    /** The default options: no limits, no health check and an unnamed owner. */
     public static final LockOptions DEFAULT = new LockOptions(new Values());
 
     private final Values values;
 
-    /** The values; they change only before the options exist. */
+    /** The option values, which are never modified once they belong to an options object. */
     private static final class Values {
         private LockOwner owner = LockOwner.UNNAMED;
         private Layout layout = Layout.CURATOR;
@@ -56,6 +60,12 @@ public final class LockOptions {
         private @Nullable HealthCheck healthCheck;
         private @Nullable Supplier<@Nullable String> trace;
         private @Nullable LockListener listener;
+
+        /** Whether the owner already names the caller of one acquisition. */
+        private boolean ofCaller;
+
+        /** The thread that will hold the lock, used to detect a thread waiting for itself; null if unknown. */
+        private @Nullable Object thread;
 
         Values copy() {
             Values copy = new Values();
@@ -66,6 +76,8 @@ public final class LockOptions {
             copy.healthCheck = healthCheck;
             copy.trace = trace;
             copy.listener = listener;
+            copy.ofCaller = ofCaller;
+            copy.thread = thread;
             return copy;
         }
     }
@@ -80,43 +92,45 @@ public final class LockOptions {
         return new LockOptions(changed);
     }
 
-    /** Names the owner, which other clients and tools see, see {@link Mutex#participants()}. */
+    /** Sets the owner that is shown to other clients and tools. See {@link Mutex#participants()}. */
     public LockOptions withOwner(LockOwner owner) {
+        Objects.requireNonNull(owner, "owner");
         return with(v -> v.owner = owner);
     }
 
     /**
-     * Gives up the lock with {@link LostReason#HELD_TOO_LONG} when it has been held for this time. By default there is
-     * no limit.
+     * Sets the maximum time to hold the lock, after which the client gives it up with {@link LostReason#HELD_TOO_LONG}.
+     * By default there is no limit.
      */
     public LockOptions withMaxHold(Duration maxHold) {
-        RecipeUtils.positiveOrNull("maxHold", maxHold);
+        Arguments.positive("maxHold", maxHold);
         return with(v -> v.maxHold = maxHold);
     }
 
     /**
-     * Gives up the lock with {@link LostReason#REVOKED} when this time has passed since a request for revocation. By
-     * default the holder decides, see {@link LockHandle#revocationRequested()}.
+     * Sets the grace period after a revocation request, after which the client gives up the lock with
+     * {@link LostReason#REVOKED}. By default the holder decides when to release; see
+     * {@link LockHandle#revocationRequested()}.
      */
     public LockOptions withRevocationGrace(Duration revocationGrace) {
-        RecipeUtils.positiveOrNull("revocationGrace", revocationGrace);
+        Arguments.positive("revocationGrace", revocationGrace);
         return with(v -> v.revocationGrace = revocationGrace);
     }
 
     /**
-     * Holds the lock only while a health check succeeds, because a process with a live session can still be unable to
-     * work. The first check follows the acquisition. When a check fails, the client gives up the lock with
-     * {@link LostReason#UNHEALTHY}. It first cancels tasks under {@link LockHandle#run} and
+     * Holds the lock only while a health check passes, because a process with a live session may still be unable to
+     * work. The first check runs after the lock is acquired. When a check fails, the client gives up the lock with
+     * {@link LostReason#UNHEALTHY}: it first cancels tasks running in {@link LockHandle#run} and
      * {@link FencedLock#withLock}, and then removes the znode.
      *
-     * @param check from {@link HealthCheck#polling}
+     * @param check a check created by {@link HealthCheck#polling}
      */
     public LockOptions withHealthCheck(HealthCheck check) {
         HealthChecker.requirePolling(check);
         return with(v -> v.healthCheck = check);
     }
 
-    /** Adds the id that logs and traces use for the work under the lock, for {@link LockOwner#trace()}. */
+    /** Sets the trace id of the work done under the lock, which is shown by {@link LockOwner#trace()}. */
     public LockOptions withTrace(String trace) {
         return with(v -> {
             v.owner = v.owner.withTrace(trace);
@@ -125,28 +139,31 @@ public final class LockOptions {
     }
 
     /**
-     * Adds an id of the work that can change with each acquisition, for {@link LockOwner#trace()}.
+     * Sets a supplier for the trace id shown by {@link LockOwner#trace()}, so that each acquisition can have its own.
      *
-     * @param trace called by each acquisition on the caller's thread, for example {@code () -> MDC.get("traceId")};
+     * @param trace called on the caller's thread for each acquisition, for example {@code () -> MDC.get("traceId")};
      *     null means no id. If it throws, the acquisition fails. A {@link CohortLock} shows the id of the member that
-     *     waits first when the process acquires the lock
+     *     is first in line when the process acquires the lock
      */
     public LockOptions withTrace(Supplier<@Nullable String> trace) {
+        Objects.requireNonNull(trace, "trace");
         return with(v -> v.trace = trace);
     }
 
     /**
-     * Shares the lock with clients of another kind. Only a mutex has a choice; the default is {@link Layout#CURATOR}.
+     * Sets the znode layout, for sharing the lock with another client library. Only a mutex supports more than one
+     * layout. The default is {@link Layout#CURATOR}.
      */
     public LockOptions withLayout(Layout layout) {
+        Objects.requireNonNull(layout, "layout");
         return with(v -> v.layout = layout);
     }
 
     /**
-     * Reports each acquisition, release and loss to a listener, which can serve many locks. A semaphore does not use
-     * it.
+     * Reports each acquisition, release and loss to a listener, which can serve many locks. Semaphores do not use it.
      */
     public LockOptions withListener(LockListener listener) {
+        Objects.requireNonNull(listener, "listener");
         return with(v -> v.listener = listener);
     }
 
@@ -157,6 +174,9 @@ public final class LockOptions {
 
     /** Returns the owner with the host, the process, the calling thread and the current trace. */
     LockOwner ownerForCurrentThread() {
+        if (values.ofCaller) {
+            return values.owner;
+        }
         LockOwner here = values.owner.forCurrentThread();
         Supplier<@Nullable String> trace = values.trace;
         String now = trace == null ? null : trace.get();
@@ -186,24 +206,34 @@ public final class LockOptions {
     }
 
     @Nullable
+    Object thread() {
+        return values.thread;
+    }
+
+    @Nullable
     LockListener listener() {
         return values.listener;
     }
 
-    /** Returns whether each acquisition reads its own trace. */
-    boolean hasChangingTrace() {
-        return values.trace != null;
+    /** Captures the calling thread and its trace id in the owner, before the acquisition moves to the event loop. */
+    LockOptions forCaller() {
+        return values.ofCaller ? this : forCaller(ownerForCurrentThread(), Thread.currentThread());
     }
 
-    /** Returns these options with the current trace for all later acquisitions. */
-    LockOptions withCurrentTrace() {
-        return values.trace == null ? this : withTrace(ownerForCurrentThread().trace());
+    /** Returns the options for an acquisition on behalf of an owner from {@link #ownerForCurrentThread}. */
+    LockOptions forCaller(LockOwner caller, @Nullable Object thread) {
+        return with(v -> {
+            v.owner = caller;
+            v.ofCaller = true;
+            v.thread = thread;
+        });
     }
 
-    /** Throws an exception if the recipe has no choice of layouts. */
+    /** Rejects any layout other than Curator's, for recipes that support only that one. */
     void requireCuratorLayout(String recipe) {
         if (values.layout != Layout.CURATOR) {
-            throw new IllegalArgumentException(recipe + " has no layout " + values.layout + "; only a mutex has it");
+            throw new IllegalArgumentException(
+                    recipe + " does not support the layout " + values.layout + "; only a mutex does");
         }
     }
 }

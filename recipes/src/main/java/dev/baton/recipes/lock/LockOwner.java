@@ -1,32 +1,32 @@
 package dev.baton.recipes.lock;
 
-import dev.baton.recipes.internal.node.RecipeTimer;
+import dev.baton.client.RecipeContext;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owner of a lock, as operators and other clients see it. Immutable: each {@code with} method returns a changed
+ * The owner of a lock, as shown to operators and other clients. Immutable: each {@code with} method returns a modified
  * copy.
  *
- * <p>The participant's znode contains it as one line of text:
- * {@code baton-owner/1 service=... instance=... host=... pid=... thread=... trace=...}. Blanks and {@code %}
- * in the values are escaped as in a URL. A request for revocation by Baton is appended to the line. A request by
- * Curator replaces the line, and the owner is unknown from then on.
+ * <p>It is stored in the participant's znode as one line of text: {@code baton-owner/1 service=... instance=...
+ * host=... pid=... thread=... trace=...}. Spaces and {@code %} in the values are percent-encoded. A revocation request
+ * from Baton is appended to the line. One from Curator overwrites the line, after which the owner is unknown.
  */
 public final class LockOwner {
     private static final String MARK = "baton-owner/1";
     private static final int CHARS_MAX = 256;
 
-    /** An owner without names. */
+    /** An owner with no service or instance name. */
     public static final LockOwner UNNAMED = new LockOwner("", "", "", 0, "", "");
 
-    /** The name of this machine; null before its first use. */
+    /** The cached host name; null until first use. */
     private static volatile @Nullable String thisHost;
 
     private final Values values;
@@ -38,19 +38,20 @@ public final class LockOwner {
     }
 
     /**
-     * Returns an owner with names. Each acquisition adds the host, the process and the thread.
+     * Returns a named owner. Each acquisition adds the host, the process id and the thread.
      *
      * @param service the name of the application
-     * @param instance the name of this instance, for example of its pod
+     * @param instance the name of this instance, for example its pod name
      */
     public static LockOwner of(String service, String instance) {
+        Objects.requireNonNull(service, "service");
+        Objects.requireNonNull(instance, "instance");
         return new LockOwner(service, instance, "", 0, "", "");
     }
 
-    /**
-     * Adds the id that logs and traces use for the work under the lock. The znode contains its first 256 characters.
-     */
+    /** Sets the trace id of the work done under the lock. Only its first 256 characters are stored in the znode. */
     public LockOwner withTrace(String trace) {
+        Objects.requireNonNull(trace, "trace");
         return new LockOwner(service(), instance(), host(), pid(), thread(), trace);
     }
 
@@ -79,12 +80,14 @@ public final class LockOwner {
         return values.thread;
     }
 
-    /** Returns the id that logs and traces use for the work under the lock; empty if unknown. */
+    /** Returns the trace id of the work done under the lock; empty if unknown. */
     public String trace() {
         return values.trace;
     }
 
-    /** Returns this owner with the host, the process and the calling thread, as an acquisition writes it. */
+    /**
+     * Returns this owner with the host, the process id and the calling thread filled in, as an acquisition stores it.
+     */
     public LockOwner forCurrentThread() {
         return new LockOwner(
                 service(),
@@ -95,22 +98,22 @@ public final class LockOwner {
                 trace());
     }
 
-    /** Returns the name of this machine, or an empty text while the client does not know it. Never blocks. */
+    /** Returns the host name, or an empty string while it is not yet known. Never blocks. */
     static String hostName() {
         String known = thisHost;
         if (known == null) {
-            known = atHand(Path.of("/proc/sys/kernel/hostname"));
+            known = readHostName(Path.of("/proc/sys/kernel/hostname"));
             thisHost = known;
             if (known.isEmpty()) {
-                // the system can send requests for this
-                RecipeTimer.background(() -> thisHost = fromSystem());
+                // this lookup may query the network
+                RecipeContext.withoutClient().newWorker().execute(() -> thisHost = fromSystem());
             }
         }
         return known;
     }
 
-    /** Asks the operating system. Returns an empty text if it does not know the name. */
-    static String atHand(Path kernels) {
+    /** Returns the host name that the operating system provides locally, or an empty string if there is none. */
+    static String readHostName(Path kernels) {
         try {
             return Files.readString(kernels).strip();
         } catch (IOException notThisSystem) {
@@ -134,7 +137,7 @@ public final class LockOwner {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Reads the data of a participant's znode; empty if a client of another kind has written it. */
+    /** Decodes the data of a participant's znode, or returns empty if another client library wrote it. */
     static Optional<LockOwner> decode(byte[] data) {
         String text = new String(data, StandardCharsets.UTF_8);
         if (!text.startsWith(MARK + " ")) {
@@ -157,7 +160,7 @@ public final class LockOwner {
                 case "trace" -> trace = value;
                 case "pid" -> pid = numberOf(value);
                 default -> {
-                    // a field of another version, or a request for revocation
+                    // ignore fields from other versions, and revocation requests
                 }
             }
         }

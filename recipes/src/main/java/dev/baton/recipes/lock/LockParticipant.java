@@ -5,13 +5,14 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A client that holds a lock or waits for it, as the ensemble knows it.
+ * A client that holds or is waiting for a lock, as recorded in the ensemble.
  *
  * @param path the path of the participant's znode
- * @param fencingToken the zxid that created the znode, which is the fencing token if the participant holds the lock
+ * @param fencingToken the zxid that created the znode, which is the fencing token if the participant holds the lock. A
+ *     downgraded lock keeps its writer's smaller token instead
  * @param sessionId the session that owns the znode
  * @param since when the znode was created, by the ensemble's clock
- * @param owner the owner that the znode names; empty for clients of another kind
+ * @param owner the owner stored in the znode; empty for other client libraries
  */
 public record LockParticipant(
         String path, long fencingToken, long sessionId, Instant since, Optional<LockOwner> owner) {

@@ -5,20 +5,20 @@ import dev.baton.client.DeleteOptions;
 import dev.baton.client.error.BadVersionException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.Futures;
 import dev.baton.data.Stat;
 import dev.baton.recipes.internal.contention.ParticipantInspector;
-import dev.baton.recipes.internal.node.RecipeUtils;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads and changes the participants of a lock from outside. */
+/** Lists, revokes and removes a lock's participants without taking part in the lock. */
 final class LockParticipants {
     private LockParticipants() {}
 
-    /** Lists the participants in their order. Participants that leave meanwhile can be missing. */
+    /** Lists the participants in order. Those that leave during the call may be missing. */
     static CompletableFuture<List<LockParticipant>> list(BatonClient client, String parent) {
-        return RecipeUtils.unwrapFailures(ParticipantInspector.listAsync(client, parent, LockParticipant::of));
+        return Futures.unwrapFailures(ParticipantInspector.listAsync(client, parent, LockParticipant::of));
     }
 
     /**
@@ -26,16 +26,19 @@ final class LockParticipants {
      * request, or empty if there is none.
      */
     static CompletableFuture<Optional<LockParticipant>> revokeFirst(BatonClient client, String parent) {
-        return ParticipantInspector.askFirstAsync(
+        return ParticipantInspector.revokeFirstAsync(
                 client, parent, LockParticipant::of, holder -> revoke(client, holder));
     }
 
-    /** Asks a participant to release the lock. The znode keeps the owner, unless the client is of another kind. */
+    /**
+     * Asks a participant to release the lock. The owner in its znode is preserved, unless another client library wrote
+     * it.
+     */
     static CompletableFuture<LockParticipant> revoke(BatonClient client, LockParticipant holder) {
         CompletableFuture<Stat> asked = holder.owner()
                 .map(owner -> ParticipantInspector.requestRevocationAsync(client, holder.path(), owner.encode()))
                 .orElseGet(() -> ParticipantInspector.requestRevocationAsync(client, holder.path()));
-        return RecipeUtils.unwrapFailures(asked.thenApply(stat -> holder));
+        return Futures.unwrapFailures(asked.thenApply(stat -> holder));
     }
 
     /**
@@ -50,8 +53,8 @@ final class LockParticipants {
     }
 
     /**
-     * Deletes the znode with the version that was read together with the token. Baton's and Curator's names are used
-     * once. If another client creates a znode of the same name, the version protects it.
+     * Deletes the znode, expecting the version that was read together with the token. Baton and Curator never reuse a
+     * name; the version guards against another library recreating a znode with the same name.
      */
     private static CompletableFuture<Boolean> delete(BatonClient client, LockParticipant holder, int version) {
         return client.deleteAsync(holder.path(), DeleteOptions.DEFAULT.withVersion(version))
@@ -61,7 +64,8 @@ final class LockParticipants {
                     if (cause instanceof NoNodeException) {
                         return CompletableFuture.completedFuture(false);
                     }
-                    // another client has asked for the lock meanwhile, or it is another participant's znode
+                    // Either a revocation request changed the data in the meantime, or the znode belongs to another
+                    // participant.
                     return cause instanceof BadVersionException
                             ? remove(client, holder)
                             : CompletableFuture.failedFuture(cause);

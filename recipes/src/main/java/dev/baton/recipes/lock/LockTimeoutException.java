@@ -2,12 +2,14 @@ package dev.baton.recipes.lock;
 
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.ErrorContext;
+import dev.baton.client.internal.Durations;
 import java.io.Serial;
 import java.time.Duration;
 
 /**
- * The time was up before the client acquired the lock. The client has given up its place in the queue. The separate
- * type distinguishes this from a timeout of a task under {@link FencedLock#withLock}.
+ * Thrown when the timeout expires before the lock is acquired. The client has given up its place in the queue. The
+ * message names the holder, or says that the client was disconnected. Having its own type distinguishes this from a
+ * timeout inside a task run by {@link FencedLock#withLock}.
  */
 public final class LockTimeoutException extends DeadlineExceededException {
     @Serial
@@ -15,9 +17,6 @@ public final class LockTimeoutException extends DeadlineExceededException {
 
     /** Creates an exception for a recipe. */
     public LockTimeoutException(ErrorContext context, Duration timeout, String situation) {
-        super(
-                context,
-                "not acquired within " + timeout + " (" + situation
-                        + "); another lock handle is open, in this process or another one, or no server answers");
+        super(context, "not acquired within " + Durations.format(timeout) + ": " + situation);
     }
 }

@@ -1,7 +1,7 @@
 package dev.baton.recipes.lock;
 
 /**
- * A task that runs while the client holds a lock, see {@link LockHandle#run}.
+ * A task that runs while the client holds a lock. See {@link LockHandle#run}.
  *
  * @param <T> the type of its result
  */

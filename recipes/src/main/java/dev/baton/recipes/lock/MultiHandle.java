@@ -2,54 +2,89 @@ package dev.baton.recipes.lock;
 
 import dev.baton.client.Transaction;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The handle of a {@link MultiLock} or of several permits: the handles of the parts, in the order of their acquisition.
+ * The handle of a {@link MultiLock} or of several permits. It combines the handles of the parts, in acquisition order.
  */
 final class MultiHandle extends DerivedHandle {
     private final List<LockHandle> parts;
+    /** The path of the lock of each part; empty if all parts are permits of one semaphore. */
+    private final List<String> lockPaths;
+
     private final CompletableFuture<Void> revocation = new CompletableFuture<>();
 
-    // guarded by this
-    private LockState last = LockState.HELD;
+    /** The states that the parts have reported; guarded by this. */
+    private final List<LockState> reported;
 
-    MultiHandle(List<LockHandle> parts) {
+    MultiHandle(List<LockHandle> parts, List<String> lockPaths) {
         super(parts.get(0));
+        this.lockPaths = List.copyOf(lockPaths);
         this.parts = List.copyOf(parts);
-        for (LockHandle part : this.parts) {
-            follow(part, state -> partChanged());
+        this.reported = new ArrayList<>(Collections.nCopies(parts.size(), LockState.HELD));
+        for (int i = 0; i < parts.size(); i++) {
+            int index = i;
+            LockHandle part = parts.get(i);
+            follow(part, Runnable::run, state -> partChanged(index, state));
             CallbackFuture.sourceOf(part.lost()).thenAccept(this::partLost);
             CallbackFuture.sourceOf(part.revocationRequested()).thenRun(() -> revocation.complete(null));
         }
     }
 
-    private void partChanged() {
-        synchronized (this) {
-            LockState now = state();
-            if (now == last || last == LockState.LOST || last == LockState.RELEASED) {
-                return;
-            }
-            last = now;
-            states.publish(now);
+    private synchronized void partChanged(int index, LockState state) {
+        LockState before = worstOf(reported);
+        reported.set(index, state);
+        if (worstOf(reported) != before) {
+            publish(worstOf(reported));
         }
-        states.deliver();
     }
 
     private void partLost(LostReason reason) {
         if (lost.complete(reason)) {
-            parts.forEach(LockHandle::release);
+            if (parts.stream().allMatch(NodeHandle.class::isInstance)) {
+                release();
+            } else {
+                context.newWorker()
+                        .execute(this::release); // an application's handle must not be called on the event loop
+            }
         }
     }
 
-    /** Returns the largest token, which is that of the lock acquired last. */
+    /**
+     * Returns the largest token of the parts. The permit znodes of one acquisition are created with no other
+     * participant in between, so one token is valid for all of them.
+     */
     @Override
     public long fencingToken() {
+        if (lockPaths.size() > 1) {
+            throw new IllegalStateException(
+                    "a multi-lock has a fencing token for each part; call fencingToken(path) with one of " + lockPaths);
+        }
         return parts.stream().mapToLong(LockHandle::fencingToken).max().orElseThrow();
+    }
+
+    @Override
+    public List<ExclusiveHold> exclusiveHolds() {
+        return parts.stream().flatMap(part -> part.exclusiveHolds().stream()).toList();
+    }
+
+    @Override
+    public long fencingToken(String lockPath) {
+        if (lockPaths.isEmpty()) {
+            return super.fencingToken(lockPath);
+        }
+        int index = lockPaths.indexOf(lockPath);
+        if (index < 0) {
+            throw new IllegalArgumentException(lockPath + " is not part of the multi-lock " + lockPaths);
+        }
+        return parts.get(index).fencingToken();
     }
 
     /** Returns the path of the znode in the lock acquired last. */
@@ -65,7 +100,10 @@ final class MultiHandle extends DerivedHandle {
 
     @Override
     public LockState state() {
-        List<LockState> ofParts = parts.stream().map(LockHandle::state).toList();
+        return worstOf(parts.stream().map(LockHandle::state).toList());
+    }
+
+    private static LockState worstOf(List<LockState> ofParts) {
         for (LockState worst : List.of(LockState.LOST, LockState.RELEASED, LockState.SUSPENDED)) {
             if (ofParts.contains(worst)) {
                 return worst;
@@ -94,7 +132,7 @@ final class MultiHandle extends DerivedHandle {
 
     @Override
     public CompletableFuture<Void> revocationRequested() {
-        return callbacks.result(revocation.copy());
+        return context.observe(revocation);
     }
 
     @Override
@@ -116,7 +154,7 @@ final class MultiHandle extends DerivedHandle {
     @Override
     public CompletableFuture<Void> releaseAsync() {
         release();
-        return callbacks.unwrappedResult(CompletableFuture.allOf(parts.stream()
+        return context.call(() -> CompletableFuture.allOf(parts.stream()
                 .map(part -> CallbackFuture.sourceOf(part.releaseAsync()))
                 .toArray(CompletableFuture<?>[]::new)));
     }

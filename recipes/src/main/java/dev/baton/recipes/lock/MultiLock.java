@@ -1,12 +1,12 @@
 package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.ErrorContext;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.SerialExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,11 +19,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several locks that a client acquires together: all or none. Thread-safe.
+ * A group of locks that are acquired together, all or none. Thread-safe.
  *
- * <p>The client acquires them one after the other in the order of their paths. So clients with overlapping sets of
- * locks never wait for each other in a cycle. The handle is held while the client holds each of the locks. When the
- * client loses one of them, it releases the others, and the handle is lost.
+ * <p>The client acquires the locks one by one in path order, so clients with overlapping sets of locks cannot deadlock.
+ * The handle is held as long as all the locks are. If one of them is lost, the client releases the others and the
+ * handle is lost.
+ *
+ * <p>Each part has its own fencing token: pass {@link LockHandle#fencingToken(String)} to the resource that the part
+ * protects. With more than one part, {@link LockHandle#fencingToken()} throws an {@link IllegalStateException}.
  */
 public final class MultiLock implements FencedLock {
     private final List<FencedLock> locks;
@@ -33,15 +36,15 @@ public final class MultiLock implements FencedLock {
     }
 
     /**
-     * Returns a lock that consists of several locks with different paths. It replaces another multi-lock by its parts.
+     * Returns a lock that combines several locks with distinct paths. Nested multi-locks are flattened.
      *
-     * @param locks at least one. A {@link CohortLock} of a multi-lock is not allowed, since its parts cannot be sorted
-     *     among the others
+     * @param locks at least one lock. A {@link CohortLock} that wraps a multi-lock is not allowed, since its parts
+     *     cannot be sorted among the others
      */
     public static MultiLock of(Collection<? extends FencedLock> locks) {
         List<FencedLock> ordered = new ArrayList<>();
         for (FencedLock lock : locks) {
-            if (lock instanceof CohortLock cohort && cohort.isOfSeveral()) {
+            if (lock instanceof CohortLock cohort && cohort.wrapsMultiLock()) {
                 throw new IllegalArgumentException("a cohort of several locks cannot be part of a multi-lock: " + lock);
             }
             ordered.addAll(lock instanceof MultiLock several ? several.locks : List.of(lock));
@@ -50,7 +53,7 @@ public final class MultiLock implements FencedLock {
         long paths = ordered.stream().map(FencedLock::path).distinct().count();
         if (ordered.isEmpty() || paths != ordered.size()) {
             throw new IllegalArgumentException(
-                    "a multi-lock needs at least one lock, and each path only once: " + locks);
+                    "a multi-lock needs at least one lock, and must not contain a path twice: " + locks);
         }
         return new MultiLock(List.copyOf(ordered));
     }
@@ -60,8 +63,10 @@ public final class MultiLock implements FencedLock {
         return locks;
     }
 
-    MultiLock withCurrentTrace() {
-        return new MultiLock(locks.stream().map(QueueLock::withCurrentTrace).toList());
+    MultiLock forCaller(boolean keptByCaller) {
+        return new MultiLock(locks.stream()
+                .map(lock -> QueueLock.forCaller(lock, keptByCaller))
+                .toList());
     }
 
     /** Returns all paths in the order of acquisition, separated by commas. */
@@ -77,17 +82,16 @@ public final class MultiLock implements FencedLock {
     @Override
     @CheckReturnValue
     public CompletableFuture<LockHandle> acquireAsync(Duration timeout) {
-        long deadline = System.nanoTime() + RecipeTimer.boundedNanos(timeout);
+        Arguments.positive(timeout);
+        long deadline = System.nanoTime() + RecipeContext.nanos(timeout);
         Step step = lock -> {
             CompletableFuture<LockHandle> one = CallbackFuture.sourceOf(
                     lock.acquireAsync(Duration.ofNanos(Math.max(1, deadline - System.nanoTime()))));
             return new Pending(one, one.thenApply(Optional::of));
         };
-        return QueueLock.callbacksOf(this)
-                .result(
-                        new SequentialAcquisition<LockHandle>(withCurrentTrace().locks, step, handle -> handle, null)
-                                .start(),
-                        LockHandle::release);
+        RecipeContext context = QueueLock.contextOf(this);
+        var all = new SequentialAcquisition<LockHandle>(context, forCaller(true).locks, step, handle -> handle, null);
+        return context.call(all::start, LockHandle::release);
     }
 
     @Override
@@ -97,15 +101,16 @@ public final class MultiLock implements FencedLock {
             CompletableFuture<Optional<LockHandle>> one = CallbackFuture.sourceOf(lock.tryAcquireAsync());
             return new Pending(one, one);
         };
-        return QueueLock.callbacksOf(this)
-                .result(
-                        new SequentialAcquisition<>(
-                                        withCurrentTrace().locks, step, Optional::of, Optional.<LockHandle>empty())
-                                .start(),
-                        taken -> taken.ifPresent(LockHandle::release));
+        RecipeContext context = QueueLock.contextOf(this);
+        var all = new SequentialAcquisition<>(
+                context, forCaller(true).locks, step, Optional::of, Optional.<LockHandle>empty());
+        return context.call(all::start, taken -> taken.ifPresent(LockHandle::release));
     }
 
-    /** The acquisition of one lock, and its result. To cancel the result would not cancel the acquisition. */
+    /**
+     * The acquisition of one lock and its derived result. Both are kept because cancelling the result would not cancel
+     * the acquisition.
+     */
     private record Pending(CompletableFuture<?> acquisition, CompletableFuture<Optional<LockHandle>> result) {}
 
     private interface Step {
@@ -119,14 +124,20 @@ public final class MultiLock implements FencedLock {
         private final Function<LockHandle, T> granted;
         private final @Nullable T whenBusy;
         private final CompletableFuture<T> result = new CompletableFuture<>();
-        private final SerialExecutor serial = new SerialExecutor();
 
-        // only tasks of serial use these
+        /** The parts can belong to different clients, so all their results are handled in this one context. */
+        private final RecipeContext context;
+
         private final List<LockHandle> acquired = new ArrayList<>();
         private @Nullable CompletableFuture<?> current;
 
         SequentialAcquisition(
-                List<FencedLock> locks, Step step, Function<LockHandle, T> granted, @Nullable T whenBusy) {
+                RecipeContext context,
+                List<FencedLock> locks,
+                Step step,
+                Function<LockHandle, T> granted,
+                @Nullable T whenBusy) {
+            this.context = context;
             this.locks = locks;
             this.step = step;
             this.granted = granted;
@@ -134,10 +145,10 @@ public final class MultiLock implements FencedLock {
         }
 
         CompletableFuture<T> start() {
-            serial.execute(this::next);
+            next();
             result.whenComplete((handle, error) -> {
                 if (error != null) {
-                    serial.execute(this::releaseAcquired);
+                    context.execute(this::releaseAcquired);
                 }
             });
             return result;
@@ -145,14 +156,15 @@ public final class MultiLock implements FencedLock {
 
         private void next() {
             if (acquired.size() == locks.size()) {
-                handOver(new MultiHandle(acquired));
+                handOver(new MultiHandle(
+                        acquired, locks.stream().map(FencedLock::path).toList()));
                 return;
             }
             try {
                 Pending pending = step.acquire(locks.get(acquired.size()));
                 current = pending.acquisition();
-                pending.result().whenComplete((handle, error) -> serial.execute(() -> answered(handle, error)));
-            } catch (RuntimeException e) {
+                pending.result().whenComplete((handle, error) -> context.execute(() -> answered(handle, error)));
+            } catch (Throwable e) {
                 fail(e);
             }
         }
@@ -167,7 +179,7 @@ public final class MultiLock implements FencedLock {
             } else {
                 fail(
                         error == null
-                                ? new IllegalStateException("an acquisition that waits cannot end with BUSY")
+                                ? new IllegalStateException("unexpected outcome BUSY for an acquisition that waits")
                                 : CallbackFuture.unwrapped(error));
             }
         }
@@ -180,23 +192,23 @@ public final class MultiLock implements FencedLock {
             }
             acquired.add(handle);
             CallbackFuture.sourceOf(handle.lost())
-                    .thenAccept(reason -> serial.execute(() -> lost(handle.path(), reason.toString())));
+                    .thenAccept(reason -> context.execute(() -> lost(handle.path(), reason.toString())));
             next();
         }
 
         private void handOver(LockHandle all) {
             if (all.state() == LockState.LOST) {
-                lost(all.path(), "one of several");
+                lost(all.path(), "one part of the multi-lock");
             } else if (!result.complete(granted.apply(all))) {
                 all.release();
             }
         }
 
-        /** Ends the acquisition after the loss of one lock. The caller decides whether to try again. */
+        /** Fails the acquisition after one lock was lost. The caller decides whether to retry. */
         private void lost(String path, String why) {
             if (!result.isDone()) {
                 fail(new LockLostException(
-                        new ErrorContext("lock", path, 0), "lost during the acquisition of the others: " + why));
+                        new ErrorContext("lock", path, 0), "lost while the other locks were being acquired: " + why));
             }
         }
 

@@ -2,61 +2,62 @@ package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.LockLostException;
-import dev.baton.recipes.LostReason;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.Arguments;
 import dev.baton.recipes.internal.contention.SessionMonitor;
-import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A lock that one client at a time can hold, among all clients that use the same path of an ensemble. Keep the
- * {@link LockHandle} that you acquire, see {@link FencedLock}.
+ * A distributed mutual exclusion lock: of all clients that use the same path in an ensemble, only one can hold it at a
+ * time. Keep the {@link LockHandle} that you acquire; see {@link FencedLock}.
  *
- * <p>The lock is fair: participants hold it in the order in which they reached the ensemble. It is not reentrant, see
- * {@link #asJavaLock()}. A mutex is thread-safe and has nothing to close. One object can have any number of
- * acquisitions at a time.
+ * <p>The lock is fair: participants acquire it in the order in which their requests reached the ensemble. It is not
+ * reentrant; for reentrancy, see {@link #asJavaLock()}. A mutex is thread-safe and does not need to be closed. One
+ * instance supports any number of concurrent acquisitions.
  *
- * <p>While an acquisition waits, the following can happen:
+ * <p>A waiting acquisition handles failures as follows:
  *
  * <ul>
- *   <li><b>The connection breaks:</b> the acquisition continues. After the reconnection the client reads its znode and
- *       the ones before it again.
- *   <li><b>The session is lost</b>, or another client deletes the participant's znode: the acquisition continues with a
- *       new znode. Its place is behind the participants that wait.
- *   <li><b>The creation of the znode has no reply:</b> the client finds the znode by its unique name. It leaves no
- *       znode behind.
- *   <li><b>The time is up, the future is cancelled, or the thread is interrupted:</b> the call ends at once. The client
- *       removes the znode in the background, as after {@link LockHandle#release()}.
- *   <li><b>The client is closed:</b> the call fails with {@link dev.baton.client.error.ClientClosedException}.
- *   <li><b>The server rejects a request</b>, for example because rights are missing: the call fails with the server's
- *       exception.
+ *   <li><b>If the connection is lost</b>, it keeps waiting. After reconnecting, the client re-reads its znode and those
+ *       ahead of it.
+ *   <li><b>If the session expires</b>, or another client deletes the participant's znode, it continues with a new znode
+ *       at the back of the queue.
+ *   <li><b>If the reply to the create request is lost</b>, the client finds the znode by its unique name, so no
+ *       orphaned znode is left behind.
+ *   <li><b>If the timeout expires, the future is cancelled or the thread is interrupted</b>, the call gives up and the
+ *       client removes the znode in the background, as after {@link LockHandle#release()}. On timeout, {@code acquire}
+ *       first looks up the holder for its exception message, which takes two round trips of at most 250 ms each.
+ *   <li><b>If the client is closed</b>, the call fails with {@link dev.baton.client.error.ClientClosedException}.
+ *   <li><b>If the server rejects a request</b>, for example for lack of permission, the call fails with the
+ *       corresponding exception.
  * </ul>
  *
- * <p>An acquired lock has a session lease of at least a sixth of the session timeout.
+ * <p>A newly acquired lock has a remaining session lease of at least one sixth of the session timeout.
  *
- * <p>The znodes are those of Curator's {@code InterProcessMutex}, so clients of both kinds exclude each other. Below
- * the lock's path each participant has an ephemeral znode {@code _c_<uuid>-lock-<number>}. The lowest number holds the
- * lock. The client creates the lock's path as a container, or as a persistent znode if the server has no containers.
- * {@link LockOptions.Layout#KAZOO} shares the lock with kazoo's clients instead.
+ * <p>The znode layout is that of Curator's {@code InterProcessMutex}, so Baton and Curator clients exclude each other.
+ * Each participant has an ephemeral znode {@code _c_<uuid>-lock-<number>} under the lock's path, and the one with the
+ * lowest number holds the lock. The client creates the lock's path as a container, or as a persistent znode if the
+ * server does not support containers. It deletes a path that it created a few seconds after the last use, so per-key
+ * locks leave nothing behind. {@link LockOptions.Layout#KAZOO} shares the lock with kazoo clients instead, and keeps
+ * the path.
  */
 public final class Mutex extends QueueLock {
+    private final RecipeContext context;
     private final BatonClient client;
-    private final Callbacks callbacks;
 
     private Mutex(SessionMonitor monitor, String path, LockOptions options) {
         super(monitor, path, options.layout().label(), AdmissionRule.MUTEX, options);
         this.client = monitor.client();
-        this.callbacks = monitor.callbacks();
+        this.context = monitor.context();
     }
 
     /**
      * Returns the mutex at a path. Sends no request.
      *
-     * @param path any path except the root; only for this lock, without other children
+     * @param path any path except the root; it must be dedicated to this lock and have no other children
      */
     public static Mutex on(BatonClient client, String path) {
         return on(client, path, LockOptions.DEFAULT);
@@ -64,57 +65,33 @@ public final class Mutex extends QueueLock {
 
     /** Returns the mutex at a path, with options. Sends no request. */
     public static Mutex on(BatonClient client, String path, LockOptions options) {
-        return new Mutex(new SessionMonitor(client, Acquisition.checkedPath(path)), path, options);
+        return new Mutex(new SessionMonitor(RecipeContext.of(client)), Arguments.path(path), options);
     }
 
-    /**
-     * Returns a handle for a lock that another process held with this client's session, see
-     * {@link BatonClient#detachSessionAsync()}. The new handle has the same znode and the same fencing token, and no
-     * other client has held the lock in between. The old handle was lost with {@link LostReason#CLIENT_CLOSED} when the
-     * other process detached the session.
-     *
-     * @param fencingToken the token of the old handle
-     * @throws LockLostException if this session does not hold the lock with this token. A znode of the session that
-     *     only waits for the lock is removed
-     * @throws LockTimeoutException after the timeout of the client, or the last failure of the connection. The session
-     *     can still hold the lock then: try again, or close the client
-     */
-    @CheckReturnValue
-    public LockHandle resume(long fencingToken) throws InterruptedException {
-        return RecipeUtils.await(client, () -> resumeAsync(fencingToken), LockHandle::release);
+    /** Returns the holder followed by the waiting participants in order, as seen by the connected server. */
+    public List<LockParticipant> participants() {
+        return context.awaitRead("participants", path(), this::participantsAsync);
     }
 
-    /** Returns a handle for a lock that another process held with this client's session, as {@link #resume}. */
-    @CheckReturnValue
-    public CompletableFuture<LockHandle> resumeAsync(long fencingToken) {
-        return callbacks.result(
-                LockResumption.begin(this, client, fencingToken, client.operationTimeout()), LockHandle::release);
-    }
-
-    /** Returns the holder and then the waiting participants in their order, as the connected server knows them. */
-    public List<LockParticipant> participants() throws InterruptedException {
-        return RecipeUtils.await(client, this::participantsAsync);
-    }
-
-    /** Returns the holder and the waiting participants, as {@link #participants()}. */
+    /** Asynchronous version of {@link #participants()}. */
     @CheckReturnValue
     public CompletableFuture<List<LockParticipant>> participantsAsync() {
-        return callbacks.result(LockParticipants.list(client, path()));
+        return context.call(() -> LockParticipants.list(client, path()));
     }
 
     /**
-     * Asks the holder to release the lock, see {@link LockHandle#revocationRequested()}. A client of Curator receives
-     * the request if it has made its lock revocable.
+     * Asks the holder to release the lock. See {@link LockHandle#revocationRequested()}. A Curator client receives the
+     * request if it has made its lock revocable.
      *
      * @return the holder that received the request, or empty if there is none
      */
-    public Optional<LockParticipant> requestRevocation() throws InterruptedException {
-        return RecipeUtils.await(client, this::requestRevocationAsync);
+    public Optional<LockParticipant> requestRevocation() {
+        return context.awaitWrite("requestRevocation", path(), this::requestRevocationAsync);
     }
 
-    /** Asks the holder to release the lock, as {@link #requestRevocation()}. */
+    /** Asynchronous version of {@link #requestRevocation()}. */
     @CheckReturnValue
     public CompletableFuture<Optional<LockParticipant>> requestRevocationAsync() {
-        return callbacks.unwrappedResult(LockParticipants.revokeFirst(client, path()));
+        return context.call(view -> LockParticipants.revokeFirst(view, path()));
     }
 }

@@ -1,18 +1,18 @@
 package dev.baton.recipes.lock;
 
+import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.Transaction;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.contention.HealthChecker;
 import dev.baton.recipes.internal.contention.HeldNode;
-import dev.baton.recipes.internal.node.RecipeTimer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
 import java.util.function.Consumer;
 
 /** The handle of a lock or a permit with one znode. */
@@ -23,9 +23,7 @@ final class NodeHandle implements LockHandle {
         this.held = held;
     }
 
-    /**
-     * Returns the handle for the znodes of one acquisition, and starts the limits and the health check of the options.
-     */
+    /** Returns the handle for the znodes of one acquisition, and starts the configured time limits and health check. */
     static LockHandle of(List<HeldNode> nodes, LockOptions options) {
         List<LockHandle> parts = new ArrayList<>(nodes.size());
         for (HeldNode node : nodes) {
@@ -35,11 +33,11 @@ final class NodeHandle implements LockHandle {
                 node.revocation().thenRun(() -> part.giveUpAfter(grace, LostReason.REVOKED));
             }
             if (parts.isEmpty()) {
-                part.limitHold(options); // once for the handle: the loss of one part is the loss of all
+                part.limitHold(options); // Once per handle is enough, because losing one part loses all of them.
             }
             parts.add(part);
         }
-        return parts.size() == 1 ? parts.get(0) : new MultiHandle(parts);
+        return parts.size() == 1 ? parts.get(0) : new MultiHandle(parts, List.of());
     }
 
     private void limitHold(LockOptions options) {
@@ -49,7 +47,7 @@ final class NodeHandle implements LockHandle {
         }
         HealthCheck check = options.healthCheck();
         if (check != null) {
-            HealthChecker checker = new HealthChecker(check, this, healthy -> {
+            HealthChecker checker = new HealthChecker(held.context(), check, this, healthy -> {
                 if (!healthy) {
                     held.giveUp(LostReason.UNHEALTHY);
                 }
@@ -60,12 +58,12 @@ final class NodeHandle implements LockHandle {
     }
 
     private void giveUpAfter(Duration wait, LostReason reason) {
-        ScheduledFuture<?> timer = RecipeTimer.after(wait, () -> held.giveUp(reason));
-        whenOver(() -> timer.cancel(false));
+        Timer timer = held.context().schedule(wait, () -> held.giveUp(reason));
+        whenOver(timer::cancel);
     }
 
     private void whenOver(Runnable action) {
-        var unused = held.addListener(state -> {
+        var unused = held.addListener(held.context()::execute, state -> {
             if (state == LockState.LOST || state == LockState.RELEASED) {
                 action.run();
             }
@@ -75,6 +73,11 @@ final class NodeHandle implements LockHandle {
     @Override
     public long fencingToken() {
         return held.fencingToken();
+    }
+
+    @Override
+    public List<ExclusiveHold> exclusiveHolds() {
+        return List.of(held.exclusiveHold());
     }
 
     @Override
@@ -111,17 +114,17 @@ final class NodeHandle implements LockHandle {
 
     @Override
     public CompletableFuture<LostReason> lost() {
-        return held.callbacks().result(held.lost());
+        return held.context().observe(held.lost());
     }
 
     @Override
     public CompletableFuture<Void> revocationRequested() {
-        return held.callbacks().result(held.revocation());
+        return held.context().observe(held.revocation());
     }
 
     @Override
     public ListenerRegistration addListener(Consumer<LockState> listener) {
-        return held.callbacks().subscribe(held::addListener, listener);
+        return held.addListener(held.context()::callback, listener);
     }
 
     @Override
@@ -137,7 +140,7 @@ final class NodeHandle implements LockHandle {
     @Override
     public CompletableFuture<Void> releaseAsync() {
         release();
-        return held.callbacks().result(held.gone());
+        return held.context().observe(held.gone());
     }
 
     @Override

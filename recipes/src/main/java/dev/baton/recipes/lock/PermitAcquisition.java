@@ -1,297 +1,246 @@
 package dev.baton.recipes.lock;
 
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.Futures;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.contention.ContentionDriver;
 import dev.baton.recipes.internal.contention.HeldNode;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One acquisition. It waits in the queue, creates one znode for each permit, and leaves the queue. Its turn at the head
- * of the queue prevents that znodes of others come between its own. If it loses the turn before it has all permits, it
- * returns them and waits again.
+ * One acquisition of semaphore permits. It waits in the queue, creates one znode per permit, and leaves the queue.
+ * Being at the head of the queue keeps the znodes of other waiting acquisitions from interleaving with its own. If it
+ * loses that position before it has all its permits, it returns them and queues again.
+ *
+ * <p>A non-waiting acquisition skips the queue, because concurrent callers occupy the queue even while permits are
+ * free. This is safe, since admission depends only on the order of the permit znodes. Nor can it overtake a blocked
+ * acquisition, whose znodes already exist.
+ *
+ * <p>Created on the caller's thread, and confined to the event loop from {@link #start} on.
  */
 final class PermitAcquisition {
     private final DistributedSemaphore semaphore;
     private final int count;
     private final boolean waits;
     private final Duration timeout;
-    private final long deadlineNanos;
+    private final boolean failsAfterTimeout;
+    private final long startNanos = System.nanoTime();
     private final LockOwner owner;
 
-    /** The result is empty if an acquisition that does not wait finds no free permits. */
+    /** Empty if the acquisition ends without permits and without an error. */
     private final CompletableFuture<Optional<LockHandle>> outcome = new CompletableFuture<>();
 
-    // guarded by this
-    private @Nullable CompletableFuture<?> queueing;
-    private @Nullable Turn turn;
-    private boolean over;
+    /** The pending wait, either for the limit or for the head of the queue. */
+    private @Nullable CompletableFuture<?> waiting;
 
-    PermitAcquisition(DistributedSemaphore semaphore, int count, boolean waits, Duration timeout) {
+    private @Nullable Turn turn;
+
+    PermitAcquisition(
+            DistributedSemaphore semaphore, int count, boolean waits, Duration timeout, boolean failsAfterTimeout) {
         this.semaphore = semaphore;
         this.count = count;
         this.waits = waits;
         this.timeout = timeout;
-        this.deadlineNanos = System.nanoTime() + RecipeTimer.boundedNanos(timeout);
+        this.failsAfterTimeout = failsAfterTimeout;
         this.owner = semaphore.options().ownerForCurrentThread();
     }
 
-    /** Waits for the limit before it enters the queue. A cancellation of the result ends the acquisition. */
+    /** Waits until the limit is known, then joins the queue. Cancelling the result aborts the acquisition. */
     CompletableFuture<Optional<LockHandle>> start() {
-        outcome.whenComplete((permits, error) -> {
-            semaphore.activeAcquisitions().end(this);
-            if (error != null) {
-                fail(error);
-            }
-        });
-        semaphore.begin(this);
-        if (semaphore.limitKnown().isDone()) {
-            joinQueue(timeout);
-            return outcome;
+        outcome.whenComplete((permits, error) -> leave());
+        CompletableFuture<Void> known = Futures.copyOf(semaphore.limitKnown());
+        waiting = known;
+        if (!known.isDone()) {
+            semaphore
+                    .monitor()
+                    .context()
+                    .onTimeout(
+                            known,
+                            Waits.allowingReplies(semaphore.client(), timeout),
+                            () -> timeOut("the limit is not known yet: " + semaphore.limitPath()));
         }
-        CompletableFuture<Void> known = semaphore.limitKnown().copy();
-        if (expect(known)) {
-            RecipeUtils.onTimeout(
-                    known, timeout, () -> fail(timedOut("the limit is not known yet: " + semaphore.limitPath())));
-            known.thenRun(() -> joinQueue(left()));
-        }
+        known.thenRun(this::joinQueue);
         return outcome;
     }
 
-    private Duration left() {
-        return Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()));
-    }
-
-    /** Enters the queue at its end, for the first time or again. */
-    private void joinQueue(Duration time) {
-        FencedLock mutex = semaphore.queueFor(owner);
-        if (waits) {
-            CompletableFuture<LockHandle> queue = RecipeUtils.futureOf(() -> mutex.acquireAsync(time));
-            await(queue, queue.thenApply(Optional::of));
-        } else {
-            CompletableFuture<Optional<LockHandle>> queue = RecipeUtils.futureOf(mutex::tryAcquireAsync);
-            await(queue, queue);
+    void limitChanged() {
+        if (turn != null) {
+            turn.drivers.forEach(ContentionDriver::ruleChanged);
         }
     }
 
-    private void await(CompletableFuture<?> cancellable, CompletableFuture<Optional<LockHandle>> queue) {
-        expect(cancellable);
+    void fail(Throwable error) {
+        leave();
+        outcome.completeExceptionally(CallbackFuture.unwrapped(error));
+    }
+
+    private Duration left() {
+        return Duration.ofNanos(Math.max(1, startNanos + RecipeContext.nanos(timeout) - System.nanoTime()));
+    }
+
+    /** Joins the back of the queue, initially or after losing a znode. */
+    private void joinQueue() {
+        if (!waits) {
+            take(null);
+            return;
+        }
+        CompletableFuture<Optional<LockHandle>> queue =
+                semaphore.queueFor(owner).tryAcquireAsync(left());
+        waiting = queue;
         queue.whenComplete((place, error) -> {
+            if (waiting != queue) {
+                return; // cancelled by leave()
+            }
             if (error != null) {
-                // the error of the queue would name a lock that the caller does not know
-                fail(CallbackFuture.unwrapped(error) instanceof LockTimeoutException ? timedOut(want()) : error);
-            } else if (place.isEmpty()) {
-                end(Optional.empty(), null);
-            } else {
+                fail(error);
+            } else if (place.isPresent()) {
                 take(place.get());
+            } else if (System.nanoTime() - startNanos
+                    < Waits.replyTimeout(semaphore.client()).toNanos()) {
+                // A very short timeout can expire behind callers that are only passing through the queue. Permits may
+                // well be free, so try once without waiting.
+                take(null);
+            } else {
+                timeOut(wanted());
             }
         });
     }
 
     /**
-     * Registers a future that {@link #end} cancels. If the acquisition is over, the future is cancelled at once and the
-     * result is false.
+     * Creates the permit znodes. If {@code place}, the handle for the head of the queue, is null, the acquisition gives
+     * up instead of waiting for permits.
      */
-    private boolean expect(CompletableFuture<?> next) {
-        synchronized (this) {
-            queueing = next;
-            if (!over) {
-                return true;
-            }
-        }
-        next.cancel(false);
-        return false;
-    }
-
-    private void take(LockHandle place) {
+    private void take(@Nullable LockHandle place) {
         Turn next = new Turn(place);
-        synchronized (this) {
-            if (!over) {
-                turn = next;
-            }
+        turn = next;
+        for (int i = 0; i < count; i++) {
+            next.drivers.add(
+                    ContentionDriver.start(semaphore.monitor(), semaphore.contest(place != null, left(), owner), next));
         }
-        if (isCurrent(next)) {
-            next.begin();
-            place.lost().thenAccept(reason -> lost(next, reason));
-        } else {
-            place.release();
+        if (place != null) {
+            place.lost().thenAccept(next::lost);
         }
     }
 
-    private synchronized boolean isCurrent(Turn which) {
-        return !over && turn == which;
-    }
-
-    /** Handles the loss of a turn or of one of its permits. */
-    private void lost(Turn which, LostReason reason) {
-        synchronized (this) {
-            if (over || turn != which) {
-                return;
-            }
-            turn = null;
+    /** Leaves the queue, and releases any permits that have not been handed to the caller. */
+    private void leave() {
+        CompletableFuture<?> wait = waiting;
+        waiting = null;
+        if (wait != null) {
+            wait.cancel(false);
         }
-        which.returnPermits();
-        switch (reason) {
-            // the queue reports it if the client is closed
-            case SESSION_LOST, NODE_DELETED, CLIENT_CLOSED -> joinQueue(left());
-            case NODE_REPLACED, UNVERIFIABLE, REVOKED, HELD_TOO_LONG, UNHEALTHY ->
-                fail(new LockLostException(context(), "lost during the acquisition: " + reason));
+        Turn last = turn;
+        turn = null;
+        if (last != null) {
+            last.held.forEach(HeldNode::release);
+            last.drivers.forEach(ContentionDriver::abandon);
+            last.leaveQueue();
         }
     }
 
-    /** A turn at the head of the queue, with the participants for the permits. */
+    private void timeOut(String situation) {
+        if (!failsAfterTimeout) {
+            outcome.complete(Optional.empty());
+            return;
+        }
+
+        leave();
+        // Run after the tasks that leave() has queued, so that the report does not count this acquisition as a holder.
+        semaphore
+                .monitor()
+                .context()
+                .scheduleNanos(
+                        0,
+                        () -> semaphore
+                                .describeHolders()
+                                .thenAccept(holders -> outcome.completeExceptionally(
+                                        new LockTimeoutException(context(), timeout, situation + "; " + holders))));
+    }
+
+    /** One turn at the head of the queue, with one participant per permit. */
     private final class Turn implements ContentionDriver.Listener {
-        private final LockHandle place;
-
-        // guarded by the acquisition
+        private final @Nullable LockHandle place;
         private final List<ContentionDriver> drivers = new ArrayList<>();
-        private final List<HeldNode> helds = new ArrayList<>();
+        private final List<HeldNode> held = new ArrayList<>();
 
-        Turn(LockHandle place) {
+        Turn(@Nullable LockHandle place) {
             this.place = place;
         }
 
-        void begin() {
-            for (int i = 0; i < count; i++) {
-                ContentionDriver driver =
-                        ContentionDriver.start(semaphore.monitor(), semaphore.contest(waits, left(), owner), this);
-                if (!add(driver)) {
-                    driver.abandon();
-                    return;
-                }
-            }
-        }
-
-        private boolean add(ContentionDriver driver) {
-            semaphore.activeAcquisitions().add(driver);
-            synchronized (PermitAcquisition.this) {
-                drivers.add(driver);
-                return isCurrent(this) || helds.size() == count;
-            }
-        }
-
         @Override
-        public boolean admitted(HeldNode held) {
-            List<HeldNode> all = null;
-            synchronized (PermitAcquisition.this) {
-                if (!isCurrent(this)) {
-                    return false;
-                }
-                helds.add(held);
-                if (helds.size() == count) {
-                    all = helds.stream()
-                            .sorted(Comparator.comparingLong(HeldNode::fencingToken))
-                            .toList();
-                }
+        public boolean admitted(HeldNode permit) {
+            if (turn != this) {
+                return false;
             }
-            if (all == null) {
-                held.lost().thenAccept(this::lost);
-            } else {
-                end(Optional.of(NodeHandle.of(all, semaphore.options())), null);
+            held.add(permit);
+            if (held.size() < count) {
+                permit.lost().thenAccept(this::lost);
+                return true;
             }
+            // Clear the turn first: completing the outcome calls leave(), which would otherwise release the permits
+            // that now belong to the caller.
+            turn = null;
+            leaveQueue();
+            held.sort(Comparator.comparingLong(HeldNode::fencingToken));
+            outcome.complete(Optional.of(NodeHandle.of(held, semaphore.options())));
             return true;
         }
 
         @Override
         public void gaveUp(NotAdmittedReason reason, @Nullable Throwable cause) {
-            if (!isCurrent(this)) {
+            if (turn != this) {
                 return;
             }
-            if (reason == NotAdmittedReason.BUSY) {
-                end(Optional.empty(), null);
+            if (reason == NotAdmittedReason.BUSY && !waits) {
+                outcome.complete(Optional.empty());
+            } else if (reason == NotAdmittedReason.BUSY || reason == NotAdmittedReason.TIMEOUT) {
+                timeOut(wanted());
             } else {
-                fail(errorOf(reason, cause));
+                fail(cause != null ? cause : new ClientClosedException(context(), Applied.NO));
             }
         }
 
+        /** Handles the loss of the place in the queue, or of a permit. */
         @Override
         public void lost(LostReason reason) {
-            PermitAcquisition.this.lost(this, reason);
-        }
-
-        void returnPermits() {
-            List<HeldNode> granted;
-            List<ContentionDriver> unwanted;
-            synchronized (PermitAcquisition.this) {
-                granted = List.copyOf(helds);
-                unwanted = List.copyOf(drivers);
-            }
-            granted.forEach(HeldNode::release);
-            unwanted.forEach(ContentionDriver::abandon);
-            place.release();
-        }
-    }
-
-    /** Ends the acquisition with an error and returns its permits, unless it is over. */
-    void fail(Throwable error) {
-        end(Optional.empty(), CallbackFuture.unwrapped(error));
-    }
-
-    /**
-     * Ends the acquisition, leaves the queue, and returns the permits unless the caller receives them.
-     */
-    private void end(Optional<LockHandle> permits, @Nullable Throwable error) {
-        CompletableFuture<?> queue;
-        Turn last;
-        synchronized (this) {
-            if (over) {
+            if (turn != this) {
                 return;
             }
-            over = true;
-            queue = queueing;
-            last = turn;
+            leave();
+            switch (reason) {
+                // if the client is closed, rejoining the queue reports that
+                case SESSION_LOST, NODE_DELETED, CLIENT_CLOSED -> joinQueue();
+                case NODE_REPLACED, UNVERIFIABLE, REVOKED, HELD_TOO_LONG, UNHEALTHY ->
+                    fail(new LockLostException(context(), "lost while it was being acquired: " + reason));
+            }
         }
-        if (queue != null) {
-            queue.cancel(false);
-        }
-        if (last != null && permits.isPresent()) {
-            last.place.release();
-        } else if (last != null) {
-            last.returnPermits();
-        }
-        if (error != null) {
-            outcome.completeExceptionally(error);
-        } else if (!outcome.complete(permits)) {
-            permits.ifPresent(LockHandle::release);
+
+        void leaveQueue() {
+            if (place != null) {
+                place.release();
+            }
         }
     }
 
-    private Throwable errorOf(NotAdmittedReason reason, @Nullable Throwable cause) {
-        return switch (reason) {
-            case TIMEOUT -> timedOut(want());
-            case CANCELLED ->
-                new CancellationException("the acquisition of permits from " + semaphore.path() + " was cancelled");
-            case BUSY, REPLACED_NODE_GONE, NOT_OURS ->
-                new IllegalStateException("unexpected result of a permit: " + reason);
-            case CLOSED, REFUSED -> cause != null ? cause : new ClientClosedException(context(), Applied.NO);
-        };
-    }
-
-    private String want() {
-        return count + " wanted, limit " + semaphore.maxPermits() + ", "
-                + RecipeUtils.describeState(semaphore.client());
-    }
-
-    private LockTimeoutException timedOut(String situation) {
-        return new LockTimeoutException(context(), timeout, situation);
+    private String wanted() {
+        return count + " requested, limit " + semaphore.maxPermits();
     }
 
     private ErrorContext context() {
-        return new ErrorContext(
-                "semaphore", semaphore.path(), semaphore.client().lastZxid());
+        return Failures.context("semaphore", semaphore.path(), semaphore.client());
     }
 }

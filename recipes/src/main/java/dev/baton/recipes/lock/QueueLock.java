@@ -1,12 +1,11 @@
 package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
-import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.RecipeContext;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.SessionMonitor;
 import dev.baton.recipes.internal.hook.BlockingLockHook;
-import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import java.time.Duration;
 import java.util.List;
@@ -42,36 +41,46 @@ sealed class QueueLock implements FencedLock permits Mutex {
     @Override
     @CheckReturnValue
     public CompletableFuture<LockHandle> acquireAsync(Duration timeout) {
-        return monitor.callbacks().result(contend(() -> spec(true, timeout)), LockHandle::release);
+        LockOptions own = options.forCaller();
+        ContentionSpec spec = spec(true, timeout, own);
+        return monitor.context().call(() -> contend(spec, own), LockHandle::release);
     }
 
     @Override
     @CheckReturnValue
     public CompletableFuture<Optional<LockHandle>> tryAcquireAsync() {
+        return tryAcquireAsync(Duration.ZERO);
+    }
+
+    @Override
+    @CheckReturnValue
+    public CompletableFuture<Optional<LockHandle>> tryAcquireAsync(Duration timeout) {
+        boolean waits = !timeout.isZero();
+        LockOptions own = options.forCaller();
+        ContentionSpec spec = spec(waits, waits ? timeout : monitor.client().operationTimeout(), own);
         LockListener listener = options.listener();
-        Supplier<CompletableFuture<Optional<LockHandle>>> attempt = () ->
-                Acquisition.tryAcquire(monitor, spec(false, monitor.client().operationTimeout()), options);
-        return monitor.callbacks()
-                .result(
-                        listener == null
+        Supplier<CompletableFuture<Optional<LockHandle>>> attempt = () -> Acquisition.tryAcquire(monitor, spec, own);
+        GaveUpReason ifEmpty = waits ? GaveUpReason.TIMEOUT : GaveUpReason.BUSY;
+        return monitor.context()
+                .call(
+                        () -> listener == null
                                 ? attempt.get()
-                                : AcquisitionReporter.immediate(monitor.callbacks(), path, listener, attempt),
+                                : AcquisitionReporter.optional(monitor.context(), path, listener, ifEmpty, attempt),
                         taken -> taken.ifPresent(LockHandle::release));
     }
 
-    /** Starts an acquisition, and reports it to the listener of the options. The result needs no callback thread. */
-    CompletableFuture<LockHandle> contend(Supplier<ContentionSpec> spec) {
+    /** Starts an acquisition and reports it to the configured listener. Must be called on the event loop. */
+    CompletableFuture<LockHandle> contend(ContentionSpec spec, LockOptions own) {
         LockListener listener = options.listener();
-        Supplier<CompletableFuture<LockHandle>> attempt = () -> Acquisition.acquire(monitor, spec.get(), options);
+        Supplier<CompletableFuture<LockHandle>> attempt = () -> Acquisition.acquire(monitor, spec, own);
         return listener == null
                 ? attempt.get()
-                : AcquisitionReporter.waiting(monitor.callbacks(), path, listener, attempt);
+                : AcquisitionReporter.waiting(monitor.context(), path, listener, attempt);
     }
 
-    /** Returns the parameters of one participation of the calling thread. */
-    ContentionSpec spec(boolean waits, Duration timeout) {
+    private ContentionSpec spec(boolean waits, Duration timeout, LockOptions own) {
         return ContentionSpec.of(path, label, rule, waits, timeout)
-                .withData(options.ownerForCurrentThread()::encode)
+                .withData(own.owner()::encode)
                 .withPersistentParent(!options.layout().hasContainer());
     }
 
@@ -80,9 +89,9 @@ sealed class QueueLock implements FencedLock permits Mutex {
         return new QueueLock(monitor, path, label, rule, newOptions);
     }
 
-    /** Returns a key that is equal for all objects of one client that stand for this lock. */
+    /** Returns a key that is equal for all instances that represent this lock on the same client. */
     Object identity() {
-        return List.of(rule, ClientHooks.nodeKey(monitor.client(), path));
+        return List.of(rule, monitor.context().nodeKey(path));
     }
 
     /** Returns the queue locks that a lock consists of. A lock that the application implements has none. */
@@ -101,33 +110,61 @@ sealed class QueueLock implements FencedLock permits Mutex {
     }
 
     /**
-     * Throws an exception if this is the callback thread of the lock's client, which must not wait, or if the
-     * {@link BlockingLockHook} refuses the lock.
+     * Throws an exception if called on the callback thread of the lock's client, which must not block, or if the
+     * {@link BlockingLockHook} rejects the lock.
      */
     static void checkBlockingCall(FencedLock lock) {
         BlockingLockHook.run(lock.path());
         for (QueueLock part : partsOf(lock)) {
-            RecipeUtils.refuseOnCallbackThread(part.monitor.client());
+            part.monitor.context().checkMayBlock();
         }
     }
 
-    /** Returns the callbacks for the users of a lock. Those of several locks are the callbacks of the first one. */
-    static Callbacks callbacksOf(FencedLock lock) {
+    /** Returns {@link Waits#replyTimeout} for the client of a lock, or zero if that is not known. */
+    static Duration replyTimeoutOf(FencedLock lock) {
         List<QueueLock> parts = partsOf(lock);
         return parts.isEmpty()
-                ? Callbacks.withoutClient()
-                : parts.get(0).monitor.callbacks();
+                ? Duration.ZERO
+                : Waits.replyTimeout(parts.get(0).monitor.client());
     }
 
     /**
-     * Returns a lock with the current trace, see {@link LockOptions#withTrace}, for an acquisition that another thread
-     * starts later. A {@link CohortLock} keeps the trace of each member itself.
+     * Returns the context in which to combine a lock with others: that of its first part. A lock that the application
+     * implements is user code, so it must not be called on a client's event loop.
      */
-    static FencedLock withCurrentTrace(FencedLock lock) {
-        if (lock instanceof QueueLock one) {
-            return one.options.hasChangingTrace() ? one.with(one.options.withCurrentTrace()) : one;
+    static RecipeContext contextOf(FencedLock lock) {
+        return isLibraryRequest(lock) ? partsOf(lock).get(0).monitor.context() : RecipeContext.withoutClient();
+    }
+
+    private static boolean isLibraryRequest(FencedLock lock) {
+        if (lock instanceof CohortLock cohort) {
+            return isLibraryRequest(cohort.shared());
         }
-        return lock instanceof MultiLock several ? several.withCurrentTrace() : lock;
+        return lock instanceof MultiLock several
+                ? several.locks().stream().allMatch(QueueLock::isLibraryRequest)
+                : lock instanceof QueueLock;
+    }
+
+    /**
+     * Returns a lock for one acquisition that continues on another thread, see {@link LockOptions#forCaller()}.
+     *
+     * @param keptByCaller false if the lock is passed on to other threads
+     */
+    static FencedLock forCaller(FencedLock lock, boolean keptByCaller) {
+        if (lock instanceof QueueLock one) {
+            return one.with(
+                    keptByCaller
+                            ? one.options.forCaller()
+                            : one.options.forCaller(one.options.ownerForCurrentThread(), null));
+        }
+        return lock instanceof MultiLock several ? several.forCaller(keptByCaller) : lock;
+    }
+
+    /** Describes who holds a lock that a cohort is waiting for. */
+    static CompletableFuture<String> describeHolder(FencedLock lock) {
+        return lock instanceof QueueLock one
+                ? TimeoutReport.ofCohort(one.monitor.client(), one.path)
+                : CompletableFuture.completedFuture("this process is still waiting for " + lock);
     }
 
     @Override

@@ -1,6 +1,6 @@
 /**
- * Locks and the semaphore.
- * Begin with {@link dev.baton.recipes.lock.Mutex}, and hold it with a {@link dev.baton.recipes.lock.LockHandle}.
+ * Distributed locks and semaphores. Start with {@link dev.baton.recipes.lock.Mutex}, which you hold through a
+ * {@link dev.baton.recipes.lock.LockHandle}.
  *
  * <pre>{@code
  * Mutex mutex = Mutex.on(client, "/locks/ledger");
@@ -9,10 +9,10 @@
  * }
  * }</pre>
  *
- * <p><b>No lock can stop a paused process.</b> A process can pause for longer than its session lives. Then the ensemble
- * admits the next participant, and the first holder notices that only after its pause.
- * {@link dev.baton.recipes.FencedLease} describes the three means against that. Code that does not pass on the fencing
- * token is correct only if no pause is longer than the session timeout.
+ * <p><b>No lock can stop a paused process.</b> If a process pauses until its session expires, the ensemble admits the
+ * next participant, and the former holder finds out only after it resumes. {@link dev.baton.recipes.FencedLease}
+ * describes three ways to guard against this. Code that does not pass on the fencing token is correct only if no pause
+ * is longer than the session timeout.
  */
 @NullMarked
 package dev.baton.recipes.lock;

@@ -6,12 +6,12 @@ import dev.baton.client.error.RecipeException;
 import java.io.Serial;
 import org.jspecify.annotations.Nullable;
 
-/** The data of a znode do not have the format that the recipe expects. The recipe did not change them. */
+/** Thrown when a znode's data does not have the format that the recipe expects. The data was not modified. */
 public final class MalformedValueException extends RecipeException {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    /** For recipes. */
+    /** Creates the exception. Intended for use by recipes. */
     public MalformedValueException(ErrorContext context, String problem, @Nullable Throwable cause) {
         super(
                 problem + "; check which program writes this znode, and correct or delete its data",

@@ -3,25 +3,29 @@ package dev.baton.recipes.node;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.node.BatchedNodeUpdater;
+import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.Listeners;
 import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.node.NodeWatch;
-import dev.baton.recipes.internal.node.RecipeUtils;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
+import java.util.HashSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 
 /**
- * A typed value in one znode, which all clients can read, change and observe. Thread-safe.
- * It needs closing only if it follows the znode: after {@link #start}, {@link #cached} or {@link #addListener}.
+ * A typed value, stored in a single znode, that all clients can read, update and watch. Thread-safe. It needs to be
+ * closed only if it is watching the znode, that is, after {@link #start}, {@link #cached} or {@link #addListener}.
  *
  * <pre>{@code
  * NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.utf8());
@@ -29,24 +33,27 @@ import org.slf4j.Logger;
  * banner.addListener(text -> show(text.orElse("")));
  * }</pre>
  *
- * <p>The znode's data are the encoded value, as in Curator's {@code SharedValue} and {@code DistributedAtomicValue}.
- * The value is empty if the znode does not exist. A change creates the znode and its parents.
+ * <p>The znode's data is the encoded value, as in Curator's {@code SharedValue} and {@code DistributedAtomicValue}. The
+ * value is empty if the znode does not exist. An update creates the znode and its parents if necessary.
  *
  * <ul>
- *   <li><b>Guarantee:</b> a change that the client reports was made exactly once. No other change comes between the
- *       read and the write of {@link #updateAndGet} and {@link #compareAndSet}.
- *   <li><b>The connection breaks</b> before the reply: the client finds out whether the ensemble made the change, and
- *       otherwise repeats it. If another client has changed the znode since, the call fails with
+ *   <li><b>Guarantee:</b> an update that is reported as successful was applied exactly once. {@link #updateAndGet} and
+ *       {@link #compareAndSet} are atomic: no other update comes between their read and their write.
+ *   <li><b>If the connection is lost</b> before the reply arrives, the client checks whether the update was applied,
+ *       and retries if it was not. If another client has changed the znode in the meantime, the call fails with
  *       {@link dev.baton.client.error.OutcomeUnknownException}.
- *   <li><b>Other clients change the value at the same time:</b> the client repeats the change until the timeout. Then
- *       the call fails with {@link dev.baton.client.error.DeadlineExceededException}, and nothing was changed.
- *   <li><b>The data cannot be decoded:</b> reads and updates fail with {@link MalformedValueException}. {@link #set}
- *       replaces such data.
- *   <li><b>The client is closed:</b> calls fail with {@link dev.baton.client.error.ClientClosedException}. Listeners
- *       get no more calls.
+ *   <li><b>If other clients update the value concurrently</b>, the client retries until the timeout. The call then
+ *       fails with {@link dev.baton.client.error.DeadlineExceededException}, having changed nothing.
+ *   <li><b>If another client deletes and recreates the znode</b> between a call's read and its write (normally one
+ *       round trip apart), and the new znode has the same version, the write overwrites its data and the call fails
+ *       with {@link dev.baton.client.error.OutcomeUnknownException}.
+ *   <li><b>If the data cannot be decoded</b>, reads and updates fail with {@link MalformedValueException}. {@link #set}
+ *       overwrites such data.
+ *   <li><b>If the client is closed</b>, calls fail with {@link dev.baton.client.error.ClientClosedException}, and
+ *       listeners are no longer called.
  * </ul>
  *
- * <p>Each change ends after the {@linkplain BatonClient#withTimeout timeout of the client}.
+ * <p>Each update is limited by the {@linkplain BatonClient#withTimeout client's timeout}.
  *
  * @param <T> the type of the value
  */
@@ -55,8 +62,14 @@ public final class NodeValue<T> implements AutoCloseable {
 
     private final BatchedNodeUpdater updater;
     private final DataCodec<T> codec;
-    private final Set<ListenerRegistration> registrations = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean started = new AtomicBoolean();
+    private final RecipeContext context;
+
+    /** Runs the codec for {@link #cached}. Events for listeners pass through it too, so that they never overtake the cache. */
+    private final Executor decoder;
+
+    private final Set<ListenerRegistration> watches = new HashSet<>();
+    private boolean caching;
+    private volatile boolean started;
     private volatile Optional<T> cached = Optional.empty();
     private volatile boolean closed;
 
@@ -66,16 +79,21 @@ public final class NodeValue<T> implements AutoCloseable {
      * @param <T> the type of the value
      * @param value the value; empty if the znode did not exist
      * @param zxid the transaction that wrote the value; 0 if the znode did not exist
+     * @param modifiedMillis the server's time of that transaction, which tells equal zxids of a rebuilt ensemble apart;
+     *     0 if the znode did not exist
      */
-    public record Versioned<T>(Optional<T> value, long zxid) {}
+    public record Versioned<T>(Optional<T> value, long zxid, long modifiedMillis) {}
 
     private NodeValue(BatonClient client, String path, DataCodec<T> codec) {
         this.updater = new BatchedNodeUpdater(client, path);
+        this.context = updater.context();
+        this.decoder = context.newWorker();
         this.codec = codec;
     }
 
     /** Returns the value at a path. Sends no request. */
     public static <T> NodeValue<T> on(BatonClient client, String path, DataCodec<T> codec) {
+        Objects.requireNonNull(codec, "codec");
         return new NodeValue<>(client, path, codec);
     }
 
@@ -84,96 +102,111 @@ public final class NodeValue<T> implements AutoCloseable {
         return updater.path();
     }
 
-    /** Follows the znode for {@link #cached()} until {@link #close}. Returns at once. A second call does nothing. */
+    /**
+     * Starts watching the znode for {@link #cached()} until {@link #close} is called, and returns immediately. Further
+     * calls have no effect.
+     */
     public NodeValue<T> start() {
-        if (!started.get() && !started.getAndSet(true)) {
-            addListener(value -> cached = value);
+        if (!started) {
+            started = true;
+            context.execute(() -> {
+                if (!caching) {
+                    caching = true;
+                    var unused = follow(decoder, value -> cached = value);
+                }
+            });
         }
         return this;
     }
 
     /**
-     * Returns the last value that the client has seen, however old, without a request. The first call does the same as
-     * {@link #start}. The result is empty before the first reply, and while the znode does not exist.
+     * Returns the last value that the client has seen, however stale, without sending a request. The first call implies
+     * {@link #start}. The result is empty until the first reply arrives, and while the znode does not exist.
      */
     public Optional<T> cached() {
         start();
         return cached;
     }
 
-    /** Reads the value. The result includes every change that any client has completed before this call. */
-    public Optional<T> get() throws InterruptedException {
+    /**
+     * Reads the current value, which reflects every update that any client completed before this call. On a read-only
+     * server, the value is only as recent as that server's data. Apache ZooKeeper can return a stale value shortly
+     * after a leader change.
+     */
+    public Optional<T> get() {
         return getVersioned().value();
     }
 
-    /** Does the same as {@link #get} and returns a future. */
+    /** Asynchronous version of {@link #get}. */
     @CheckReturnValue
     public CompletableFuture<Optional<T>> getAsync() {
-        return RecipeUtils.unwrapFailures(getVersionedAsync().thenApply(Versioned::value));
+        return readAndDecode(this::decode);
     }
 
-    /** Reads the value and its version, as {@link #get} does. */
-    public Versioned<T> getVersioned() throws InterruptedException {
-        NodeSnapshot snapshot =
-                RecipeUtils.await(updater.client(), () -> NodeWatch.readAsync(updater.client(), updater.path()));
+    /** Like {@link #get}, but also returns the value's version. */
+    public Versioned<T> getVersioned() {
+        NodeSnapshot snapshot = context.awaitRead(
+                "get", path(), () -> NodeWatch.readEvenIfReadOnlyAsync(updater.client(), updater.path()));
         try {
             return versioned(snapshot);
         } catch (MalformedValueException e) {
-            throw RecipeUtils.withStackTrace(e);
+            throw Failures.withStackTrace(e);
         }
     }
 
-    /** Does the same as {@link #getVersioned} and returns a future. */
+    /** Asynchronous version of {@link #getVersioned}. */
     @CheckReturnValue
     public CompletableFuture<Versioned<T>> getVersionedAsync() {
-        // the codec of the user runs on the callback thread
-        return RecipeUtils.unwrapFailures(updater.callbacks()
-                .result(NodeWatch.readAsync(updater.client(), updater.path()))
-                .thenApply(this::versioned));
+        return readAndDecode(this::versioned);
+    }
+
+    /** The user's codec runs on the callback thread, so that results keep their order. */
+    private <R> CompletableFuture<R> readAndDecode(Function<NodeSnapshot, R> decode) {
+        return Futures.mapped(context.call(() -> NodeWatch.readEvenIfReadOnlyAsync(updater.client(), path())), decode);
     }
 
     private Versioned<T> versioned(NodeSnapshot snapshot) {
-        return new Versioned<>(decode(snapshot), zxidOf(snapshot));
+        return new Versioned<>(decode(snapshot), snapshot.mzxid(), snapshot.mtimeMillis());
     }
 
-    /** Replaces the value, whatever it is. */
-    public void set(T value) throws InterruptedException {
-        RecipeUtils.await(updater.client(), () -> setAsync(value));
+    /** Sets the value unconditionally. */
+    public void set(T value) {
+        context.awaitWrite("set", path(), () -> setAsync(value));
     }
 
-    /** Does the same as {@link #set(Object)} and returns a future. */
+    /** Asynchronous version of {@link #set(Object)}. */
     @CheckReturnValue
     public CompletableFuture<Void> setAsync(T value) {
         byte[] data = codec.encode(value);
-        return updater.callbacks()
-                .unwrappedResult(updater.change(
+        return updater.context()
+                .call(() -> Futures.mapped(
+                        updater.change(
                                 "set",
                                 snapshot -> data,
-                                NodeUpdate.WriteIdentity.REPEATABLE,
-                                updater.client().operationTimeout())
-                        .thenApply(outcome -> null));
+                                NodeUpdate.WriteIdentity.DISTINCT,
+                                updater.client().operationTimeout()),
+                        outcome -> null));
     }
 
     /**
-     * Replaces the value by the result of a function.
+     * Atomically replaces the value with the result of a function.
      *
-     * @param function gets the value, which is empty if the znode does not exist. The client can call it several times,
-     *     on a separate thread. The call fails with what the function throws
+     * @param function receives the current value, which is empty if the znode does not exist. It may be called several
+     *     times, on a separate thread. If it throws an exception, the call fails with that exception
      * @return the new value
      */
-    public T updateAndGet(Function<Optional<T>, T> function) throws InterruptedException {
-        return RecipeUtils.await(updater.client(), () -> updateAndGetAsync(function));
+    public T updateAndGet(Function<Optional<T>, T> function) {
+        return context.awaitWrite("updateAndGet", path(), () -> updateAndGetAsync(function));
     }
 
-    /** Does the same as {@link #updateAndGet(Function)} and returns a future. */
+    /** Asynchronous version of {@link #updateAndGet(Function)}. */
     @CheckReturnValue
     public CompletableFuture<T> updateAndGetAsync(Function<Optional<T>, T> function) {
-        return updater.callbacks()
-                .unwrappedResult(updater.changeByUser(
-                                "update",
-                                snapshot -> codec.encode(function.apply(decode(snapshot))),
-                                updater.client().operationTimeout())
-                        .thenApply(outcome -> decode(outcome.after())));
+        Objects.requireNonNull(function, "function");
+        NodeUpdate.Change change = snapshot -> codec.encode(function.apply(decode(snapshot)));
+        return context.call(() -> Futures.composed(
+                updater.changeByUser("update", change, updater.client().operationTimeout()),
+                outcome -> context.offload(() -> decode(outcome.after()))));
     }
 
     /**
@@ -181,71 +214,84 @@ public final class NodeValue<T> implements AutoCloseable {
      *
      * @return whether this call replaced the value
      */
-    public boolean compareAndSet(Versioned<T> expected, T value) throws InterruptedException {
-        return RecipeUtils.await(updater.client(), () -> compareAndSetAsync(expected, value));
+    public boolean compareAndSet(Versioned<T> expected, T value) {
+        return context.awaitWrite("compareAndSet", path(), () -> compareAndSetAsync(expected, value));
     }
 
-    /** Does the same as {@link #compareAndSet(Versioned, Object)} and returns a future. */
+    /** Asynchronous version of {@link #compareAndSet(Versioned, Object)}. */
     @CheckReturnValue
     public CompletableFuture<Boolean> compareAndSetAsync(Versioned<T> expected, T value) {
+        Objects.requireNonNull(expected, "expected");
         byte[] data = codec.encode(value);
-        return updater.callbacks()
-                .unwrappedResult(updater.change(
+        return updater.context()
+                .call(() -> Futures.mapped(
+                        updater.change(
                                 "compareAndSet",
-                                snapshot -> zxidOf(snapshot) == expected.zxid() ? data : null,
+                                snapshot -> snapshot.mzxid() == expected.zxid()
+                                                && snapshot.mtimeMillis() == expected.modifiedMillis()
+                                        ? data
+                                        : null,
                                 NodeUpdate.WriteIdentity.AMBIGUOUS,
-                                updater.client().operationTimeout())
-                        .thenApply(BatchedNodeUpdater.Outcome::written));
+                                updater.client().operationTimeout()),
+                        BatchedNodeUpdater.Outcome::written));
     }
 
     /**
-     * Calls a listener with the current value first, and then after each change, until you close the registration or
-     * this object. It needs no {@link #start}.
+     * Adds a listener, which receives the current value and then each change, until you close the registration or this
+     * object. There is no need to call {@link #start}.
      *
-     * <p>The value is empty while the znode does not exist. The client combines changes that follow each other quickly:
-     * the listener gets the newest value, and never an older one after a newer one. After a reconnection it gets the
-     * value of that time if it has changed. The client logs a warning for data that cannot be decoded, and the listener
-     * is not called.
+     * <p>The value is empty while the znode does not exist. Changes in quick succession are coalesced: the listener
+     * receives the latest value, and never an older value after a newer one unless the ensemble is restored from a
+     * backup. After a reconnection, it receives the current value if that has changed. If the data cannot be decoded,
+     * the client logs a warning and does not call the listener.
      *
-     * @param listener the client calls it on its callback thread, once at a time. The client logs what it throws
+     * @param listener called serially on the client's callback thread. Exceptions that it throws are logged
      */
     public ListenerRegistration addListener(Consumer<Optional<T>> listener) {
-        ListenerRegistration registration = updater.callbacks()
-                .<NodeSnapshot>subscribe(
-                        forwarder -> NodeWatch.start(updater.client(), updater.path(), forwarder),
-                        snapshot -> tell(listener, snapshot));
-        registrations.add(registration);
-        if (closed) {
-            close();
-        }
-        return () -> remove(registration);
+        Objects.requireNonNull(listener, "listener");
+        return follow(call -> decoder.execute(() -> context.callback(call)), listener);
     }
 
-    /** Stops following the znode, and removes all listeners. Reads and changes remain possible. */
+    private ListenerRegistration follow(Executor thread, Consumer<Optional<T>> listener) {
+        Listeners<NodeSnapshot> snapshots = new Listeners<>();
+        ListenerRegistration subscription = snapshots.add(thread, snapshot -> tell(listener, snapshot));
+        ListenerRegistration watch = NodeWatch.start(updater.client(), path(), snapshots::publish);
+        context.execute(() -> {
+            if (closed) {
+                watch.close();
+            } else {
+                watches.add(watch);
+            }
+        });
+        return () -> {
+            subscription.close();
+            watch.close();
+            context.execute(() -> watches.remove(watch));
+        };
+    }
+
+    /** Stops watching the znode and removes all listeners. The value can still be read and updated. */
     @Override
     public void close() {
         closed = true;
-        registrations.forEach(this::remove);
-    }
-
-    private void remove(ListenerRegistration registration) {
-        registrations.remove(registration);
-        registration.close();
+        context.execute(() -> {
+            watches.forEach(ListenerRegistration::close);
+            watches.clear();
+        });
     }
 
     private void tell(Consumer<Optional<T>> listener, NodeSnapshot snapshot) {
+        if (closed) {
+            return;
+        }
         Optional<T> value;
         try {
             value = decode(snapshot);
         } catch (MalformedValueException e) {
-            LOG.warn("a listener misses a value that cannot be decoded path={}", path(), e);
+            LOG.warn("not notifying a listener of a value that cannot be decoded path={}", path(), e);
             return;
         }
         listener.accept(value);
-    }
-
-    private static long zxidOf(NodeSnapshot snapshot) {
-        return snapshot.exists() ? snapshot.mzxid() : 0;
     }
 
     private Optional<T> decode(NodeSnapshot snapshot) {
@@ -257,7 +303,7 @@ public final class NodeValue<T> implements AutoCloseable {
             return codec.decode(data);
         } catch (Throwable e) {
             throw new MalformedValueException(
-                    RecipeUtils.context("decode", path(), updater.client()),
+                    Failures.context("decode", path(), updater.client()),
                     "the codec cannot decode " + data.length + " bytes",
                     e);
         }

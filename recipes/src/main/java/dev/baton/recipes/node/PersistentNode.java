@@ -3,28 +3,28 @@ package dev.baton.recipes.node;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.UnimplementedException;
 import dev.baton.client.event.ListenerRegistration;
-import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.CreateMode;
-import dev.baton.recipes.internal.node.Callbacks;
 import dev.baton.recipes.internal.node.EphemeralNode;
+import dev.baton.recipes.internal.node.Listeners;
 import dev.baton.recipes.internal.node.MaintainedNode;
-import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.node.SerialExecutor;
 import dev.baton.recipes.internal.node.TtlNode;
+import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
 import java.time.Duration;
-import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 
 /**
- * An ephemeral znode that the client keeps until you close this object, also across sessions. Thread-safe.
+ * An ephemeral znode that the client keeps in existence, even across sessions, until you close this object.
+ * Thread-safe.
  *
  * <pre>{@code
  * PersistentNode address = PersistentNode.on(client, "/gateways/eu-1", bytes).start();
@@ -32,51 +32,49 @@ import org.slf4j.Logger;
  * }</pre>
  *
  * <ul>
- *   <li><b>The connection breaks:</b> the znode exists while the session lives. Meanwhile {@link #isPresent()} is
- *       false.
- *   <li><b>The session is lost, or another client deletes the znode:</b> the client creates it again. It has the newest
- *       data and a new fencing token. It replaces the znode of its former session in one transaction, so that other
- *       clients always see one.
- *   <li><b>Another session owns a znode at this path:</b> the client waits until it is deleted. Sequential znodes have
- *       unique names.
- *   <li><b>Another client writes data into the znode:</b> the client writes its own data again.
- *   <li><b>The server refuses the znode:</b> the client tries again, less and less often. If the server refuses only
- *       new data, the znode keeps the old ones.
- *   <li><b>Close:</b> the client deletes the znode, also if the connection is down at that moment or the creation is
- *       still under way.
- *   <li><b>A reply is lost:</b> the client finds out who owns the znode.
+ *   <li><b>If the connection is lost</b>, the znode exists as long as the session is alive. {@link #isPresent()}
+ *       returns false in the meantime.
+ *   <li><b>If the session expires, or another client deletes the znode</b>, the client recreates it with the latest
+ *       data and a new fencing token. A znode left from its previous session is replaced in a single transaction, so
+ *       other clients see no gap.
+ *   <li><b>If another session owns a znode at this path</b>, the client waits until it is deleted. This does not affect
+ *       sequential znodes, whose names are unique.
+ *   <li><b>If another client overwrites the data</b>, the client restores its own.
+ *   <li><b>If the server rejects the znode</b>, the client retries with increasing backoff. If the server only rejects
+ *       new data, the znode keeps the old data.
+ *   <li><b>On close</b>, the client deletes the znode, even if it is disconnected at the time or the creation is still
+ *       in progress.
+ *   <li><b>If a reply is lost</b>, the client checks who owns the znode.
  * </ul>
  */
 public final class PersistentNode implements AutoCloseable {
     private static final Logger LOG = SafeLogger.of(PersistentNode.class);
 
+    private final RecipeContext context;
     private final BatonClient client;
-    private final Callbacks callbacks;
     private final MaintainedNode node;
-    private final List<Registration> listeners = new CopyOnWriteArrayList<>();
-    private final SerialExecutor serial = new SerialExecutor();
+    private final Listeners<Consumer<PersistentNodeListener>> listeners = new Listeners<>();
 
-    // only tasks of serial use these
-    private Consumer<PersistentNodeListener> lastCall = listener -> {};
     private boolean reportedPresent;
     private long reportedToken;
     private boolean ended;
+    private volatile boolean closed;
 
     private PersistentNode(BatonClient client, String path, Function<MaintainedNode.Listener, MaintainedNode> factory) {
-        this.client = ClientHooks.onEventLoop(client);
-        this.callbacks = Callbacks.of(client);
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
         this.node = factory.apply(new MaintainedNode.Listener() {
             @Override
             public void present(long czxid) {
-                serial.execute(() -> onPresent(czxid));
+                onPresent(czxid);
             }
 
             @Override
             public void absent(Absence reason) {
                 if (reason == Absence.TAKEN) {
-                    LOG.info("another session owns the znode, the client waits until it is deleted path={}", path);
+                    LOG.info("another session owns the znode, waiting until it is deleted path={}", path);
                 }
-                serial.execute(() -> onAbsent(reasonOf(reason)));
+                onAbsent(reasonOf(reason));
             }
         });
     }
@@ -86,44 +84,47 @@ public final class PersistentNode implements AutoCloseable {
     public static PersistentNode on(BatonClient client, String path, byte[] data) {
         byte[] own = data.clone();
         return new PersistentNode(
-                client, RecipeUtils.path(path), listener -> EphemeralNode.of(client, path, own, false, listener));
+                client, Arguments.path(path), listener -> EphemeralNode.of(client, path, own, false, listener));
     }
 
     /**
-     * Does the same as {@link #on} with a unique name, so that many processes can use the same path. If the path ends
-     * in {@code name}, the znode is {@code _c_<uuid>-name<number>}, with a number from the server. After a loss or a
-     * deletion, the new znode has the same name.
+     * Like {@link #on}, but gives the znode a unique name, so that many processes can use the same path. If the path
+     * ends in {@code name}, the znode is {@code _c_<uuid>-name<number>}, with a sequence number assigned by the server.
+     * If it is lost or deleted, it is recreated with the same name.
      */
     @CheckReturnValue
     public static PersistentNode sequential(BatonClient client, String path, byte[] data) {
         byte[] own = data.clone();
         return new PersistentNode(
-                client, RecipeUtils.path(path), listener -> EphemeralNode.sequential(client, path, own, listener));
+                client, Arguments.path(path), listener -> EphemeralNode.sequential(client, path, own, listener));
     }
 
     /**
-     * Returns a znode that survives the end of this process for a time. The znode is not ephemeral but has a time to
-     * live, which the client renews twice as often as necessary. So other clients do not notice a quick restart. If the
-     * server does not support such znodes, {@link #created()} fails with {@link UnimplementedException}.
+     * Returns a znode that outlives this process for a limited time, so that other clients do not notice a quick
+     * restart. Instead of being ephemeral, the znode has a time to live (TTL), which the client renews twice as often
+     * as necessary. If the server does not support TTL nodes, {@link #created()} fails with
+     * {@link UnimplementedException}.
      *
      * <ul>
-     *   <li><b>The session is lost:</b> the znode stays, unless its time is over before the client reconnects.
-     *   <li><b>The znode exists already:</b> the client writes the given data and keeps it, even if another client has
-     *       created it. Its time to live stays the same. Later data of other clients stay until {@link #setData}.
-     *   <li><b>Close</b> leaves the znode. The server removes it when its time is over, unless it has other children.
+     *   <li><b>If the session expires</b>, the znode remains, unless its TTL runs out before the client reconnects.
+     *   <li><b>If the znode already exists</b>, the client writes the given data and keeps the znode alive, even if
+     *       another client created it. Its TTL is unchanged. Data that other clients write later is kept until
+     *       {@link #setData} is called.
+     *   <li><b>Closing</b> does not delete the znode. The server removes it when its TTL runs out, unless it has other
+     *       children.
      * </ul>
      */
     @CheckReturnValue
     public static PersistentNode withTtl(BatonClient client, String path, byte[] data, Duration ttl) {
-        var unused = CreateOptions.of(CreateMode.PERSISTENT_WITH_TTL).withTtl(ttl); // rejects invalid times
+        var unused = CreateOptions.of(CreateMode.PERSISTENT_WITH_TTL).withTtl(ttl); // validates the TTL
         byte[] own = data.clone();
         return new PersistentNode(
-                client, RecipeUtils.path(path), listener -> new TtlNode(client, path, own, ttl, listener));
+                client, Arguments.path(path), listener -> new TtlNode(client, path, own, ttl, listener));
     }
 
     /**
-     * Creates the znode and its parents in the background, and keeps it until {@link #close}. Returns at once. A wait for
-     * the znode or a change of its data starts it, too. A second call does nothing.
+     * Creates the znode and its parents in the background, and maintains it until {@link #close} is called. Returns
+     * immediately. Waiting for the znode or changing its data also starts it. Further calls have no effect.
      */
     public PersistentNode start() {
         node.start();
@@ -131,26 +132,26 @@ public final class PersistentNode implements AutoCloseable {
     }
 
     /**
-     * Returns a future that completes when the znode exists for the first time. It fails if the server refuses the
-     * znode, or if the client is closed.
+     * Returns a future that completes when the znode has first been created, or fails if the server rejects the znode
+     * or the client is closed.
      */
     @CheckReturnValue
     public CompletableFuture<Void> created() {
-        return callbacks.result(node.start().established());
+        return context.observe(node.start().established());
     }
 
     /**
-     * Waits until the znode exists for the first time.
+     * Waits until the znode has first been created.
      *
-     * @return whether it exists. If not, the client continues to try
+     * @return whether it was created before the timeout; if not, the client keeps trying
      */
     public boolean awaitCreated(Duration timeout) throws InterruptedException {
-        return RecipeUtils.isInTime(client, this::created, timeout);
+        return Waits.awaitCompletion(client, this::created, timeout);
     }
 
-    /** Returns whether the znode existed when the client last read it, and the connection has not broken since. */
+    /** Returns whether the znode existed when the client last read it, and the connection has not been lost since. */
     public boolean isPresent() {
-        return node.isPresent();
+        return !closed && node.isPresent();
     }
 
     /**
@@ -160,70 +161,73 @@ public final class PersistentNode implements AutoCloseable {
         return node.path();
     }
 
-    /** Returns the zxid that created the present znode, or 0 before the first one. Later znodes have larger ones. */
+    /**
+     * Returns the zxid that created the current znode, or 0 before it is first created. A recreated znode has a larger
+     * token.
+     */
     public long fencingToken() {
         return node.czxid();
     }
 
     /**
-     * Writes new data into the znode, and into later ones. Uses {@link BatonClient#operationTimeout()}.
+     * Sets the znode's data, which is also used when the znode is recreated. Waits up to
+     * {@link BatonClient#operationTimeout()}.
      *
-     * @return whether the ensemble has stored the data, or later ones, in time. If not, the client stores them later
+     * @return whether the ensemble stored this data, or newer data, before the timeout; if not, the client stores it
+     *     later
      */
-    public boolean setData(byte[] data) throws InterruptedException {
-        return RecipeUtils.isInTime(client, () -> setDataAsync(data), client.operationTimeout());
+    public boolean setData(byte[] data) {
+        return Waits.tryAwaitStored(client, "setData", path(), () -> setDataAsync(data));
     }
 
     /**
-     * Writes new data into the znode, and into later ones.
+     * Sets the znode's data, which is also used when the znode is recreated.
      *
-     * @return a future that completes when the ensemble has stored the data, or later ones. It fails if the server
-     *     refuses the data, or if this object or the client is closed
+     * @return a future that completes when the ensemble has stored this data or newer data. It fails if the server
+     *     rejects the data, or if this object or the client is closed
      */
     @CheckReturnValue
     public CompletableFuture<Void> setDataAsync(byte[] data) {
-        return callbacks.result(node.start().updateAsync(data.clone()));
+        byte[] own = data.clone();
+        return context.call(() -> node.start().updateAsync(own));
     }
 
     /**
-     * Calls a listener with the current state first, as soon as it is known, and then after each change, until the
+     * Adds a listener, which receives the current state as soon as it is known, and then each change, until the
      * registration is closed.
      */
     public ListenerRegistration addListener(PersistentNodeListener listener) {
-        Registration registration = new Registration(listener);
-        serial.execute(() -> {
-            listeners.add(registration);
-            registration.call(lastCall);
-        });
-        return () -> {
-            registration.closed = true;
-            serial.execute(() -> listeners.remove(registration)); // after the addition above
-        };
+        Objects.requireNonNull(listener, "listener");
+        return listeners.add(context::callback, call -> call.accept(listener));
     }
 
     /**
-     * Does the same as {@link #close}. The future completes when the znode is deleted, or is certain to end with its
-     * session.
+     * Like {@link #close}, but returns a future that completes when the znode is deleted or is certain to disappear
+     * with its session.
      */
     @CheckReturnValue
     public CompletableFuture<Void> closeAsync() {
-        CompletableFuture<Void> closed = node.closeAsync();
-        var unused = closed.thenRun(() -> serial.execute(() -> onAbsent(AbsentReason.CLOSED)));
-        return callbacks.result(closed);
+        closed = true;
+        // Return a copy, so that the listeners are notified even if the caller cancels the future.
+        return context.call(() ->
+                node.closeAsync().thenRun(() -> onAbsent(AbsentReason.CLOSED)).copy());
     }
 
-    /** Deletes the znode in the background and ends this object. Returns at once. */
+    /** Stops maintaining the znode and deletes it in the background. Returns immediately. */
     @Override
     public void close() {
         var unused = closeAsync();
     }
 
-    /** The machine also reports new data, which listeners do not hear of. */
+    /**
+     * Notifies the listeners of a new znode. The machine also reports data changes this way, which are filtered out.
+     */
     private void onPresent(long token) {
-        if (!reportedPresent || token != reportedToken) {
+        if (!ended && (!reportedPresent || token != reportedToken)) {
             reportedPresent = true;
             reportedToken = token;
-            callAll(listener -> listener.onPresent(path(), token));
+            String path = path();
+            listeners.publish(listener -> listener.onPresent(path, token));
         }
     }
 
@@ -231,29 +235,7 @@ public final class PersistentNode implements AutoCloseable {
         if (!ended) {
             ended = reason == AbsentReason.CLOSED || reason == AbsentReason.CLIENT_CLOSED;
             reportedPresent = false;
-            callAll(listener -> listener.onAbsent(reason));
-        }
-    }
-
-    private void callAll(Consumer<PersistentNodeListener> call) {
-        lastCall = call;
-        listeners.forEach(registration -> registration.call(call));
-    }
-
-    private final class Registration {
-        private final PersistentNodeListener listener;
-        private volatile boolean closed;
-
-        Registration(PersistentNodeListener listener) {
-            this.listener = listener;
-        }
-
-        void call(Consumer<PersistentNodeListener> call) {
-            callbacks.execute(() -> {
-                if (!closed) {
-                    call.accept(listener);
-                }
-            });
+            listeners.publish(listener -> listener.onAbsent(reason));
         }
     }
 

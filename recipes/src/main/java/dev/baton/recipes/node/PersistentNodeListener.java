@@ -1,22 +1,22 @@
 package dev.baton.recipes.node;
 
 /**
- * Observes the znode of a {@link PersistentNode}. The client makes one call at a time, in order, on its callback
- * thread.
+ * Receives notifications about the znode of a {@link PersistentNode}. The methods are called one at a time, in order,
+ * on the client's callback thread.
  */
 public interface PersistentNodeListener {
     /**
-     * Reports that the znode exists and that the present session owns it. This happens for the first time, after an
-     * absence, and after the client has created it again.
+     * Called when the znode exists and is owned by the current session: initially, after an absence, and after the
+     * client has recreated it.
      *
      * @param path the path of the znode
-     * @param fencingToken the zxid that created the znode. It is the same as before if the znode is the same
+     * @param fencingToken the zxid that created the znode, which changes only if the znode was recreated
      */
     void onPresent(String path, long fencingToken);
 
     /**
-     * Reports that the znode does not exist, or that the client cannot prove that it does. This can be the first call
-     * if the client cannot create the znode.
+     * Called when the znode does not exist, or the client cannot prove that it does. This can be the first call if the
+     * client cannot create the znode.
      */
     void onAbsent(AbsentReason reason);
 }

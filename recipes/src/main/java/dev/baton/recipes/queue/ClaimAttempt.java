@@ -2,20 +2,28 @@ package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
+import dev.baton.client.RecipeContext.Timer;
+import dev.baton.client.Transaction;
 import dev.baton.client.TransactionResult;
 import dev.baton.client.error.Applied;
+import dev.baton.client.error.BadVersionException;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
+import dev.baton.client.error.ServerErrorException;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.Stat;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.LockLostException;
+import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.Requests;
+import dev.baton.recipes.queue.HeldItems.Admission;
+import dev.baton.recipes.queue.HeldItems.Isolation;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -24,36 +32,47 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One call of {@link WorkQueue#take} or {@link WorkQueue#poll}: tries to claim the items that the reader offers, until
- * it has one.
+ * One call to {@link WorkQueue#take} or {@link WorkQueue#poll}. It tries to claim the items that the reader offers
+ * until one claim succeeds.
  */
 final class ClaimAttempt<T> implements QueueReader.Taker {
     private static final Logger LOG = SafeLogger.of(ClaimAttempt.class);
     private static final Duration LOOKUP_TIMEOUT = Duration.ofMinutes(5);
 
+    /** How often a call that is waiting for an isolated item checks whether it still needs to. */
+    private static final Duration RECHECK = Duration.ofMillis(250);
+
+    // operation indexes in the claim transaction
+    private static final int CHECK_ITEM = 0;
+    private static final int CREATE_HOLDER = 1;
+    private static final int COUNT_ATTEMPT = 2;
+
+    enum Mode {
+        /** Returns an empty result if no item is available, instead of waiting. */
+        POLL,
+        WAIT,
+        /** Waits, on behalf of a {@link WorkQueueConsumer}. */
+        HANDLER
+    }
+
     private final WorkQueue<T> queue;
     private final BatonClient client;
-    private final String path;
-    private final String claimPath;
+    private final QueueLayout layout;
     private final QueueReader reader;
-    private final boolean waits;
+    private final Mode mode;
     private final CompletableFuture<Optional<WorkItem<T>>> result = new CompletableFuture<>();
 
-    /** Distinguishes the claims of this call from other claims of the same session. */
-    private final String id = UUID.randomUUID().toString();
-
-    /**
-     * Prepares an attempt.
-     *
-     * @param waits whether the call waits for an item; otherwise its result is empty if there is none
-     */
-    ClaimAttempt(WorkQueue<T> queue, boolean waits) {
+    ClaimAttempt(WorkQueue<T> queue, Mode mode) {
         this.queue = queue;
         this.client = queue.client;
-        this.path = queue.path;
-        this.claimPath = queue.claimPath;
+        this.layout = queue.layout;
         this.reader = queue.reader;
-        this.waits = waits;
+        this.mode = mode;
+        result.whenComplete((item, error) -> {
+            if (result.isCancelled()) {
+                reader.removeEnded();
+            }
+        });
     }
 
     CompletableFuture<Optional<WorkItem<T>>> result() {
@@ -67,10 +86,10 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
 
     @Override
     public boolean endsWithoutItem() {
-        if (!waits) {
+        if (mode == Mode.POLL) {
             result.complete(Optional.empty());
         }
-        return !waits;
+        return mode == Mode.POLL;
     }
 
     @Override
@@ -78,112 +97,317 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
         result.completeExceptionally(error);
     }
 
-    /**
-     * Claims an item and reads it. The server executes the read after the claim: if the item exists then, no other
-     * consumer has processed it. So the client must not create the parent of the claims in the same request, because
-     * the claim would follow the read. It creates the parent separately and sends both requests again.
-     */
     @Override
     public void offer(String name) {
-        String claim = ZnodePath.child(claimPath, name);
-        String holder = claim + "-" + id;
-        CompletableFuture<TransactionResult> claiming = client.transaction()
-                .create(claim, data(), WorkQueue.CLAIM)
-                .create(holder, null, WorkQueue.CLAIM)
-                .commitAsync();
-        CompletableFuture<NodeData> reading = client.getDataAsync(ZnodePath.child(path, name));
-        claiming.whenComplete((created, claimError) -> reading.whenComplete((node, readError) -> {
-            if (claimError instanceof NodeExistsException) {
-                reader.offerAnother(name, this);
-            } else if (claimError instanceof NoNodeException) {
-                createParent(name);
-            } else if (claimError != null) {
-                claimFailed(name, claim, CallbackFuture.unwrapped(claimError));
-            } else {
-                claimed(name, claimOf(claim, created.created(0).stat()), node, readError);
-            }
-        }));
+        new Offer(name).prepare();
     }
 
-    private byte[] data() {
-        return id.getBytes(StandardCharsets.US_ASCII);
-    }
+    /** The steps for one item: read its attempt history if it has one, wait for admission, claim it, and read it. */
+    private final class Offer {
+        private final String name;
+        private final String itemPath;
+        private final String claimPath;
+        private final String attemptsPath;
+        private final QueueIndex index = reader.index();
+        private final long generation = reader.generation();
 
-    private ItemClaim claimOf(String claim, Stat stat) {
-        return new ItemClaim(claim, claim + "-" + id, stat.czxid(), stat.ephemeralOwner());
-    }
+        /** Distinguishes this claim from other claims of the same session. */
+        private final String id = UUID.randomUUID().toString();
 
-    private void createParent(String name) {
-        RecipeUtils.ensureExists(client, claimPath, new byte[0], WorkQueue.CLAIM_PARENT)
-                .whenComplete((done, error) -> {
-                    if (error == null) {
-                        offer(name);
-                    } else {
-                        tryAgain(name, CallbackFuture.unwrapped(error));
-                    }
-                });
-    }
+        private Attempts before = Attempts.NONE;
+        private @Nullable Stat attemptsStat;
+        private List<ItemNote> delays = List.of();
 
-    private void claimed(String name, ItemClaim claim, @Nullable NodeData node, @Nullable Throwable readError) {
-        if (node == null) {
-            giveUpClaim(name, claim, readError instanceof NoNodeException ? null : readError);
-            return;
+        /** Null if the item has no attempts left and is claimed only to move it to the dead letters. */
+        private HeldItems.@Nullable Slot slot;
+
+        private boolean awaitsAdmission;
+        private Timer recheck = Timer.NONE;
+
+        Offer(String name) {
+            this.name = name;
+            this.itemPath = ZnodePath.child(layout.path, name);
+            this.claimPath = ZnodePath.child(layout.claimPath, name);
+            this.attemptsPath = layout.pathOf(ItemNote.attempts(name, index.incarnation()));
         }
-        byte[] bytes = node.data();
-        try {
-            List<byte[]> data = ItemCodec.decode(bytes == null ? new byte[0] : bytes);
-            if (!data.isEmpty()) {
-                WorkItem<T> item = new WorkItem<>(queue, ZnodePath.child(path, name), claim, data);
-                queue.leaseRenewer.add(item);
-                if (!result.complete(Optional.of(item))) {
-                    item.release();
-                }
+
+        void prepare() {
+            layout.ensureParents()
+                    .thenCompose(done -> queue.delayedPuts.matchMarkers(name, index))
+                    .thenCompose(done -> readAttempts())
+                    .whenComplete((done, error) -> {
+                        if (error != null) {
+                            reader.readFailed(name, CallbackFuture.unwrapped(error));
+                            tryAgain(CallbackFuture.unwrapped(error));
+                            return;
+                        }
+                        if (!before.isExhausted(queue.options.maxAttempts())) {
+                            slot = HeldItems.of(queue.context).newSlot(isolation(), mode == Mode.HANDLER, this::admit);
+                        }
+                        awaitsAdmission = true;
+                        admit();
+                    });
+        }
+
+        private CompletableFuture<Void> readAttempts() {
+            if (!index.hasAttempts(name)) {
+                return CompletableFuture.completedFuture(null);
+            }
+            return client.getDataAsync(attemptsPath)
+                    .thenAccept(node -> {
+                        before = Attempts.decode(node.text());
+                        attemptsStat = node.stat();
+                    })
+                    .exceptionally(error -> Failures.ignoring(NoNodeException.class, error));
+        }
+
+        private Isolation isolation() {
+            int maxAttempts = queue.options.maxAttempts();
+            // Isolation matters only if the previous attempt crashed and a crash can make the item a dead letter.
+            if (!before.isUnfinished() || maxAttempts == Integer.MAX_VALUE) {
+                return Isolation.NONE;
+            }
+            // The last attempt must run alone, so that a crash can be blamed on this item and no other.
+            if (before.count() >= maxAttempts - 1) {
+                return Isolation.REQUIRED;
+            }
+            return mode == Mode.HANDLER ? Isolation.PREFERRED : Isolation.NONE;
+        }
+
+        private void admit() {
+            if (!awaitsAdmission) {
                 return;
             }
-        } catch (IOException e) {
-            LOG.warn("a znode in a queue is not an item; it stays there path={} name={}", path, name, e);
-        }
-        // The reader keeps the name in its set of offered items, so that it does not offer the znode again.
-        var unused = claim.removeAsync(client);
-        reader.next(this);
-    }
-
-    /** Removes the claim of an item that does not exist or cannot be read, and tries another item. */
-    private void giveUpClaim(String name, ItemClaim claim, @Nullable Throwable error) {
-        var unused = claim.removeAsync(client);
-        tryAgain(name, error);
-    }
-
-    private void tryAgain(String name, @Nullable Throwable error) {
-        if (error != null
-                && (!(error instanceof BatonException known) || !known.retryable() || RecipeUtils.isFinal(error))) {
-            reader.putBack(name);
-            fail(error);
-        } else {
-            reader.putBackAndOfferAnother(name, this);
-        }
-    }
-
-    /** After a lost reply, the session and the data of the claim show whether this call has created it. */
-    private void claimFailed(String name, String claim, Throwable error) {
-        if (!(error instanceof BatonException known) || known.applied() != Applied.UNKNOWN) {
-            tryAgain(name, error);
-            return;
-        }
-        RecipeUtils.retry(LOOKUP_TIMEOUT, () -> client.syncAsync(claim).thenCompose(done -> client.getDataAsync(claim)))
-                .whenComplete((found, failure) -> {
-                    if (failure != null) {
-                        Throwable cause = CallbackFuture.unwrapped(failure);
-                        tryAgain(name, cause instanceof NoNodeException ? null : cause);
-                    } else if (isOwn(found)) {
-                        giveUpClaim(name, claimOf(claim, found.stat()), null);
-                    } else {
-                        tryAgain(name, null);
+            recheck.cancel();
+            // Watch events arrive before replies, so by now the index knows of any delay that was written together with
+            // the attempts we have just read. Check again that the item is still claimable.
+            if (hasEnded() || !reader.isCurrent(index) || !index.isClaimable(name)) {
+                leave();
+                reader.offerAgain(name, ClaimAttempt.this);
+                return;
+            }
+            Admission admission = slot == null ? Admission.GRANTED : slot.enter();
+            if (admission == Admission.GRANTED) {
+                awaitsAdmission = false;
+                Futures.futureOf(this::claim).whenComplete((done, error) -> {
+                    if (error != null) {
+                        tryAgain(CallbackFuture.unwrapped(error));
                     }
                 });
+            } else if (admission == Admission.BLOCKED && endsWithoutItem()) {
+                leave();
+                reader.putBack(name);
+            } else {
+                if (slot != null && slot.isOverdue()) {
+                    queue.warnings.warn(
+                            "this client will take no more items until it has finished those it holds: a consumer"
+                                    + " crashed on "
+                                    + name + ", so its last attempt must run alone");
+                }
+                recheck = queue.context.schedule(RECHECK, this::admit);
+            }
+        }
+
+        private void leave() {
+            awaitsAdmission = false;
+            if (slot != null) {
+                slot.leave();
+            }
+        }
+
+        /**
+         * Claims the item, counts the attempt, and reads the item. The read is pipelined, and the server executes it
+         * after the claim.
+         */
+        private CompletableFuture<Void> claim() {
+            Attempts attempts = slot == null ? before : before.begin(slot.isAlone());
+            Transaction claim = client.transaction().check(itemPath).create(holderPath(), null, WorkQueue.CLAIM);
+            // Create or update the attempts note. Either operation fails if another consumer has recorded an attempt in
+            // the meantime.
+            claim = attemptsStat == null
+                    ? claim.create(attemptsPath, attempts.encode())
+                    : claim.setData(attemptsPath, attempts.encode(), attemptsStat.version());
+            delays = index.delaysOf(name);
+            for (ItemNote delay : delays) {
+                claim = claim.delete(layout.pathOf(delay));
+            }
+            // The holder znode comes first and the claim last, because other consumers use their events to recognize
+            // the start and end of this transaction.
+            claim = reader.line()
+                    .redeem(name, claim)
+                    .create(claimPath, id.getBytes(StandardCharsets.US_ASCII), WorkQueue.CLAIM);
+            int ownOperations = claim.size();
+            long sentMillis = queue.dueTimeCheck.nowMillis();
+            CompletableFuture<TransactionResult> claiming =
+                    (slot == null ? claim : slot.markNeighbor(claim)).commitAsync();
+            CompletableFuture<NodeData> reading = client.getDataAsync(itemPath);
+            claiming.whenComplete((created, claimError) -> reading.whenComplete((node, readError) -> {
+                if (claimError != null) {
+                    claimFailed(CallbackFuture.unwrapped(claimError), ownOperations);
+                    return;
+                }
+                if (slot != null) {
+                    slot.neighborIsMarked();
+                }
+                queue.dueTimeCheck.compareWith(holderPath(), sentMillis);
+                claimed(claimOf(created.created(CREATE_HOLDER).stat()), attempts, node, readError);
+            }));
+            return CompletableFuture.completedFuture(null);
+        }
+
+        private String holderPath() {
+            return claimPath + "-" + id;
+        }
+
+        private ItemClaim claimOf(Stat stat) {
+            return new ItemClaim(
+                    claimPath,
+                    holderPath(),
+                    stat.czxid(),
+                    stat.ephemeralOwner(),
+                    index.incarnation(),
+                    attemptsPath,
+                    before);
+        }
+
+        private void claimed(
+                ItemClaim claim, Attempts attempts, @Nullable NodeData node, @Nullable Throwable readError) {
+            if (node == null) {
+                if (readError != null) {
+                    reader.readFailed(name, readError);
+                }
+                giveUp(claim, readError instanceof NoNodeException ? null : readError);
+                return;
+            }
+            if (generation != reader.generation()) {
+                giveUp(claim, null); // the name may now belong to a different item with different notes
+                return;
+            }
+            byte[] data = node.data();
+            try {
+                ItemCodec.Content content = ItemCodec.decodeContent(data == null ? new byte[0] : data);
+                if (!content.values().isEmpty()) {
+                    deliver(new WorkItem<>(queue, itemPath, claim, attempts, slot, node, content, generation));
+                    return;
+                }
+                LOG.warn("skipping a queue znode that has no value path={} name={}", layout.path, name);
+            } catch (IOException e) {
+                LOG.warn("skipping a queue znode that is not a valid item path={} name={}", layout.path, name, e);
+            }
+            // Give up the claim before skipping the znode, so that it does not stay claimed by this session.
+            claim.releaseAsync(client).thenRun(() -> {
+                leave();
+                reader.skip(name);
+                reader.next(ClaimAttempt.this);
+            });
+        }
+
+        private void deliver(WorkItem<T> item) {
+            // The item has no attempts left. Move it to the dead letters, and keep this call waiting for the next item.
+            if (slot == null) {
+                item.deadLetter().whenComplete((done, error) -> {
+                    if (error == null || error instanceof LockLostException || isTransient(error)) {
+                        reader.next(ClaimAttempt.this);
+                    } else {
+                        reader.defer(name);
+                        fail(error);
+                    }
+                });
+                return;
+            }
+            slot.hold(item);
+            queue.leaseRenewer.add(item);
+            // A closing client has already released the items it held, so nobody else would release this one.
+            if (queue.context.isClosing()) {
+                item.release();
+                reader.next(ClaimAttempt.this);
+            } else if (!result.complete(Optional.of(item))) {
+                // The call timed out or was cancelled while the claim was in flight.
+                item.release();
+            }
+        }
+
+        /** Removes a claim whose item will not be delivered, and tries again. */
+        private void giveUp(ItemClaim claim, @Nullable Throwable error) {
+            claim.releaseAsync(client).thenRun(() -> {
+                if (error == null) {
+                    startOver();
+                } else {
+                    tryAgain(error);
+                }
+            });
+        }
+
+        private void startOver() {
+            leave();
+            reader.offerAgain(name, ClaimAttempt.this);
+        }
+
+        private void tryAgain(Throwable error) {
+            leave();
+            if (isTransient(error)) {
+                reader.putBackAndOfferAnother(name, ClaimAttempt.this);
+            } else {
+                reader.putBack(name);
+                fail(error);
+            }
+        }
+
+        private void claimFailed(Throwable error, int ownOperations) {
+            if (error instanceof BatonException known && known.applied() == Applied.UNKNOWN) {
+                lookUp();
+                return;
+            }
+            int operation =
+                    error instanceof ServerErrorException rejected ? rejected.opIndex() : ServerErrorException.NO_INDEX;
+            boolean missing = error instanceof NoNodeException;
+            if (slot != null && operation >= ownOperations) {
+                // The transaction failed while marking this client's other item as shared. That item's znodes are gone,
+                // so retry without marking it.
+                slot.neighborIsMarked();
+                startOver();
+            } else if (missing
+                    && (operation == CREATE_HOLDER || (operation == COUNT_ATTEMPT && attemptsStat == null))) {
+                // A create failed because the parent of the claims or of the notes was deleted. Recreate it and retry.
+                layout.parentIsMissing();
+                startOver();
+            } else if (missing && !delays.equals(index.delaysOf(name))) {
+                // The item's delay notes have changed, because the producer has replaced its marker with a note.
+                startOver();
+            } else if (missing || error instanceof NodeExistsException || error instanceof BadVersionException) {
+                // Another consumer claimed or removed the item first.
+                leave();
+                reader.offerAnother(name, ClaimAttempt.this);
+            } else {
+                if (operation == CHECK_ITEM || operation == COUNT_ATTEMPT) {
+                    reader.readFailed(name, error);
+                }
+                tryAgain(error);
+            }
+        }
+
+        /** Checks the holder znode to find out whether the claim succeeded, after its reply was lost. */
+        private void lookUp() {
+            Requests.retry(
+                            client,
+                            LOOKUP_TIMEOUT,
+                            () -> Requests.afterQuorumSync(
+                                    true, client, claimPath, () -> client.existsAsync(holderPath())))
+                    .whenComplete((holder, error) -> {
+                        if (error != null) {
+                            tryAgain(CallbackFuture.unwrapped(error));
+                        } else if (holder.isPresent()) {
+                            // The claim succeeded. Undo it and start over, which also gives the attempt back.
+                            giveUp(claimOf(holder.get()), null);
+                        } else {
+                            leave();
+                            reader.putBackAndOfferAnother(name, ClaimAttempt.this);
+                        }
+                    });
+        }
     }
 
-    private boolean isOwn(NodeData found) {
-        return found.stat().ephemeralOwner() == client.sessionId() && Arrays.equals(found.data(), data());
+    private static boolean isTransient(Throwable error) {
+        return error instanceof BatonException known && known.retryable() && !Failures.isFinal(error);
     }
 }

@@ -2,68 +2,89 @@ package dev.baton.recipes.queue;
 
 import dev.baton.client.DataCodec;
 import dev.baton.client.error.ErrorContext;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.node.MalformedValueException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Encodes items as Curator's {@code ItemSerializer} does: a version, then for each item a type byte, the length and the
- * bytes, then an end byte. A znode usually has one item.
+ * bytes, then an end byte. A znode usually has one item. Curator stops reading at the end byte, so a trace context can
+ * follow it.
  */
 final class ItemCodec {
     private static final int VERSION = 0x0001_0001;
     private static final byte ITEM = 1;
     private static final byte END = 2;
 
+    static final int TRACE_BYTES_MAX = 512;
+
+    /** The values stored in a znode, and its trace context or an empty string. */
+    record Content(List<byte[]> values, String traceContext) {}
+
     private ItemCodec() {}
 
     static byte[] encode(byte[] item) {
-        return ByteBuffer.allocate(Integer.BYTES + 1 + Integer.BYTES + item.length + 1)
+        return encode(item, "");
+    }
+
+    /** Encodes an item. A trace context that is too long is omitted, because a truncated one would be useless. */
+    static byte[] encode(byte[] item, String traceContext) {
+        byte[] trace = traceContext.getBytes(StandardCharsets.UTF_8);
+        int traceLength = trace.length > TRACE_BYTES_MAX ? 0 : trace.length;
+        return ByteBuffer.allocate(Integer.BYTES + 1 + Integer.BYTES + item.length + 1 + traceLength)
                 .putInt(VERSION)
                 .put(ITEM)
                 .putInt(item.length)
                 .put(item)
                 .put(END)
+                .put(trace, 0, traceLength)
                 .array();
     }
 
-    /** Returns the value of an item. It runs the codec of the user, so the event loop must not call it. */
+    /** Decodes the value of an item. This runs the user's codec, so it must not be called on the event loop. */
     static <T> T valueOf(byte[] item, DataCodec<T> codec, ErrorContext context) {
         try {
             return codec.decode(item);
         } catch (RuntimeException e) {
-            throw RecipeUtils.withStackTrace(
+            throw Failures.withStackTrace(
                     new MalformedValueException(context, "the codec cannot decode " + item.length + " bytes", e));
         }
     }
 
     /**
-     * Returns the items of a znode.
+     * Returns the items stored in a znode.
      *
-     * @throws IOException if the data do not have this format
+     * @throws IOException if the data is malformed
      */
     static List<byte[]> decode(byte[] data) throws IOException {
+        return decodeContent(data).values();
+    }
+
+    /** Like {@link #decode}, but also returns the trace context. */
+    static Content decodeContent(byte[] data) throws IOException {
         ByteBuffer in = ByteBuffer.wrap(data);
         if (in.remaining() < Integer.BYTES + 1 || in.getInt() != VERSION) {
-            throw new IOException("the data do not begin with the version of an item");
+            throw new IOException("the data does not begin with the queue item format version");
         }
         List<byte[]> items = new ArrayList<>();
         while (in.hasRemaining()) {
             byte type = in.get();
             if (type == END) {
-                return items;
+                int length = in.remaining() > TRACE_BYTES_MAX ? 0 : in.remaining();
+                return new Content(items, new String(data, in.position(), length, StandardCharsets.UTF_8));
             }
             int length = type == ITEM && in.remaining() >= Integer.BYTES ? in.getInt() : -1;
             if (length < 0 || length > in.remaining()) {
-                throw new IOException("the item is truncated or damaged");
+                throw new IOException("the item is truncated or corrupt");
             }
             byte[] item = new byte[length];
             in.get(item);
             items.add(item);
         }
-        return items;
+        return new Content(items, "");
     }
 }

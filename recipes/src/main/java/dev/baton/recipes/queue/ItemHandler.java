@@ -1,7 +1,7 @@
 package dev.baton.recipes.queue;
 
 /**
- * Processes the items of a {@link WorkQueue}, see {@link WorkQueue#consume}.
+ * Processes the items of a {@link WorkQueue}. See {@link WorkQueue#consume}.
  *
  * @param <T> the type of the items
  * @param <E> the checked exceptions that the handler can throw
@@ -9,11 +9,13 @@ package dev.baton.recipes.queue;
 @FunctionalInterface
 public interface ItemHandler<T, E extends Exception> {
     /**
-     * Processes an item. When the method returns, the consumer acknowledges the item. When it throws, the consumer
-     * releases the item after a pause, and a consumer gets it again.
+     * Processes an item. If this method returns normally, the consumer acknowledges the item. If it throws an
+     * exception, the attempt has {@linkplain WorkItem#fail failed}, and the item is retried after a backoff or becomes
+     * a dead letter.
      *
-     * <p>The consumer calls this method on its own threads, as many at a time as its concurrency. The method may block.
-     * It may also end the item itself, for example by {@link WorkItem#postpone}.
+     * <p>The consumer calls this method on its own threads, with up to the configured concurrency. It may block, and it
+     * may settle the item itself, for example with {@link WorkItem#postpone}. Do not close the item, as
+     * try-with-resources would: closing releases it, so it is redelivered without any backoff or attempt limit.
      */
     void handle(WorkItem<T> item) throws E;
 }

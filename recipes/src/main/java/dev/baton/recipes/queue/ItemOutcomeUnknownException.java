@@ -6,9 +6,9 @@ import dev.baton.client.error.RecipeException;
 import java.io.Serial;
 
 /**
- * The connection broke while a {@link SimpleQueue} removed an item, and the item does not exist any more. Either this
- * call or another client has taken it. {@link #item()} returns the item, so that the caller can decide whether to
- * process it.
+ * Thrown when the connection was lost while a {@link SimpleQueue} was removing an item, and the item no longer exists or
+ * could not be checked. Either this call or another client may have taken it. {@link #item()} returns the item, so that the caller can decide
+ * whether to process it.
  */
 public final class ItemOutcomeUnknownException extends RecipeException {
     @Serial
@@ -19,14 +19,15 @@ public final class ItemOutcomeUnknownException extends RecipeException {
     ItemOutcomeUnknownException(ErrorContext context, byte[] item) {
         super(
                 "an item of " + item.length
-                        + " bytes was removed; this call or another client has taken it, see item()",
+                        + " bytes may have been removed, and it is unknown whether this call or another client took it; see"
+                        + " item()",
                 context,
                 Applied.UNKNOWN,
                 null);
         this.item = item;
     }
 
-    /** Returns the bytes of the item, for the codec of the queue. */
+    /** Returns the encoded item, which you can decode with the queue's codec. */
     public byte[] item() {
         return item;
     }

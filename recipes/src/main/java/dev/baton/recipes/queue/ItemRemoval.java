@@ -1,15 +1,16 @@
 package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.error.Applied;
-import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.client.internal.Futures;
+import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.Requests;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -29,26 +30,44 @@ final class ItemRemoval {
 
     private final BatonClient client;
     private final String item;
-    private final String claimPath;
+    private final QueueLayout layout;
     private final String claim;
 
-    /** Whether the reply of an attempt was lost, so that it may have removed the item. */
-    private volatile boolean outcomeUnknown;
+    /** Whether the reply to an earlier attempt was lost, in which case that attempt may have removed the item. */
+    private boolean outcomeUnknown;
 
-    ItemRemoval(BatonClient client, String item, String claimPath) {
+    ItemRemoval(BatonClient client, String item, QueueLayout layout) {
         this.client = client;
         this.item = item;
-        this.claimPath = claimPath;
-        this.claim = ZnodePath.child(claimPath, ZnodePath.name(item));
+        this.layout = layout;
+        this.claim = ZnodePath.child(layout.claimPath, ZnodePath.name(item));
     }
 
     CompletableFuture<Boolean> start() {
-        return RecipeUtils.unwrapFailures(RecipeUtils.retry(TIMEOUT, this::attempt)
+        String name = ZnodePath.name(item);
+        CompletableFuture<Boolean> removal = remove();
+        // List the notes without waiting for the removal, so that none of them can belong to a later item with the same
+        // name.
+        CompletableFuture<List<ItemNote>> notes = layout.listNotes(layout.shardOf(name))
+                .thenApply(all ->
+                        all.stream().filter(note -> note.item().equals(name)).toList());
+        // Ignore a failure to delete the notes, because a later sweep removes them.
+        return Futures.unwrapFailures(removal.thenCompose(removed -> removed
+                ? notes.thenCompose(layout::delete).handle((done, error) -> true)
+                : CompletableFuture.completedFuture(false)));
+    }
+
+    private CompletableFuture<Boolean> remove() {
+        long session = client.sessionId();
+        return Futures.unwrapFailures(Requests.retry(client, TIMEOUT, this::attempt)
                 .handle((outcome, error) -> {
-                    if (outcomeUnknown && (error != null || outcome == Outcome.GONE)) {
+                    // The request of an earlier session can still arrive after the claim has been released.
+                    boolean settled =
+                            outcome == Outcome.REMOVED || (outcome == Outcome.CLAIMED && client.sessionId() == session);
+                    if (outcomeUnknown && !settled) {
                         throw new OutcomeUnknownException(
-                                RecipeUtils.context("remove", item, client),
-                                "the item was removed, or the client could not look for it");
+                                Failures.context("remove", item, client),
+                                "the reply was lost, and the item is gone or could not be checked");
                     }
                     if (error != null) {
                         throw new CompletionException(CallbackFuture.unwrapped(error));
@@ -60,8 +79,8 @@ final class ItemRemoval {
     private CompletableFuture<Outcome> attempt() {
         return client.transaction()
                 .create(claim, NO_DATA, WorkQueue.CLAIM)
-                .delete(claim)
                 .delete(item)
+                .delete(claim)
                 .commitAsync()
                 .handle((done, wrapped) -> {
                     Throwable error = wrapped == null ? null : CallbackFuture.unwrapped(wrapped);
@@ -71,15 +90,15 @@ final class ItemRemoval {
                     if (error instanceof NodeExistsException || error instanceof NoNodeException) {
                         return lookUp(error instanceof NodeExistsException);
                     }
-                    outcomeUnknown |= error instanceof BatonException known && known.applied() == Applied.UNKNOWN;
+                    outcomeUnknown |= Failures.isOutcomeUnknown(error);
                     return CompletableFuture.<Outcome>failedFuture(error);
                 })
                 .thenCompose(next -> next);
     }
 
     /**
-     * Finds out why an attempt failed. If the parent of the claims does not exist, no consumer has ever taken an item:
-     * this creates it.
+     * Finds out why an attempt failed. If the claims' parent is missing because no consumer has ever taken an item,
+     * creates it.
      */
     private CompletableFuture<Outcome> lookUp(boolean claimed) {
         return client.existsAsync(item).thenCompose(stat -> {
@@ -88,7 +107,7 @@ final class ItemRemoval {
             }
             return claimed
                     ? CompletableFuture.completedFuture(Outcome.CLAIMED)
-                    : RecipeUtils.ensureExists(client, claimPath, NO_DATA, WorkQueue.CLAIM_PARENT)
+                    : Requests.ensureExists(client, layout.claimPath, NO_DATA, QueueLayout.PARENT)
                             .thenCompose(created -> attempt());
         });
     }

@@ -1,69 +1,68 @@
 package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.internal.ClientHooks;
-import dev.baton.recipes.internal.node.RecipeTimer;
+import dev.baton.client.RecipeContext;
 import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Renews the lease of the session by syncs to the leader, see {@link ClientHooks#leaseExpiryNanos}. It begins with
- * the first {@code take}, so that the lease is valid when an item arrives. It ends when the queue is closed and no item
- * is held. Thread-safe.
+ * Asks the client to keep renewing the session lease; see {@link RecipeContext#renewLease}. Renewal starts with the
+ * first {@code take}, so that the lease is valid when an item arrives, and stops when the queue is closed and no item
+ * is held. Confined to the event loop.
  */
 final class LeaseRenewer {
     private static final int TICKS = 6;
 
+    private final RecipeContext context;
     private final BatonClient client;
 
-    // guarded by this
     private final Set<WorkItem<?>> items = new HashSet<>();
     private boolean inUse;
     private boolean closed;
     private boolean ticking;
 
-    LeaseRenewer(BatonClient client) {
-        this.client = client;
+    LeaseRenewer(RecipeContext context) {
+        this.context = context;
+        this.client = context.client();
     }
 
     /**
-     * Returns the time for which a session certainly lives, in nanoseconds. The result is not positive if the client
-     * cannot prove it.
+     * Returns how long a session is guaranteed to stay alive, in nanoseconds. The result is zero or negative if the
+     * client cannot prove that it is alive. May be called from any thread.
      */
-    static long remainingNanos(BatonClient client, long session) {
-        long remaining = ClientHooks.leaseExpiryNanos(client) - System.nanoTime();
-        // The client compares the session afterwards: the lease of the next session does not count for this one.
-        return client.sessionId() == session ? remaining : 0;
+    static long remainingNanos(RecipeContext context, long session) {
+        long remaining = context.leaseExpiryNanos() - System.nanoTime();
+        // Check the session id after reading the lease, so that the next session's lease is not mistaken for this
+        // one's.
+        return context.client().sessionId() == session ? remaining : 0;
     }
 
     /** Begins to renew the lease, unless the queue is closed. */
     void start() {
-        synchronized (this) {
-            if (closed || inUse) {
-                return;
-            }
-            inUse = true;
-            tickUntilUnused();
+        if (closed || inUse) {
+            return;
         }
-        ClientHooks.renewLease(client);
+        inUse = true;
+        tickUntilUnused();
+        context.renewLease();
     }
 
-    /** Stops when no item is held any more. */
-    synchronized void close() {
+    /** Stops renewing once no item is held. */
+    void close() {
         closed = true;
         inUse = false;
     }
 
-    synchronized void add(WorkItem<?> item) {
+    void add(WorkItem<?> item) {
         items.add(item);
         tickUntilUnused();
     }
 
-    synchronized void remove(WorkItem<?> item) {
+    void remove(WorkItem<?> item) {
         items.remove(item);
     }
 
-    private synchronized void tickUntilUnused() {
+    private void tickUntilUnused() {
         if (!ticking) {
             ticking = true;
             scheduleTick();
@@ -71,19 +70,17 @@ final class LeaseRenewer {
     }
 
     private void scheduleTick() {
-        var unused = RecipeTimer.afterNanos(periodNanos(), this::tick);
+        context.scheduleNanos(periodNanos(), this::tick);
     }
 
     private void tick() {
-        synchronized (this) {
-            items.removeIf(item -> item.session() != client.sessionId());
-            ticking = (inUse || !items.isEmpty()) && !client.state().isFinal();
-            if (!ticking) {
-                return;
-            }
-            scheduleTick();
+        items.removeIf(item -> item.session() != client.sessionId());
+        ticking = (inUse || !items.isEmpty()) && !client.state().isFinal();
+        if (!ticking) {
+            return;
         }
-        ClientHooks.renewLease(client);
+        scheduleTick();
+        context.renewLease();
     }
 
     private long periodNanos() {

@@ -5,14 +5,15 @@ import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.RecipeException;
 import java.io.Serial;
 
-/** The queue has reached its limit. The call has added no item. */
+/** Thrown when a queue has reached its size limit. No item was added. */
 public final class QueueFullException extends RecipeException {
     @Serial
     private static final long serialVersionUID = 1L;
 
     QueueFullException(ErrorContext context, int items, int maxItems) {
         super(
-                "there are " + items + " items of at most " + maxItems + "; wait for consumers, or raise the limit",
+                "the queue is full with " + items + " items (the limit is " + maxItems
+                        + "); wait for consumers, or raise the limit",
                 context,
                 Applied.NO,
                 null);

@@ -3,12 +3,13 @@ package dev.baton.recipes.queue;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * The order in which a {@link WorkQueue} gives items to consumers. All clients of a queue must use the same kind of
+ * The order in which a {@link WorkQueue} delivers items to consumers. All clients of a queue must use the same kind of
  * order. Immutable.
  *
  * @param <T> the type of the items
@@ -33,14 +34,14 @@ public final class QueueOrder<T> {
         this.rank = rank;
     }
 
-    /** Returns the order of arrival, as in Curator's {@code DistributedQueue}. */
+    /** Returns first-in, first-out (FIFO) order, as in Curator's {@code DistributedQueue}. */
     public static <T> QueueOrder<T> arrival() {
         return new QueueOrder<>(Kind.ARRIVAL, item -> 0);
     }
 
     /**
-     * Returns the order with the smallest priority first, then by arrival, as in Curator's
-     * {@code DistributedPriorityQueue}.
+     * Returns priority order, as in Curator's {@code DistributedPriorityQueue}: the lowest value first, and FIFO among
+     * equal priorities.
      *
      * @param priority returns the priority of an item; {@code put} calls it once, on the caller's thread
      */
@@ -49,12 +50,13 @@ public final class QueueOrder<T> {
     }
 
     /**
-     * Returns the order with the earliest due time first, as in Curator's {@code DistributedDelayQueue}. Consumers get
-     * no item before its due time, by their own clocks.
+     * Returns due-time order for delayed delivery, as in Curator's {@code DistributedDelayQueue}: the earliest due time
+     * first. No item is delivered before its due time, as measured by the consumer's clock.
      *
      * @param dueTime returns the due time of an item; {@code put} calls it once, on the caller's thread
      */
     public static <T> QueueOrder<T> delay(Function<T, Instant> dueTime) {
+        Objects.requireNonNull(dueTime, "dueTime");
         return new QueueOrder<>(Kind.DELAY, item -> dueTime.apply(item).toEpochMilli());
     }
 
@@ -64,16 +66,26 @@ public final class QueueOrder<T> {
 
     /** Returns the part of an item's name between the prefix and the sequence number. */
     String nameOf(T item) {
-        return nameOfRank(rank.applyAsLong(item));
+        return nameOfRank(rankOf(item));
     }
 
-    /** Does the same for a priority, or for a due time in milliseconds since the epoch. */
+    /** Returns the priority of an item, or its due time in milliseconds since the epoch. This runs user code. */
+    long rankOf(T item) {
+        return rank.applyAsLong(item);
+    }
+
+    /** Like {@link #nameOf}, but for a given priority or due time. */
     String nameOfRank(long value) {
         return switch (kind) {
             case ARRIVAL -> "";
             case PRIORITY -> (value >= 0 ? "1" : "0") + String.format(Locale.ROOT, "%08X", (int) value);
             case DELAY -> SEPARATOR + String.format(Locale.ROOT, "%08X", value) + SEPARATOR;
         };
+    }
+
+    /** Returns the usual length of {@link #nameOfRank}. Due times have eleven hexadecimal digits until the year 2527. */
+    int rankLength() {
+        return nameOfRank(0xFFF_FFFF_FFFFL).length();
     }
 
     Comparator<String> comparator() {
@@ -90,7 +102,8 @@ public final class QueueOrder<T> {
             return 0;
         }
         try {
-            return Long.parseLong(name.substring(from + 1, to), HEX);
+            // A time before 1970 is written in two's complement.
+            return Long.parseUnsignedLong(name.substring(from + 1, to), HEX);
         } catch (NumberFormatException e) {
             return 0;
         }

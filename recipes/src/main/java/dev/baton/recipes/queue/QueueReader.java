@@ -2,63 +2,102 @@ package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeChildren;
-import dev.baton.client.error.NoNodeException;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
-import dev.baton.client.event.Watcher;
+import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.ClientHooks;
-import dev.baton.data.WatcherType;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.node.SerialExecutor;
+import dev.baton.client.internal.ExponentialBackoff;
+import dev.baton.client.internal.FailureLog;
+import dev.baton.client.internal.SafeLogger;
+import dev.baton.data.AddWatchMode;
+import dev.baton.data.WatchEventType;
+import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.Requests;
+import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
+import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
- * Lists the items of a queue and offers their names to the calls that want an item. The reader uses a listing until no
- * due item is left. Then it lists the children again and sets watches, so that waiting calls hear of new items.
+ * Tracks a queue's items and claims, and offers the first free item to each call that wants one.
+ *
+ * <p>The reader lists the queue once per connection. After that, recursive watches report each item and claim that is
+ * created or deleted, so an urgent or released item takes its place immediately. For a work queue, the reader also
+ * tracks the delay notes, and the {@link WaitingLine} decides which free item belongs to this client.
+ *
+ * <p>Confined to the event loop. Reports from takers are handled in a later task, because they can arrive during an
+ * offer.
  */
 final class QueueReader {
-    /** Curator's queues are containers. If one was removed and created again, an old name can stand for a new item. */
-    private static final long STALE_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final Logger LOG = SafeLogger.of(QueueReader.class);
 
-    /** The longest wait for a due time: a person can set the clock of this machine. */
-    private static final long CLOCK_CHECK_MILLIS = 60_000;
+    /** The maximum time for which waiting calls rely on the watches and the local clock without checking again. */
+    private static final Duration RECHECK = Duration.ofMinutes(1);
 
+    /** The delay before a sweep. It is randomized, so that one consumer usually does the sweep for all. */
+    private static final ExponentialBackoff SWEEP_BACKOFF =
+            new ExponentialBackoff(Duration.ofSeconds(2), Duration.ofMinutes(5));
+
+    /** Listings of at least this many names are sorted on a worker thread, so that they do not delay pings. */
+    private static final int LARGE_LISTING = 1_000;
+
+    private final RecipeContext context;
     private final BatonClient client;
-    private final String path;
-    private final @Nullable String claimPath;
-    private final Predicate<String> isItem;
     private final Comparator<String> order;
-    private final SerialExecutor serial = new SerialExecutor();
-    private final Watcher watcher = event -> refresh();
+    private final String path;
+    private final @Nullable QueueLayout layout;
+    private final @Nullable WaitingLine line;
+    private final @Nullable NoteSweeper sweeper;
+    private final Predicate<String> isItem;
+    private final FailureLog failureLog;
+    private final DueTimeCheck dueTimeCheck;
+    private long generation;
 
-    // only tasks of serial use these
+    private QueueIndex index;
     private final Deque<Taker> takers = new ArrayDeque<>();
-    private final Deque<String> names = new ArrayDeque<>();
-    private final Set<String> offered = new HashSet<>();
+
+    /** The takers that have timed out, each with the action that completes it if no item is free. */
+    private final Map<Taker, Runnable> overdue = new LinkedHashMap<>();
+
+    /** Whether each path that had an event since the current listing was requested exists now. */
+    private final Map<String, Boolean> changedWhileListing = new LinkedHashMap<>();
+
+    private final List<ListenerRegistration> watches = new ArrayList<>();
+    private long watchedSession;
     private boolean listing;
 
-    /** Whether the queue may have changed since the last listing. */
+    /** Whether the index may have missed a change. */
     private boolean dirty = true;
 
-    private int listings;
-    private long listedAtNanos;
+    /** The number of claims that this client is deleting in order to release their items. */
+    private int releasing;
+
     private int failures;
     private @Nullable ListenerRegistration states;
-    private @Nullable ScheduledFuture<?> timer;
+    private Timer timer = Timer.NONE;
+    private Timer claimsTimer = Timer.NONE;
+    private Timer sweepTimer = Timer.NONE;
+    private int failedSweeps;
+
+    /** The due time for which {@link #timer} is set, or 0. */
+    private long timerDueMillis;
+
     private volatile boolean closed;
 
     /** A call that wants an item. */
@@ -69,15 +108,15 @@ final class QueueReader {
          */
         void offer(String name);
 
-        /** Ends the call without an item. */
+        /** Fails the call. */
         void fail(Throwable error);
 
         /** Returns whether the call has ended. */
         boolean hasEnded();
 
         /**
-         * Ends the call if it does not wait. The reader calls this when no item is due now. Returns whether the call
-         * has ended.
+         * Completes the call with an empty result if it does not wait. The reader calls this when no item is currently
+         * due. Returns whether the call was completed.
          */
         boolean endsWithoutItem();
     }
@@ -85,90 +124,192 @@ final class QueueReader {
     /**
      * Returns a reader that has not listed the queue yet.
      *
-     * @param claimPath the parent of the claims, whose names are those of claimed items; null if the queue has no
-     *     claims
+     * @param layout null for a queue that has only items
      */
     QueueReader(
             BatonClient client,
             String path,
-            @Nullable String claimPath,
+            @Nullable QueueLayout layout,
             Predicate<String> isItem,
-            Comparator<String> order) {
+            Comparator<String> order,
+            DueTimeCheck dueTimeCheck) {
+        this.context = RecipeContext.of(client);
         this.client = client;
-        this.path = path;
-        this.claimPath = claimPath;
-        this.isItem = isItem;
         this.order = order;
+        this.path = path;
+        this.layout = layout;
+        this.line = layout == null ? null : new WaitingLine(context, layout, this::serve);
+        this.sweeper = layout == null ? null : new NoteSweeper(client, layout, dueTimeCheck::nowMillis);
+        this.isItem = isItem;
+        this.index = new QueueIndex(order, 0, List.of(), List.of(), List.of(), 0);
+        this.dueTimeCheck = dueTimeCheck;
+        this.failureLog = new FailureLog(LOG, path);
     }
 
     /** Offers the next item to a taker, as soon as there is one. */
     void next(Taker taker) {
-        serial.execute(() -> {
+        context.execute(() -> {
             takers.add(taker);
             serve();
         });
     }
 
-    /** Does the same after a sync and a new listing, which show all items that were put before this call. */
+    /**
+     * Like {@code next}, but syncs first. The reply to the sync arrives after the events for all items put before this
+     * call.
+     */
     void nextAfterSync(Taker taker) {
         client.syncAsync(path).whenComplete((synced, error) -> {
             if (error != null) {
                 taker.fail(error);
             } else {
-                refresh();
                 next(taker);
             }
         });
     }
 
-    /** Returns the known names that follow. Only for a taker that is in {@link Taker#offer}. */
+    /** Returns the names of the next free items. May only be called from {@link Taker#offer}. */
     List<String> upcoming(int count) {
-        return names.stream().limit(count).toList();
+        return index.firstFree(count);
+    }
+
+    /** Returns the index, which the next listing replaces. */
+    QueueIndex index() {
+        return index;
+    }
+
+    /** Returns whether an index still receives every change. */
+    boolean isCurrent(QueueIndex known) {
+        return known == index && !listing && !dirty && !closed;
+    }
+
+    /** Returns the waiting line of a work queue. */
+    WaitingLine line() {
+        return Objects.requireNonNull(line);
+    }
+
+    /** Deletes the notes of items that no longer exist. The result indicates whether that succeeded. */
+    CompletableFuture<Boolean> sweep() {
+        return Objects.requireNonNull(sweeper).sweep();
     }
 
     /**
-     * Returns the number of listings so far: data that were read for an earlier listing are old. Only for a taker that
-     * is in {@link Taker#offer}.
+     * Returns a number that changes whenever a name may have come to refer to a different item. That happens when the
+     * queue's znode is deleted, which restarts the sequence numbers, and when the connection state changes, which can
+     * hide such a deletion. An item from an earlier generation must be re-read before it is deleted by name.
      */
-    int listings() {
-        return listings;
+    long generation() {
+        return generation;
     }
 
-    /** Reports that an offered item is not in the queue any more. */
+    /**
+     * Applies a timeout to a waiting call. Even a short timeout does not cut off the first look at the queue, so the
+     * call never misses an item that a non-waiting call would get.
+     *
+     * @param giveUp completes the call without an item
+     */
+    void limitWait(Taker taker, CompletableFuture<?> result, Duration timeout, Runnable giveUp) {
+        Runnable lastLook = () -> client.syncAsync(path)
+                .whenComplete((synced, error) -> context.execute(() -> {
+                    overdue.put(taker, giveUp);
+                    serve();
+                }));
+        Waits.onWaitTimeout(client, result, timeout, lastLook, giveUp);
+    }
+
+    /** Reports that an offered item is no longer in the queue, or that another client has claimed it. */
     void removed(String name) {
-        serial.execute(() -> offered.remove(name));
-    }
-
-    /**
-     * Reports that an offered item may still be in the queue. The reader lists the queue again, because no watch
-     * reports this.
-     */
-    void putBack(String name) {
-        serial.execute(() -> {
-            offered.remove(name);
-            dirty = true;
+        context.execute(() -> {
+            unreserve(name, false);
+            // The watch event arrives before the reply, so the index normally no longer shows the item as free. If it
+            // still does, list the queue again rather than offer the same item in a loop.
+            dirty |= index.isFree(name);
             serve();
         });
     }
 
-    /** Does the same as {@link #putBack}, and offers the next item to this taker first. */
-    void putBackAndOfferAnother(String name, Taker taker) {
-        serial.execute(() -> takers.addFirst(taker));
-        putBack(name);
-    }
-
-    /** Reports that another client has the offered item, and offers the next item to this taker first. */
+    /** Like {@link #removed}, but also puts this taker first in line for the next item. */
     void offerAnother(String name, Taker taker) {
-        serial.execute(() -> {
-            offered.remove(name);
+        context.execute(() -> {
+            unreserve(name, true);
+            dirty |= index.isFree(name);
             takers.addFirst(taker);
             serve();
         });
     }
 
+    /** Reports that a taker has left an item alone, and offers it the first item again. */
+    void offerAgain(String name, Taker taker) {
+        context.execute(() -> {
+            unreserve(name, false);
+            takers.addFirst(taker);
+            serve();
+        });
+    }
+
+    /** Reports that an offered item may still be in the queue, where it keeps its place. */
+    void putBack(String name) {
+        context.execute(() -> {
+            unreserve(name, false);
+            serve();
+        });
+    }
+
+    /** Like {@link #putBack}, but after a failed request, and also puts this taker first in line for the next item. */
+    void putBackAndOfferAnother(String name, Taker taker) {
+        context.execute(() -> {
+            unreserve(name, false);
+            dirty = true; // a listing backs off while requests fail, whereas another offer would spin
+            takers.addFirst(taker);
+            serve();
+        });
+    }
+
+    /**
+     * Puts an item back once its claim is deleted. Offers are suspended until then, because the next call would
+     * otherwise overtake the deletion and get a later item.
+     *
+     * @return a future that completes when the item can be offered again
+     */
+    CompletableFuture<Void> release(String name, CompletableFuture<Void> claimDeleted) {
+        context.execute(() -> releasing++);
+        return claimDeleted.whenComplete((done, error) -> context.execute(() -> {
+            releasing--;
+            unreserve(name, false);
+            serve();
+        }));
+    }
+
+    /** Reports that an offered znode is not an item. The reader ignores it until the next listing. */
+    void skip(String name) {
+        context.execute(() -> {
+            index.setItem(name, false);
+            unreserve(name, false);
+        });
+    }
+
+    private void unreserve(String name, boolean lostRace) {
+        index.setReserved(name, false);
+        if (line != null) {
+            line.unreserve(name, lostRace);
+        }
+    }
+
+    /** Reports that an item could not be read. If a retry cannot help, all other items go first. */
+    void readFailed(String name, Throwable error) {
+        if (Failures.failureOf(error) == NodeFailure.REFUSED) {
+            defer(name);
+        }
+    }
+
+    /** Moves an item that cannot be taken behind all the others. */
+    void defer(String name) {
+        context.execute(() -> index.defer(name));
+    }
+
     /** Lists the queue again before the next offer. */
-    void refresh() {
-        serial.execute(() -> {
+    private void refresh() {
+        context.execute(() -> {
             dirty = true;
             serve();
         });
@@ -176,7 +317,10 @@ final class QueueReader {
 
     /** Removes the takers that have ended. */
     void removeEnded() {
-        serial.execute(() -> takers.removeIf(Taker::hasEnded));
+        context.execute(() -> {
+            takers.removeIf(Taker::hasEnded);
+            adjustLine();
+        });
     }
 
     boolean isClosed() {
@@ -184,21 +328,24 @@ final class QueueReader {
     }
 
     private void serve() {
+        offerItems();
+        adjustLine();
+    }
+
+    private void adjustLine() {
+        if (line != null) {
+            line.adjust(takers.size(), isCurrent(index) && releasing == 0, index.freeAt(0));
+        }
+    }
+
+    private void offerItems() {
         takers.removeIf(Taker::hasEnded);
+        overdue.keySet().removeIf(Taker::hasEnded);
         if (closed) {
-            failAll(new IllegalStateException("the queue object for " + path + " is closed; create another one"));
+            failAll(new IllegalStateException("the queue object for " + path + " is closed; create a new one"));
             return;
         }
-        if (!names.isEmpty() && System.nanoTime() - listedAtNanos > STALE_NANOS) {
-            names.clear();
-            dirty = true;
-        }
-        while (!takers.isEmpty() && !names.isEmpty() && millisUntilDue(names.element()) <= 0) {
-            String name = names.remove();
-            offered.add(name);
-            takers.remove().offer(name);
-        }
-        if (takers.isEmpty() || listing) {
+        if (takers.isEmpty() || listing || releasing > 0) {
             return;
         }
         listenToStates();
@@ -206,22 +353,92 @@ final class QueueReader {
             list();
             return;
         }
-        takers.removeIf(Taker::endsWithoutItem);
-        if (!takers.isEmpty() && !names.isEmpty()) {
-            long wait = Math.min(CLOCK_CHECK_MILLIS, Math.max(1, millisUntilDue(names.element())));
-            RecipeUtils.cancel(timer);
-            timer = RecipeTimer.after(Duration.ofMillis(wait), () -> serial.execute(this::serve));
+        index.advanceTo(dueTimeCheck.nowMillis());
+        // Items that could not be read get another chance only when nothing else is free.
+        if (index.freeAt(0) == null) {
+            index.restoreDeferred();
+        }
+        while (!takers.isEmpty()) {
+            int position = line == null ? 0 : line.position();
+            String name = position == WaitingLine.NOT_YET ? null : index.freeAt(position);
+            if (name == null) {
+                break;
+            }
+            index.setReserved(name, true);
+            if (line != null) {
+                line.reserve(name);
+            }
+            takers.remove().offer(name);
+        }
+        // Let calls give up only if no item is free. A remaining free item is reserved for another client's turn, but
+        // that client may have crashed, in which case the item will come to us.
+        if (index.freeAt(0) == null) {
+            takers.removeIf(taker -> taker.endsWithoutItem() || endIfOverdue(taker));
+        }
+        if (!takers.isEmpty()) {
+            scheduleRechecks();
         }
     }
 
-    private static long millisUntilDue(String name) {
-        long due = QueueOrder.dueMillis(name);
-        return due == 0 ? 0 : due - System.currentTimeMillis();
+    private boolean endIfOverdue(Taker taker) {
+        Runnable giveUp = overdue.remove(taker);
+        if (giveUp != null) {
+            giveUp.run();
+        }
+        return giveUp != null;
+    }
+
+    private void scheduleRechecks() {
+        String first = index.firstScheduled();
+        if (first != null && index.dueMillis(first) != timerDueMillis) {
+            // The item may only appear not to be due because our clock is slow, so compare it with the server's.
+            dueTimeCheck.compareForDelay(ZnodePath.child(path, first), 0);
+            timerDueMillis = index.dueMillis(first);
+            long wait = Math.min(RECHECK.toMillis(), Math.max(1, timerDueMillis - dueTimeCheck.nowMillis()));
+            timer.cancel();
+            timer = context.schedule(Duration.ofMillis(wait), () -> {
+                timerDueMillis = 0;
+                serve();
+            });
+        }
+        // The server sends no events for a znode that this client may not read, such as another user's claim, so poll
+        // while there are claims.
+        if (index.claimCount() > 0 && claimsTimer == Timer.NONE) {
+            claimsTimer = context.schedule(RECHECK, () -> {
+                claimsTimer = Timer.NONE;
+                dirty |= !takers.isEmpty() && index.claimCount() > 0;
+                serve();
+            });
+        }
+    }
+
+    private void sweepSoon() {
+        if (sweepTimer != Timer.NONE || closed || client.state().isFinal()) {
+            return;
+        }
+        sweepTimer = context.scheduleNanos(SWEEP_BACKOFF.pauseNanos(failedSweeps + 1), () -> {
+            sweepTimer = Timer.NONE;
+            if (index.hasOrphans()) {
+                var unused = sweep().thenAccept(succeeded -> {
+                    failedSweeps = succeeded ? 0 : failedSweeps + 1;
+                    if (!succeeded) {
+                        sweepSoon();
+                    }
+                });
+            }
+        });
     }
 
     private void listenToStates() {
         if (states == null) {
-            states = ClientHooks.addListener(client, change -> {
+            states = context.addStateListener(change -> {
+                generation++;
+                // Stop offering known names. A request would wait for the next connection, by which time the name may
+                // belong to a different item.
+                dirty = true;
+                if (change.state().isFinal()) {
+                    cancelTimers(); // no timer may outlive the client
+                }
                 if (change.state() == ConnectionState.CONNECTED
                         || change.state().isFinal()) {
                     refresh();
@@ -233,81 +450,172 @@ final class QueueReader {
     private void list() {
         listing = true;
         dirty = false;
-        CompletableFuture<List<String>> claimed =
-                claimPath == null ? CompletableFuture.completedFuture(List.of()) : children(claimPath);
-        children(path)
-                .thenCombine(claimed, QueueReader::minus)
-                .whenComplete((free, error) -> serial.execute(() -> {
+        // Add the watches first, so that every change is either in the listing or reported by an event.
+        watch().thenCompose(watching -> readListing())
+                .thenCompose(found -> indexOf(found).thenApply(sorted -> new Indexed(sorted, found.tickets())))
+                .whenComplete((found, error) -> context.execute(() -> {
                     listing = false;
-                    if (closed) {
-                        removeWatches();
-                    } else if (error == null) {
-                        listed(free);
+                    if (error == null) {
+                        listed(found);
                     } else {
+                        changedWhileListing.clear();
                         listingFailed(CallbackFuture.unwrapped(error));
                     }
                 }));
     }
 
-    private void listed(List<String> free) {
-        failures = 0;
-        listings++;
-        listedAtNanos = System.nanoTime();
-        names.clear();
-        free.stream()
-                .filter(isItem)
-                .filter(name -> !offered.contains(name))
-                .sorted(order)
-                .forEach(names::add);
-        serve();
+    private record Listing(
+            long incarnation, List<String> items, List<String> claims, List<ItemNote> notes, List<String> tickets) {}
+
+    private record Indexed(QueueIndex index, List<String> tickets) {}
+
+    private CompletableFuture<Listing> readListing() {
+        CompletableFuture<Optional<NodeChildren>> items = QueueLayout.list(client, path);
+        CompletableFuture<List<String>> none = CompletableFuture.completedFuture(List.of());
+        CompletableFuture<List<String>> claims = layout == null ? none : QueueLayout.names(client, layout.claimPath);
+        CompletableFuture<List<String>> tickets = layout == null ? none : QueueLayout.names(client, layout.waitersPath);
+        CompletableFuture<List<ItemNote>> notes =
+                layout == null ? CompletableFuture.completedFuture(List.of()) : layout.listNotes();
+        return CompletableFuture.allOf(claims, tickets, notes)
+                .thenCombine(
+                        items,
+                        (done, queue) -> new Listing(
+                                queue.map(found -> found.stat().czxid()).orElse(0L),
+                                queue.map(NodeChildren::names).orElse(List.of()).stream()
+                                        .filter(isItem)
+                                        .toList(),
+                                claims.getNow(List.of()).stream()
+                                        .filter(name -> isItem.test(name) && ItemClaim.itemOfHolder(name) == null)
+                                        .toList(),
+                                notes.getNow(List.of()),
+                                tickets.getNow(List.of())));
     }
 
-    private static List<String> minus(List<String> items, List<String> claimed) {
-        Set<String> excluded = new HashSet<>(claimed);
-        List<String> free = new ArrayList<>(items);
-        free.removeIf(excluded::contains);
-        return free;
+    private CompletableFuture<QueueIndex> indexOf(Listing found) {
+        long now = dueTimeCheck.nowMillis();
+        Supplier<QueueIndex> sort =
+                () -> new QueueIndex(order, found.incarnation(), found.items(), found.claims(), found.notes(), now);
+        return found.items().size() < LARGE_LISTING
+                ? CompletableFuture.completedFuture(sort.get())
+                : context.offload(sort::get);
     }
 
-    /**
-     * Returns the names of a znode's children and watches them. If the znode does not exist, the watch reports its
-     * creation.
-     */
-    private CompletableFuture<List<String>> children(String node) {
-        CompletableFuture<List<String>> result = new CompletableFuture<>();
-        client.getChildrenAsync(node, watcher).whenComplete((children, error) -> {
-            if (error instanceof NoNodeException) {
-                client.existsAsync(node, watcher).whenComplete((stat, failure) -> {
-                    if (failure == null && stat.isPresent()) {
-                        refresh(); // another client has created it in between
-                    }
-                    finish(result, List.of(), failure);
-                });
-            } else {
-                finish(result, names(children), error);
-            }
-        });
-        return result;
-    }
-
-    private static List<String> names(@Nullable NodeChildren children) {
-        return children == null ? List.of() : children.names();
-    }
-
-    private static void finish(CompletableFuture<List<String>> result, List<String> names, @Nullable Throwable error) {
-        if (error == null) {
-            result.complete(names);
-        } else {
-            result.completeExceptionally(error);
+    /** Adds the watches, unless the current session has them. */
+    private CompletableFuture<Void> watch() {
+        long session = client.sessionId();
+        if (session != 0 && session == watchedSession) {
+            return CompletableFuture.completedFuture(null);
         }
+        removeWatches();
+        CompletableFuture<Void> all = layout == null
+                ? watch(path)
+                : CompletableFuture.allOf(watch(layout.statePath), watch(path), watch(layout.claimPath));
+        // If the session changes while the watches are being added, the CONNECTED event triggers another listing, which
+        // adds them again.
+        return all.thenRun(() -> watchedSession = session);
+    }
+
+    private CompletableFuture<Void> watch(String parent) {
+        return client.addWatchAsync(parent, AddWatchMode.PERSISTENT_RECURSIVE, event -> {
+                    if (event.type() == WatchEventType.NODE_DELETED
+                            && event.path().equals(path)) {
+                        generation++;
+                    }
+                    onEvent(event);
+                })
+                .thenAccept(watch -> context.execute(() -> {
+                    watches.add(watch);
+                    if (closed) {
+                        removeWatches();
+                    }
+                }));
+    }
+
+    private void onEvent(WatchedEvent event) {
+        boolean created = event.type() == WatchEventType.NODE_CREATED;
+        if (!created && event.type() != WatchEventType.NODE_DELETED) {
+            return;
+        }
+        // Notes refer to the czxid of the queue's znode, which we learn only from a listing.
+        dirty |= layout != null && event.path().equals(path);
+        if (listing) {
+            changedWhileListing.put(event.path(), created);
+        } else {
+            apply(event.path(), created);
+            serve();
+        }
+    }
+
+    private void apply(String node, boolean exists) {
+        String parent = ZnodePath.parent(node);
+        String name = ZnodePath.name(node);
+        if (parent.equals(path)) {
+            if (isItem.test(name)) {
+                index.setItem(name, exists);
+            }
+            if (index.isOrphaned(name) || (!exists && index.hasUnmatchedMarkers())) {
+                sweepSoon();
+            }
+        } else if (layout != null && parent.equals(layout.claimPath)) {
+            applyClaim(name, exists);
+        } else if (layout != null && parent.equals(layout.waitersPath)) {
+            if (exists) {
+                line().add(name);
+            } else {
+                line().remove(name, index.claimCount());
+            }
+        } else if (layout != null) {
+            ItemNote note = layout.noteAt(node);
+            if (note != null) {
+                index.setNote(note, exists);
+                if (exists
+                        && !note.isMarker()
+                        && (note.incarnation() != index.incarnation() || index.isOrphaned(note.item()))) {
+                    sweepSoon();
+                }
+            }
+        }
+    }
+
+    private void applyClaim(String name, boolean exists) {
+        if (!isItem.test(name)) {
+            return;
+        }
+        String held = ItemClaim.itemOfHolder(name);
+        if (held == null) {
+            index.setClaim(name, exists);
+            if (exists) {
+                line().claimEnds(index.isReserved(name));
+            }
+        } else if (exists && !index.isClaimed(held)) {
+            line().claimBegins();
+        }
+    }
+
+    private void listed(Indexed found) {
+        failures = 0;
+        found.index().inherit(index);
+        index = found.index();
+        if (line != null) {
+            line.listed(found.tickets());
+        }
+        // Replay the events that arrived during the listing. This is safe because a znode's last event is either newer
+        // than the listing or consistent with it.
+        changedWhileListing.forEach(this::apply);
+        changedWhileListing.clear();
+        if (index.hasOrphans()) {
+            sweepSoon();
+        }
+        serve();
     }
 
     private void listingFailed(Throwable error) {
         dirty = true;
-        if (RecipeUtils.isFinal(error) || RecipeUtils.failureOf(error) == NodeFailure.REFUSED) {
+        if (Failures.isFinal(error) || Failures.failureOf(error) == NodeFailure.REFUSED) {
             failAll(error);
-        } else {
-            var unused = RecipeTimer.afterNanos(RecipeTimer.pauseNanos(++failures), this::refresh);
+        } else if (!closed) {
+            failureLog.failed("cannot list the items of a queue; consumers keep waiting", error);
+            context.scheduleNanos(Requests.backoffNanos(++failures), this::refresh);
         }
     }
 
@@ -319,23 +627,30 @@ final class QueueReader {
 
     /** Closes the reader. Waiting takers and later ones fail. */
     void close() {
-        serial.execute(() -> {
+        context.execute(() -> {
             closed = true;
             if (states != null) {
                 states.close();
                 states = null;
             }
-            RecipeUtils.cancel(timer);
+            cancelTimers();
+            if (line != null) {
+                line.close();
+            }
             removeWatches();
             serve();
         });
     }
 
-    /** Removes the watches that exist. */
+    private void cancelTimers() {
+        timer.cancel();
+        claimsTimer.cancel();
+        sweepTimer.cancel();
+    }
+
     private void removeWatches() {
-        RecipeUtils.unwatch(client, path, WatcherType.ANY, watcher);
-        if (claimPath != null) {
-            RecipeUtils.unwatch(client, claimPath, WatcherType.ANY, watcher);
-        }
+        watchedSession = 0;
+        watches.forEach(ListenerRegistration::close);
+        watches.clear();
     }
 }

@@ -2,10 +2,20 @@ package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
+import dev.baton.client.CreateResult;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.Transaction;
+import dev.baton.client.error.Applied;
+import dev.baton.client.error.ClientClosedException;
+import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.NoNodeException;
+import dev.baton.client.error.RequestTooLargeException;
+import dev.baton.client.internal.Futures;
 import dev.baton.data.CreateMode;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.data.Stat;
+import dev.baton.recipes.SequenceExhaustedException;
+import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.Requests;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,46 +23,126 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Adds items to a queue with a limited size. */
+/** Adds items to a bounded queue. Confined to the event loop. */
 final class QueueWriter {
     private static final Duration PARENT_TIMEOUT = Duration.ofSeconds(15);
     private static final int CHUNK_ITEMS_MAX = 500;
     private static final int CHUNK_BYTES_MAX = 256 * 1024;
     private static final int PUTS_PER_CHECK_MAX = 50;
+    /** The sequence numbers left unused, as a margin for the items that writers add between their checks. */
+    private static final int SEQUENCE_RESERVE = 1_000_000;
+
+    /** The bytes per name in a listing, besides the prefix: the length field and the sequence number. */
+    private static final int NAME_OVERHEAD_BYTES = 4 + 10;
+
+    /** The bytes in a read reply besides the data: the header, the length field and the stat. */
+    private static final int REPLY_OVERHEAD_BYTES = 16 + 4 + 68;
 
     private final BatonClient client;
     private final String path;
     private final int maxItems;
+    private final int reserveBytes;
+    private final DueTimeCheck dueTimeCheck;
 
-    // guarded by this
     private int putsUntilCheck;
 
-    /** An item to add: the beginning of its name, and the data of its znode. */
+    /** The number of items that have passed the size check so far. */
+    private long admitted;
+
+    /**
+     * The number of admitted items that have been sent or abandoned. A size read from the server now does not include
+     * the other admitted items.
+     */
+    private long sent;
+
+    /** An item to add: its name prefix and its znode's data. */
     record Entry(String prefix, byte[] data) {}
 
-    QueueWriter(BatonClient client, String path, int maxItems) {
+    /**
+     * Creates a writer.
+     *
+     * @param prefixLength the length of an item's name without its sequence number
+     * @param reserveBytes how much of a frame an item must leave free for the requests that handle it later
+     */
+    QueueWriter(
+            BatonClient client,
+            String path,
+            int maxItems,
+            int prefixLength,
+            int reserveBytes,
+            DueTimeCheck dueTimeCheck) {
+        // A tenth of the frame stays free, because the limit is approximate.
+        int frameBytes = RecipeContext.of(client).maxFrameBytes();
+        long listable = frameBytes * 9L / 10 / (prefixLength + NAME_OVERHEAD_BYTES);
+        if (maxItems > listable) {
+            throw new IllegalArgumentException("maxItems of the queue " + path + " is " + maxItems
+                    + ", but a consumer can list only " + listable + " items with maxFrameBytes=" + frameBytes
+                    + "; lower the limit, split the queue, or raise maxFrameBytes in all its clients");
+        }
         this.client = client;
         this.path = path;
         this.maxItems = maxItems;
+        this.reserveBytes = Math.max(REPLY_OVERHEAD_BYTES, Math.min(reserveBytes, frameBytes / 2));
+        this.dueTimeCheck = dueTimeCheck;
     }
 
     /** Adds an item and returns the name of its znode. */
-    CompletableFuture<String> put(Entry entry) {
+    CompletableFuture<String> put(BatonClient view, Entry entry) {
         String node = path + "/" + entry.prefix();
+        long beforeMillis = dueTimeCheck.nowMillis();
+        if (!isReadable(entry)) {
+            return tooLarge(entry);
+        }
         return checkRoom(1)
-                .thenCompose(checked -> withParent(() ->
-                        client.createAsync(node, entry.data(), CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL))))
-                .thenApply(created -> ZnodePath.name(created.path()));
+                .thenCompose(checked -> withParent(
+                        view,
+                        1,
+                        () -> view.createAsync(node, entry.data(), CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL))))
+                .thenApply(created -> nameOfNew(created.path(), beforeMillis));
     }
 
-    /** Sends a request. If the parent does not exist, creates it and sends the request again. */
-    private <T> CompletableFuture<T> withParent(Supplier<CompletableFuture<T>> request) {
+    /**
+     * Adds an item in the same transaction as other operations, whose failures are propagated. Does not check the
+     * item's size.
+     */
+    CompletableFuture<CreateResult> putAfter(Transaction first, BatonClient view, Entry entry) {
+        Transaction both = first.create(
+                path + "/" + entry.prefix(), entry.data(), CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL));
+        return checkRoom(1)
+                .thenCompose(checked -> withParent(view, 1, first.size(), both::commitAsync))
+                .thenApply(done -> done.created(first.size()));
+    }
+
+    private String nameOfNew(String item, long beforeMillis) {
+        dueTimeCheck.compareWith(item, beforeMillis);
+        return ZnodePath.name(item);
+    }
+
+    /** Creates an item with a given name, ignoring the size limit because the item was in the queue before. */
+    CompletableFuture<Void> restore(String node, byte[] data) {
+        return withParent(client, 0, () -> client.createAsync(node, data)).thenRun(() -> {});
+    }
+
+    /** Sends a request that creates items. If the parent does not exist, creates it and sends the request again. */
+    private <T> CompletableFuture<T> withParent(BatonClient view, int items, Supplier<CompletableFuture<T>> request) {
+        return withParent(view, items, NoNodeException.NO_INDEX, request);
+    }
+
+    /** Like the overload above, but for a transaction that creates items only from operation {@code firstItem} on. */
+    private <T> CompletableFuture<T> withParent(
+            BatonClient view, int items, int firstItem, Supplier<CompletableFuture<T>> request) {
         CompletableFuture<T> result = new CompletableFuture<>();
+        countSent(items);
         request.get().whenComplete((created, error) -> {
             if (error == null) {
                 result.complete(created);
-            } else if (error instanceof NoNodeException) {
-                RecipeUtils.forward(createParent().thenCompose(done -> withParent(request)), result);
+            } else if (error instanceof NoNodeException missing && missing.opIndex() >= firstItem) {
+                readmit(items);
+                Futures.forward(
+                        createParent(view)
+                                .whenComplete((done, failure) -> countSent(failure == null ? 0 : items))
+                                .thenCompose(done -> withParent(view, items, firstItem, request)),
+                        result);
             } else {
                 result.completeExceptionally(error);
             }
@@ -60,21 +150,54 @@ final class QueueWriter {
         return result;
     }
 
+    /**
+     * Returns whether the item can be read back. A reply can be larger than the request, so an item that barely fits
+     * into a request could be stuck in the queue forever.
+     */
+    boolean isReadable(Entry entry) {
+        return entry.data().length <= RecipeContext.of(client).maxFrameBytes() - reserveBytes;
+    }
+
+    <T> CompletableFuture<T> tooLarge(Entry entry) {
+        return CompletableFuture.failedFuture(new RequestTooLargeException(
+                Failures.context("put", path, client),
+                (long) entry.data().length + reserveBytes,
+                RecipeContext.of(client).maxFrameBytes()));
+    }
+
+    /**
+     * Counts items as pending again after their create has failed, so that size checks already in flight include them
+     * too.
+     */
+    private void readmit(int items) {
+        admitted += items;
+    }
+
+    private void countSent(int items) {
+        sent += items;
+    }
+
     /** Adds items in several transactions, one after the other, and returns the names of their znodes. */
-    CompletableFuture<List<String>> putAll(List<Entry> entries) {
+    CompletableFuture<List<String>> putAll(BatonClient view, List<Entry> entries) {
         if (entries.isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
         }
-        return checkRoom(entries.size()).thenCompose(checked -> putChunks(entries, new ArrayList<>(entries.size())));
+        for (Entry entry : entries) {
+            if (!isReadable(entry)) {
+                return tooLarge(entry);
+            }
+        }
+        return checkRoom(entries.size())
+                .thenCompose(checked -> putChunks(view, entries, new ArrayList<>(entries.size())));
     }
 
     /** Adds the entries that have no name yet. */
-    private CompletableFuture<List<String>> putChunks(List<Entry> entries, List<String> names) {
+    private CompletableFuture<List<String>> putChunks(BatonClient view, List<Entry> entries, List<String> names) {
         int from = names.size();
         if (from >= entries.size()) {
             return CompletableFuture.completedFuture(List.copyOf(names));
         }
-        Transaction chunk = client.transaction();
+        Transaction chunk = view.transaction();
         int bytes = 0;
         int to = from;
         while (to < entries.size() && to - from < CHUNK_ITEMS_MAX) {
@@ -88,59 +211,99 @@ final class QueueWriter {
             to++;
         }
         Transaction transaction = chunk;
-        return withParent(transaction::commitAsync).thenCompose(done -> {
+        long beforeMillis = dueTimeCheck.nowMillis();
+        int remaining = entries.size() - to;
+        var committed = withParent(view, transaction.size(), transaction::commitAsync)
+                .whenComplete((done, error) -> countSent(error == null ? 0 : remaining));
+        return committed.thenCompose(done -> {
             for (int i = 0; i < transaction.size(); i++) {
-                names.add(ZnodePath.name(done.created(i).path()));
+                names.add(nameOfNew(done.created(i).path(), beforeMillis));
             }
-            return putChunks(entries, names);
+            return putChunks(view, entries, names);
         });
     }
 
     /**
-     * Creates the queue's znode. It is not a container. After the removal of a container, the sequence numbers would
-     * begin again, and a new item could have an old name. The client repeats the request until it knows the outcome.
-     * Otherwise a lost reply would leave the caller in doubt about items that the client has never sent.
+     * Creates the queue's znode. It is not a container, because removing a container would restart the sequence
+     * numbers, and a new item could get an old name.
      */
-    private CompletableFuture<Void> createParent() {
-        return RecipeUtils.retry(
-                PARENT_TIMEOUT,
-                () -> RecipeUtils.ensureExists(
-                        client,
-                        path,
-                        new byte[0],
-                        CreateOptions.of(CreateMode.PERSISTENT).withParents()));
+    private CompletableFuture<Void> createParent(BatonClient view) {
+        return createParents(() -> Requests.ensureExists(
+                view, path, new byte[0], CreateOptions.of(CreateMode.PERSISTENT).withParents()));
     }
 
     /**
-     * Fails if the queue has no room. Asks the ensemble for the size after some items, and more often when the queue is
-     * nearly full.
+     * Creates znodes that a put needs, with retries. A failure never has an unknown outcome, which would leave the
+     * caller in doubt about items that were never sent.
      */
-    private CompletableFuture<Void> checkRoom(int items) {
-        synchronized (this) {
-            putsUntilCheck -= items;
-            if (putsUntilCheck >= 0) {
-                return CompletableFuture.completedFuture(null);
+    <T> CompletableFuture<T> createParents(Supplier<CompletableFuture<T>> creation) {
+        return Requests.retry(client, PARENT_TIMEOUT, creation).exceptionallyCompose(error -> {
+            if (!Failures.isOutcomeUnknown(error)) {
+                return CompletableFuture.failedFuture(error);
             }
-        }
-        // The server may lag behind and count items that consumers have removed.
-        return size().thenCompose(
-                        size -> size + items > maxItems ? confirmedSize() : CompletableFuture.completedFuture(size))
-                .thenCompose(size -> {
-                    if (size + items > maxItems) {
-                        return CompletableFuture.failedFuture(
-                                new QueueFullException(RecipeUtils.context("put", path, client), size, maxItems));
-                    }
-                    synchronized (this) {
-                        putsUntilCheck = Math.min(PUTS_PER_CHECK_MAX, (maxItems - size) / 4) - items;
-                    }
-                    return CompletableFuture.completedFuture(null);
-                });
+            ErrorContext put = Failures.context("put", path, client);
+            return CompletableFuture.failedFuture(
+                    error instanceof ClientClosedException
+                            ? new ClientClosedException(put, Applied.NO)
+                            : Failures.deadlineExceeded(put, client));
+        });
     }
 
-    /** Returns the number of items, with all that were added before this call. */
+    /**
+     * Fails if the queue is full. Reads the size from the ensemble only every so many items, and more often when the
+     * queue is nearly full.
+     */
+    private CompletableFuture<Void> checkRoom(int items) {
+        putsUntilCheck -= items;
+        if (putsUntilCheck >= 0) {
+            admitted += items;
+            return CompletableFuture.completedFuture(null);
+        }
+        return checkSize(items, false);
+    }
+
+    private CompletableFuture<Void> checkSize(int items, boolean confirmed) {
+        long sentBefore = sent;
+        return (confirmed ? confirmedSize() : sizeBeforePut(items)).thenCompose(stored -> {
+            // Simultaneous calls all read the same size, so each must also count those that passed before it.
+            long size = stored + admitted - sentBefore;
+            if (size + items <= maxItems) {
+                admitted += items;
+                putsUntilCheck = (int) Math.min(PUTS_PER_CHECK_MAX, (maxItems - size) / 4) - items;
+                return CompletableFuture.completedFuture(null);
+            }
+            // The server may lag behind and count items that consumers have removed.
+            return confirmed
+                    ? CompletableFuture.failedFuture(
+                            new QueueFullException(Failures.context("put", path, client), (int) size, maxItems))
+                    : checkSize(items, true);
+        });
+    }
+
+    /**
+     * Returns the number of items, or fails if the sequence counter is nearly exhausted, which would give items
+     * duplicate names.
+     */
+    private CompletableFuture<Integer> sizeBeforePut(int items) {
+        return client.existsAsync(path).thenApply(stat -> {
+            if (stat.isEmpty()) {
+                return 0;
+            }
+            Stat queue = stat.get();
+            // cversion counts both creations and deletions, so it overflows before the sequence counter does. Read it
+            // as unsigned.
+            long created = Integer.toUnsignedLong(queue.cversion() + queue.numChildren()) / 2;
+            if (created + items > Integer.MAX_VALUE - SEQUENCE_RESERVE) {
+                throw new SequenceExhaustedException(Failures.context("put", path, client));
+            }
+            return queue.numChildren();
+        });
+    }
+
+    /** Returns the number of items, including all that were added before this call. */
     CompletableFuture<Integer> confirmedSize() {
-        CompletableFuture<?> synced = client.syncAsync(path);
-        return RecipeUtils.unwrapFailures(size().thenCombine(synced, (size, done) -> size));
+        CompletableFuture<?> synced = Requests.syncUnlessReadOnly(client, path);
+        return Futures.unwrapFailures(size().thenCombine(synced, (size, done) -> size));
     }
 
     private CompletableFuture<Integer> size() {

@@ -4,13 +4,20 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
 import dev.baton.client.NodeData;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.NoNodeException;
-import dev.baton.client.internal.ClientHooks;
-import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.client.error.NotEmptyException;
+import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.Futures;
+import dev.baton.client.internal.SafeLogger;
+import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.Requests;
+import dev.baton.recipes.internal.statemachine.NodeFailure;
+import dev.baton.recipes.internal.statemachine.QueuePosition;
 import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
@@ -20,12 +27,17 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
- * A queue that removes an item when a client takes it. Thread-safe. If the client fails afterwards, the item is lost:
- * use a {@link WorkQueue} where that matters.
+ * A queue with at-most-once delivery: an item is removed as soon as a client takes it. If that client then crashes, the
+ * item is lost, so use a {@link WorkQueue} where that matters. Thread-safe.
  *
  * <pre>{@code
  * SimpleQueue<String> queue = SimpleQueue.on(client, "/queues/mails", DataCodec.utf8());
@@ -34,21 +46,26 @@ import java.util.concurrent.CompletableFuture;
  * }</pre>
  *
  * <ul>
- *   <li><b>Guarantee:</b> at most one client gets an item. The order is that of arrival as one client sees it.
- *   <li><b>The connection breaks, or the session is lost:</b> {@code take} continues to wait. Items are persistent.
- *   <li><b>The reply of a removal is lost:</b> the client looks for the item. If it does not exist, the call fails with
- *       {@link ItemOutcomeUnknownException}, which has the item.
- *   <li><b>The reply of {@code put} is lost:</b> it fails with {@link dev.baton.client.error.OutcomeUnknownException}.
- *       To put the item again can duplicate it.
- *   <li><b>The timeout ends</b> during a removal: the call waits for the outcome. So it never reports an empty queue
- *       after it has removed an item. If the caller cancels the future at that moment, the item is lost.
- *   <li><b>The codec fails:</b> the call fails with {@link MalformedValueException}, and the item is lost.
- *   <li><b>The limit</b> of items is approximate: concurrent calls of {@code put} can exceed it by their number.
- *   <li><b>The client is closed:</b> calls fail with {@link dev.baton.client.error.ClientClosedException}.
+ *   <li><b>Guarantee:</b> at most one client gets an item. Each client sees the items in FIFO order.
+ *   <li><b>If the connection is lost or the session expires</b>, {@code take} keeps waiting. Items are persistent.
+ *   <li><b>If the reply to a removal is lost</b>, the client looks for the item. If it no longer exists, the call fails
+ *       with {@link ItemOutcomeUnknownException}, which carries the item.
+ *   <li><b>If the reply to {@code put} is lost</b>, the call fails with
+ *       {@link dev.baton.client.error.OutcomeUnknownException}. Retrying can create a duplicate.
+ *   <li><b>If the timeout expires or the thread is interrupted</b> during a removal, the call waits for the outcome. If
+ *       it has removed the item, it returns it, leaving the interrupt status set.
+ *   <li><b>If the future is cancelled</b> during a removal, the client puts the item back in its old place, which takes
+ *       another write. If that write fails, for example because the client is closed, the item is lost and the client
+ *       logs a warning.
+ *   <li><b>If the codec fails</b>, the call fails with {@link MalformedValueException}, and the item is lost.
+ *   <li><b>The size limit</b> is approximate: concurrent producers can exceed it by the number of items that they are
+ *       adding.
+ *   <li><b>If the client is closed</b>, calls fail with {@link dev.baton.client.error.ClientClosedException}. A call
+ *       whose removal is still in flight fails with {@link ItemOutcomeUnknownException}, which carries the item.
  * </ul>
  *
- * <p>Items are znodes {@code <path>/qn-<number>}, as in Curator's {@code SimpleDistributedQueue}. The client keeps the
- * listing between calls and reads the next items in advance. So {@code take} costs one round trip.
+ * <p>Items are znodes named {@code <path>/qn-<number>}, as in Curator's {@code SimpleDistributedQueue}. The client
+ * caches the listing between calls and prefetches the next items, so {@code take} costs one round trip.
  *
  * @param <T> the type of the items
  */
@@ -56,31 +73,36 @@ public final class SimpleQueue<T> implements AutoCloseable {
     static final String PREFIX = "qn-";
     static final int ITEMS_MAX_DEFAULT = 10_000;
     private static final int READ_AHEAD = 16;
+    private static final String RESTORED = "-restored-";
+    private static final Duration RESTORE_TIMEOUT = Duration.ofMinutes(5);
+    private static final Logger LOG = SafeLogger.of(SimpleQueue.class);
 
+    private final RecipeContext context;
     private final BatonClient client;
-    private final Callbacks callbacks;
     private final String path;
     private final DataCodec<T> codec;
     private final QueueReader reader;
     private final QueueWriter writer;
 
-    /** Reads of items that follow in the present listing; only {@link Take#offer} uses it. */
+    /** Prefetched reads of the next items in the current listing; used only by {@link Take#offer}. */
     private final Map<String, CompletableFuture<NodeData>> readAhead = new HashMap<>();
 
-    private int readAheadListing;
+    private long readAheadGeneration;
 
     private SimpleQueue(BatonClient client, String path, DataCodec<T> codec, int maxItems) {
-        this.client = ClientHooks.onEventLoop(client);
-        this.callbacks = Callbacks.of(client);
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
         this.path = path;
         this.codec = codec;
+        DueTimeCheck noDueTimes = DueTimeCheck.none(this.client, path);
         this.reader = new QueueReader(
                 this.client,
                 path,
                 null,
                 name -> name.startsWith(PREFIX),
-                Comparator.comparing((String name) -> name.substring(PREFIX.length())));
-        this.writer = new QueueWriter(this.client, path, maxItems);
+                Comparator.comparing((String name) -> name.substring(PREFIX.length())),
+                noDueTimes);
+        this.writer = new QueueWriter(this.client, path, maxItems, PREFIX.length(), 0, noDueTimes);
     }
 
     /** Returns the queue at a path, with at most 10,000 items. Sends no request. */
@@ -89,133 +111,178 @@ public final class SimpleQueue<T> implements AutoCloseable {
         return on(client, path, codec, ITEMS_MAX_DEFAULT);
     }
 
-    /** Returns the queue at a path, with a limit for the number of items. Sends no request. */
+    /**
+     * Returns the queue at a path, with the given size limit. Sends no request.
+     *
+     * @throws IllegalArgumentException if the client could not list that many items. The maximum is about 55,000 with
+     *     the default for {@link dev.baton.client.ClientOptions#withMaxFrameBytes}
+     */
     @CheckReturnValue
     public static <T> SimpleQueue<T> on(BatonClient client, String path, DataCodec<T> codec, int maxItems) {
-        if (maxItems < 1) {
-            throw new IllegalArgumentException("maxItems is " + maxItems + "; it must be positive");
-        }
-        return new SimpleQueue<>(client, RecipeUtils.path(path), codec, maxItems);
+        Objects.requireNonNull(codec, "codec");
+        Arguments.atLeast("maxItems", maxItems, 1);
+        return new SimpleQueue<>(client, Arguments.path(path), codec, maxItems);
     }
 
     /**
-     * Adds an item at the end.
+     * Adds an item to the tail of the queue.
      *
-     * @throws QueueFullException if the queue has no room
+     * @throws QueueFullException if the queue is full
      */
-    public void put(T item) throws InterruptedException {
-        RecipeUtils.await(client, () -> putAsync(item));
+    public void put(T item) {
+        context.awaitWrite("put", path, () -> putAsync(item));
     }
 
-    /** Does the same as {@link #put} and returns a future. */
+    /** Asynchronous version of {@link #put}. */
     @CheckReturnValue
     public CompletableFuture<Void> putAsync(T item) {
-        return callbacks.unwrappedResult(
-                writer.put(new QueueWriter.Entry(PREFIX, codec.encode(item))).thenApply(name -> null));
+        QueueWriter.Entry entry = new QueueWriter.Entry(PREFIX, codec.encode(item));
+        return context.call(view -> writer.put(view, entry).thenApply(name -> null));
     }
 
     /**
-     * Adds items at the end, in transactions of up to 500 items. If a transaction fails, the items of the transactions
-     * before it stay in the queue.
+     * Adds items to the tail of the queue, in transactions of up to 500 items. If a transaction fails, the items from
+     * earlier transactions remain in the queue.
      *
-     * @throws QueueFullException if the queue has no room for all items
+     * @throws QueueFullException if the queue does not have room for all the items
      */
-    public void putAll(List<T> items) throws InterruptedException {
-        RecipeUtils.await(client, () -> putAllAsync(items));
+    public void putAll(List<T> items) {
+        context.awaitWrite("putAll", path, () -> putAllAsync(items));
     }
 
-    /** Does the same as {@link #putAll} and returns a future. */
+    /** Asynchronous version of {@link #putAll}. */
     @CheckReturnValue
     public CompletableFuture<Void> putAllAsync(List<T> items) {
         List<QueueWriter.Entry> entries = new ArrayList<>(items.size());
         items.forEach(item -> entries.add(new QueueWriter.Entry(PREFIX, codec.encode(item))));
-        return callbacks.unwrappedResult(writer.putAll(entries).thenApply(names -> null));
+        return context.call(view -> writer.putAll(view, entries).thenApply(names -> null));
     }
 
     /**
-     * Removes and returns the first item, as soon as there is one.
+     * Removes and returns the first item, waiting for one if necessary.
      *
-     * @throws DeadlineExceededException if there was no item until the timeout
+     * @throws DeadlineExceededException if no item became available before the timeout
      */
     public T take(Duration timeout) throws InterruptedException {
-        return poll(RecipeUtils.positive(timeout)).orElseThrow(() -> RecipeUtils.withStackTrace(noItem(timeout)));
+        return poll(Arguments.positive(timeout)).orElseThrow(() -> Failures.withStackTrace(noItem(timeout)));
     }
 
-    /** Does the same as {@link #take} and returns a future. */
+    /** Asynchronous version of {@link #take}. */
     @CheckReturnValue
     public CompletableFuture<T> takeAsync(Duration timeout) {
-        return RecipeUtils.mapped(
-                pollAsync(RecipeUtils.positive(timeout)), item -> item.orElseThrow(() -> noItem(timeout)), item -> {});
+        return removeAsync(Arguments.positive(timeout), item -> item.orElseThrow(() -> noItem(timeout)));
     }
 
     private DeadlineExceededException noItem(Duration timeout) {
-        return RecipeUtils.waitedTooLong("take", path, client, "no item", timeout);
+        return Failures.waitedTooLong("take", path, client, "no item", timeout);
     }
 
-    /** Removes and returns the first item, if there is one now. */
-    public Optional<T> poll() throws InterruptedException {
-        return poll(Duration.ZERO);
+    /** Removes and returns the first item, if there is one, without waiting. */
+    public Optional<T> poll() {
+        try {
+            return poll(Duration.ZERO);
+        } catch (InterruptedException e) {
+            // An interrupted poll throws only if it has not removed an item, so report that nothing was applied.
+            throw context.interrupted("poll", path, Applied.NO);
+        }
     }
 
-    /** Does the same as {@link #poll()} and returns a future. */
+    /** Asynchronous version of {@link #poll()}. */
     @CheckReturnValue
     public CompletableFuture<Optional<T>> pollAsync() {
         return pollAsync(Duration.ZERO);
     }
 
     /**
-     * Removes and returns the first item, if there is one in time.
+     * Removes and returns the first item, waiting up to the timeout for one.
      *
-     * @param timeout how long to wait at most; zero for the same as {@link #poll()}
+     * @param timeout the maximum time to wait; zero behaves like {@link #poll()}
      */
     public Optional<T> poll(Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(client, () -> remove(timeout)).map(this::decode);
+        context.checkMayBlock();
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        Take take = newTake(timeout);
+        context.execute(() -> start(take, timeout));
+        try {
+            // The interrupt only cancels a copy: the call itself must survive if it is removing an item.
+            return Futures.await(take.result.copy()).map(this::decode);
+        } catch (InterruptedException e) {
+            context.execute(() -> take.stop(null));
+            boolean hasItem = take.result
+                    .handle((item, error) ->
+                            error == null ? item.isPresent() : error instanceof ItemOutcomeUnknownException)
+                    .join();
+            if (!hasItem) {
+                throw e;
+            }
+            try {
+                return Futures.await(take.result).map(this::decode);
+            } finally {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
-    /** Does the same as {@link #poll(Duration)} and returns a future. */
+    /** Asynchronous version of {@link #poll(Duration)}. */
     @CheckReturnValue
     public CompletableFuture<Optional<T>> pollAsync(Duration timeout) {
-        // the codec of the user runs on the callback thread
-        return RecipeUtils.mapped(callbacks.result(remove(timeout)), item -> item.map(this::decode), item -> {});
+        return removeAsync(timeout, Function.identity());
     }
 
-    private CompletableFuture<Optional<byte[]>> remove(Duration timeout) {
-        Take take = new Take(!timeout.isZero());
+    private <R> CompletableFuture<R> removeAsync(Duration timeout, Function<Optional<T>, R> toResult) {
+        Take take = newTake(timeout);
+        CompletableFuture<Optional<byte[]>> removed = context.call(() -> start(take, timeout), item -> take.restore());
+        // The user's codec runs on the callback thread.
+        return Futures.mapped(
+                removed, item -> toResult.apply(item.map(this::decode)), late -> context.execute(take::restore));
+    }
+
+    private Take newTake(Duration timeout) {
+        Arguments.notNegative("timeout", timeout);
+        return new Take(!timeout.isZero());
+    }
+
+    private CompletableFuture<Optional<byte[]>> start(Take take, Duration timeout) {
         if (timeout.isZero()) {
             reader.nextAfterSync(take);
-            return take.result;
+            context.onTimeout(
+                    take.result,
+                    client.operationTimeout(),
+                    () -> take.stop(Failures.deadlineExceeded(Failures.context("poll", path, client), client)));
+        } else {
+            reader.next(take);
+            reader.limitWait(take, take.result, timeout, () -> take.stop(null));
         }
-        RecipeUtils.positive(timeout);
-        reader.next(take);
-        RecipeUtils.onTimeout(take.result, timeout, () -> {
-            take.timeOut();
-            reader.removeEnded();
-        });
         return take.result;
     }
 
     private T decode(byte[] item) {
-        return ItemCodec.valueOf(item, codec, RecipeUtils.context("take", path, client));
+        return ItemCodec.valueOf(item, codec, Failures.context("take", path, client));
     }
 
     private CompletableFuture<NodeData> read(String name) {
         return client.getDataAsync(ZnodePath.child(path, name));
     }
 
-    /** Returns the number of items, which includes all that were put before this call. */
-    public int size() throws InterruptedException {
-        return RecipeUtils.await(client, this::sizeAsync);
+    /**
+     * Returns the number of items, taking into account all that were put before this call. Apache ZooKeeper can return
+     * a stale count shortly after a leader change.
+     */
+    public int size() {
+        return context.awaitRead("size", path, this::sizeAsync);
     }
 
-    /** Does the same as {@link #size} and returns a future. */
+    /** Asynchronous version of {@link #size}. */
     @CheckReturnValue
     public CompletableFuture<Integer> sizeAsync() {
-        return callbacks.result(writer.confirmedSize());
+        return context.call(() -> writer.confirmedSize());
     }
 
     /**
-     * Ends all calls that wait for an item. They and later ones fail with {@link IllegalStateException}. {@code put}
-     * still works.
+     * Closes this queue object for consuming. Waiting and subsequent calls that take an item fail with
+     * {@link IllegalStateException}; {@code put} still works.
      */
     @Override
     public void close() {
@@ -223,17 +290,46 @@ public final class SimpleQueue<T> implements AutoCloseable {
     }
 
     /**
-     * Reads the next items. The client sends several reads in one request, and after the removal that the caller waits
-     * for.
+     * Prefetches the next items. The reads are batched into one request, and sent after the removal that the caller is
+     * waiting for.
      */
     private void readNext() {
         List<String> upcoming = reader.upcoming(READ_AHEAD);
         if (readAhead.size() > 2 * READ_AHEAD) {
-            readAhead.keySet().retainAll(new HashSet<>(upcoming)); // other clients have taken the rest
+            // Drop the prefetched reads of items that other clients have taken.
+            readAhead.keySet().retainAll(new HashSet<>(upcoming));
         }
         if (upcoming.stream().filter(readAhead::containsKey).count() <= Math.min(READ_AHEAD / 2, upcoming.size() - 1)) {
             upcoming.forEach(next -> readAhead.computeIfAbsent(next, this::read));
         }
+    }
+
+    /**
+     * Puts an item back in its old place. A suffix keeps the order but makes the name new, because another consumer may
+     * still have a request for the old name in flight, and a recreated parent reuses the old number.
+     */
+    private void recreate(String name, byte[] item) {
+        int suffix = name.indexOf(RESTORED);
+        String node =
+                ZnodePath.child(path, (suffix < 0 ? name : name.substring(0, suffix)) + RESTORED) + UUID.randomUUID();
+        boolean[] maybeWritten = {false};
+        Requests.retry(
+                        client,
+                        RESTORE_TIMEOUT,
+                        // After a lost reply, another client may already have taken the item: never write it twice.
+                        () -> maybeWritten[0]
+                                ? client.syncAsync(node)
+                                        .thenCompose(done -> client.getDataAsync(node))
+                                        .thenRun(() -> {})
+                                : writer.restore(node, item)
+                                        .whenComplete((done, error) -> maybeWritten[0] = (error != null
+                                                && Failures.failureOf(CallbackFuture.unwrapped(error))
+                                                        == NodeFailure.OUTCOME_UNKNOWN)))
+                .whenComplete((done, error) -> {
+                    if (error != null) {
+                        LOG.warn("a cancelled call has removed an item, which may now be lost path={}", node, error);
+                    }
+                });
     }
 
     /** One call of {@link SimpleQueue#take} or {@link SimpleQueue#poll}. */
@@ -241,43 +337,59 @@ public final class SimpleQueue<T> implements AutoCloseable {
         final CompletableFuture<Optional<byte[]>> result = new CompletableFuture<>();
         private final boolean waits;
 
-        // guarded by this
         private boolean deleting;
         private boolean late;
+        private @Nullable Throwable lateError;
+
+        /** Recreates the item that this call has removed; null until then. */
+        private @Nullable Runnable restoration;
 
         Take(boolean waits) {
             this.waits = waits;
         }
 
         /**
-         * Ends the call, unless it is removing an item. Then it waits for the outcome, because the item would be lost
-         * otherwise.
+         * Stops the call. If it is removing an item, it first waits for the outcome, because the item would otherwise
+         * be lost.
+         *
+         * @param error the error to fail with if the call gets no item; null to report an empty queue
          */
-        void timeOut() {
-            synchronized (this) {
-                late = true;
-                if (deleting) {
-                    return;
-                }
+        void stop(@Nullable Throwable error) {
+            late = true;
+            lateError = error;
+            if (deleting) {
+                return;
             }
-            result.complete(Optional.empty());
+            endWithoutItem(error);
+            reader.removeEnded();
+        }
+
+        private void endWithoutItem(@Nullable Throwable error) {
+            if (error == null) {
+                result.complete(Optional.empty());
+            } else {
+                result.completeExceptionally(error);
+            }
+        }
+
+        /** Puts the item back if this call has removed one, because the caller has cancelled the future. */
+        void restore() {
+            if (restoration != null) {
+                restoration.run();
+            }
         }
 
         /** Returns whether this call may remove an item. After it has reported an empty queue, it may not. */
-        private synchronized boolean mayDelete() {
+        private boolean mayDelete() {
             deleting = !late && !result.isDone();
             return deleting;
         }
 
-        /** Ends the call if its timeout has passed meanwhile. This call has not removed the item. */
+        /** Handles a removal that did not happen, ending the call if it has timed out in the meantime. */
         private void notRemoved() {
-            boolean isLate;
-            synchronized (this) {
-                deleting = false;
-                isLate = late;
-            }
-            if (isLate) {
-                result.complete(Optional.empty());
+            deleting = false;
+            if (late) {
+                endWithoutItem(lateError);
             }
         }
 
@@ -299,77 +411,124 @@ public final class SimpleQueue<T> implements AutoCloseable {
             result.completeExceptionally(error);
         }
 
-        /** Reads an item and then removes it. In the other order, a lost reply would lose the item. */
+        /** Reads an item and then removes it. In the opposite order, a lost reply would lose the item. */
         @Override
         public void offer(String name) {
-            if (readAheadListing != reader.listings()) {
-                readAheadListing = reader.listings();
+            long generation = reader.generation();
+            if (readAheadGeneration != generation) {
+                readAheadGeneration = generation;
                 readAhead.clear();
             }
             CompletableFuture<NodeData> read = readAhead.remove(name);
-            if (read == null || read.isCompletedExceptionally()) {
+            // Do not trust a prefetched read if the sequence counter is exhausted: a producer that ignores the limit
+            // gives all further items the same name.
+            if (read == null || read.isCompletedExceptionally() || QueuePosition.isExhausted(name)) {
                 read = read(name);
             }
             read.whenComplete((data, error) -> {
-                if (error == null) {
-                    delete(name, bytes(data));
+                if (error == null && generation != reader.generation()) {
+                    reader.putBackAndOfferAnother(name, this);
+                } else if (error == null) {
+                    delete(name, data, generation);
                 } else if (error instanceof NoNodeException) {
                     reader.offerAnother(name, this);
                 } else {
+                    reader.readFailed(name, error);
                     notTaken(name, error);
                 }
             });
             readNext();
         }
 
-        private void delete(String name, byte[] item) {
+        private void delete(String name, NodeData item, long generation) {
             if (!mayDelete()) {
                 reader.putBack(name);
                 return;
             }
+            long session = client.sessionId();
             client.deleteAsync(ZnodePath.child(path, name)).whenComplete((deleted, error) -> {
-                if (error == null) {
-                    taken(name, item);
+                if (error == null && generation != reader.generation()) {
+                    // A delete identifies a znode only by path, so it may have hit a new item after another client took
+                    // this one.
+                    outcomeUnknown(name, bytes(item));
+                } else if (error == null) {
+                    taken(name, bytes(item));
                 } else if (error instanceof NoNodeException) {
                     notRemoved();
                     reader.offerAnother(name, this);
                 } else {
-                    lookUp(name, item, error);
+                    lookUp(name, item, session, error);
                 }
             });
         }
 
         private void taken(String name, byte[] item) {
             reader.removed(name);
-            result.complete(Optional.of(item));
+            restoration = () -> recreate(name, item);
+            if (!result.complete(Optional.of(item))) {
+                restore();
+            }
         }
 
-        /** Looks for an item after the reply of its removal was lost. If it exists, the call removes it again. */
-        private void lookUp(String name, byte[] item, Throwable error) {
-            boolean unknown = error instanceof BatonException known && known.applied() == Applied.UNKNOWN;
-            if (!unknown || RecipeUtils.isFinal(error)) {
+        /** Fails a call that may or may not have removed the item. */
+        private void outcomeUnknown(String name, byte[] item) {
+            reader.putBack(name);
+            var error = new ItemOutcomeUnknownException(
+                    Failures.context("take", ZnodePath.child(path, name), client), item);
+            if (!result.completeExceptionally(error)) {
+                // Another client may have taken the item instead, so putting it back could deliver it twice.
+                LOG.warn("a cancelled call may have removed an item from the queue path={} name={}", path, name, error);
+            }
+        }
+
+        /** Looks for an item after the reply to its removal was lost. If it still exists, the removal is retried. */
+        private void lookUp(String name, NodeData item, long session, Throwable error) {
+            if (!Failures.isOutcomeUnknown(error)) {
+                // Only this item is the problem, so defer it. Other rejections, such as a missing permission, apply to
+                // all items and must not reorder them.
+                if (error instanceof NotEmptyException) {
+                    reader.defer(name);
+                }
                 notTaken(name, error);
                 return;
             }
             String node = ZnodePath.child(path, name);
-            RecipeUtils.retry(
+            Requests.retry(
+                            client,
                             Duration.ofSeconds(30),
-                            () -> client.syncAsync(node).thenCompose(done -> client.existsAsync(node)))
+                            () -> context.quorumSync(node).thenCompose(done -> client.existsAsync(node)))
                     .whenComplete((stat, failure) -> {
-                        if (failure == null && stat.isPresent()) {
+                        if (failure != null
+                                || stat.isEmpty()
+                                || stat.get().czxid() != item.stat().czxid()) {
+                            outcomeUnknown(name, bytes(item));
+                        } else if (client.sessionId() == session) {
                             notRemoved();
-                            delete(name, item);
+                            delete(name, item, reader.generation());
                         } else {
-                            reader.putBack(name);
-                            result.completeExceptionally(
-                                    new ItemOutcomeUnknownException(RecipeUtils.context("take", node, client), item));
+                            deleteInNewSession(name, bytes(item));
                         }
                     });
         }
 
         /**
-         * Tries again if the call waits: a wait survives failed requests and lost sessions. The call has not removed
-         * the item.
+         * Repeats a removal that can still arrive, because the client may have given up its session before the server
+         * has. Only the success of this request proves that the first one has not removed the item.
+         */
+        private void deleteInNewSession(String name, byte[] item) {
+            long generation = reader.generation();
+            client.deleteAsync(ZnodePath.child(path, name)).whenComplete((deleted, error) -> {
+                if (error == null && generation == reader.generation()) {
+                    taken(name, item);
+                } else {
+                    outcomeUnknown(name, item);
+                }
+            });
+        }
+
+        /**
+         * Handles a failure that left the item in the queue. A waiting call retries, because it survives failed
+         * requests and expired sessions.
          */
         private void notTaken(String name, Throwable error) {
             if (waits && error instanceof BatonException known && known.retryable()) {

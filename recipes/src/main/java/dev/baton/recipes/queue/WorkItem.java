@@ -3,48 +3,87 @@ package dev.baton.recipes.queue;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
+import dev.baton.client.NodeData;
 import dev.baton.client.Transaction;
+import dev.baton.client.TransactionResult;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.ExponentialBackoff;
+import dev.baton.client.internal.Futures;
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
+import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.contention.ZnodeHold;
+import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
- * An item of a {@link WorkQueue} that this client has claimed. Call {@link #ack()} when you have processed it. If you
- * release it, or if the session ends before, another consumer gets it. Thread-safe.
+ * An item that this client has claimed from a {@link WorkQueue}. Call {@link #ack()} when you have processed it, or
+ * {@link #fail} if processing failed. If you release it, or the session expires first, it is redelivered to another
+ * consumer. Thread-safe.
  *
  * @param <T> the type of the value
  */
 public final class WorkItem<T> implements FencedLease, AutoCloseable {
+    private static final Logger LOG = SafeLogger.of(WorkQueue.class);
     private static final Duration ACK_TIMEOUT = Duration.ofSeconds(60);
+
+    /** The maximum delay before retrying a failed move to the dead letters. */
+    private static final Duration DEAD_LETTER_RETRY_DELAY = Duration.ofMinutes(1);
 
     private final WorkQueue<T> queue;
     private final BatonClient client;
     private final String path;
     private final ItemClaim claim;
-    private final List<byte[]> data;
+    private final Attempts attempts;
+    private final HeldItems.@Nullable Slot slot;
+    private final NodeData node;
+    private final ItemCodec.Content content;
+
+    /** The {@linkplain QueueReader#generation generation} in which the item was read. */
+    private final long generation;
+
     private final AtomicBoolean ended = new AtomicBoolean();
 
-    WorkItem(WorkQueue<T> queue, String path, ItemClaim claim, List<byte[]> data) {
+    /** Whether a transaction that ends the claim may have been applied. Confined to the event loop. */
+    private boolean outcomeUnknown;
+
+    WorkItem(
+            WorkQueue<T> queue,
+            String path,
+            ItemClaim claim,
+            Attempts attempts,
+            HeldItems.@Nullable Slot slot,
+            NodeData node,
+            ItemCodec.Content content,
+            long generation) {
         this.queue = queue;
         this.client = queue.client;
         this.path = path;
         this.claim = claim;
-        this.data = List.copyOf(data);
+        this.attempts = attempts;
+        this.slot = slot;
+        this.node = node;
+        this.content = content;
+        this.generation = generation;
     }
 
     /** Returns the session that owns the claim. */
@@ -53,27 +92,42 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     }
 
     /**
-     * Decodes and returns the value that a client has put. If Curator's {@code putMulti} has put several as one item,
-     * this is the first one.
+     * Decodes and returns the item's value. If Curator's {@code putMulti} stored several values as one item, this is
+     * the first.
      *
      * @throws MalformedValueException if the codec fails; you can still acknowledge the item
      */
     public T value() {
-        return decode(data.get(0));
+        return decode(content.values().get(0));
     }
 
-    /** Returns all values of the item: one, or several that Curator's {@code putMulti} has put as one item. */
+    /**
+     * Returns all values of the item. There is more than one only if the item was added by Curator's {@code putMulti}.
+     */
     public List<T> values() {
-        return data.stream().map(this::decode).toList();
+        return content.values().stream().map(this::decode).toList();
     }
 
     private T decode(byte[] bytes) {
-        return ItemCodec.valueOf(bytes, queue.codec, RecipeUtils.context("decode", path, client));
+        return ItemCodec.valueOf(bytes, queue.codec, Failures.context("decode", path, client));
     }
 
     /** Returns the name of the item's znode, which is unique in the queue. */
     public String id() {
         return ZnodePath.name(path);
+    }
+
+    /**
+     * Returns the number of this delivery attempt, starting at 1. Attempts that ended with a release are not counted,
+     * nor are those of Curator consumers. See {@link WorkQueueOptions#withMaxAttempts}.
+     */
+    public int attempt() {
+        return attempts.count();
+    }
+
+    /** Returns the producer's trace context, if it stored one with {@link WorkQueueOptions#withTraceContext}. */
+    public Optional<String> traceContext() {
+        return Optional.of(content.traceContext()).filter(text -> !text.isEmpty());
     }
 
     /** Returns the fencing token: the zxid of the claim. Each later holder of the item has a larger token. */
@@ -82,12 +136,17 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         return claim.token();
     }
 
+    @Override
+    public List<ExclusiveHold> exclusiveHolds() {
+        return List.of(new ZnodeHold(client, path, claim.holderPath(), claim.token()));
+    }
+
     /**
-     * Returns whether this client can prove that it holds the item now. The result becomes false before another
-     * consumer can get the item because this session ended. The client does not notice that a person deletes the claim.
+     * Returns whether this client can currently prove that it holds the item. The result becomes false before the
+     * session can expire and another consumer can get the item, {@linkplain dev.baton.recipes.FencedLease except behind
+     * an observer master}. The client does not notice if someone deletes the claim manually.
      *
-     * <p>The queue renews the lease from its first {@code take} on. If the session is older than its timeout by then,
-     * the first renewal takes up to half of the timeout.
+     * <p>The queue renews the session lease from its first {@code take} on.
      */
     @Override
     public boolean isHeld() {
@@ -97,10 +156,10 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     @Override
     public void requireHeld() {
         if (!isHeld()) {
-            throw RecipeUtils.withStackTrace(lost(
+            throw Failures.withStackTrace(lost(
                     ended.get()
                             ? "the item was acknowledged or released"
-                            : "the session may have ended; " + RecipeUtils.describeState(client)));
+                            : "the session may have expired; " + Failures.describeState(client)));
         }
     }
 
@@ -110,7 +169,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     }
 
     private long remainingNanos() {
-        return ended.get() ? 0 : LeaseRenewer.remainingNanos(client, claim.session());
+        return ended.get() ? 0 : LeaseRenewer.remainingNanos(queue.context, claim.session());
     }
 
     @Override
@@ -119,156 +178,379 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     }
 
     private LockLostException lost(String reason) {
-        return new LockLostException(RecipeUtils.context("process item", path, client), reason);
+        return new LockLostException(Failures.context("process item", path, client), reason);
     }
 
-    /** Returns whether the item was acknowledged, postponed or released here. */
+    /** Returns whether the item has been acknowledged, failed, postponed or released through this object. */
     boolean hasEnded() {
         return ended.get();
     }
 
+    /** Marks the item as ended on the calling thread, so that {@link #isHeld} is false when the call returns. */
     private boolean end() {
-        boolean first = ended.compareAndSet(false, true);
-        queue.leaseRenewer.remove(this);
-        return first;
+        return ended.compareAndSet(false, true);
     }
 
     /**
-     * Acknowledges the item: removes it from the queue, in one transaction with the claim. Call it once.
+     * Acknowledges the item, atomically removing it and its claim from the queue. Call this only once. It works even if
+     * the thread's interrupt status is set, and leaves it set; an interrupt during the call only stops the wait for the
+     * reply. If the acknowledgement fails, the item is released.
      *
-     * @throws LockLostException if this client does not hold the item any more; another consumer gets it
+     * @throws LockLostException if this client no longer holds the item. Another consumer will get it, unless the
+     *     exception's {@code applied()} is {@code UNKNOWN} and the acknowledgement has succeeded after all
      */
-    public void ack() throws InterruptedException {
-        RecipeUtils.await(client, this::ackAsync);
+    public void ack() {
+        queue.context.awaitDespiteInterrupt("ack", path, this::ackAsync);
     }
 
-    /** Does the same as {@link #ack} and returns a future. */
+    /** Asynchronous version of {@link #ack}. */
     @CheckReturnValue
     public CompletableFuture<Void> ackAsync() {
-        return queue.callbacks.result(finish(client.transaction()));
+        return ackAsync(false);
     }
 
     /**
-     * Replaces the item by a new one that consumers do not get before a time. The ensemble does both or neither. Only
-     * for queues with {@link QueueOrder#delay}.
-     *
-     * @param newValue the value of the new item, for example with the number of failures
-     * @param notBefore the due time; it replaces the one that the order computes
-     * @throws LockLostException if this client does not hold the item any more; another consumer gets it
+     * @param takesNext whether the caller will immediately take another item, in which case its ticket is created in
+     *     the same transaction
      */
-    public void postpone(T newValue, Instant notBefore) throws InterruptedException {
-        RecipeUtils.await(client, () -> postponeAsync(newValue, notBefore));
+    CompletableFuture<Void> ackAsync(boolean takesNext) {
+        return finish(() -> new Settlement(removal(client.transaction(), true), removal(client.transaction(), false))
+                .joiningLineIf(takesNext)
+                .start());
     }
 
-    /** Does the same as {@link #postpone} and returns a future. */
+    /**
+     * Reports that this attempt has failed. The item is retried after the {@linkplain WorkQueueOptions#withBackoff
+     * backoff}, or becomes a dead letter if this was its last attempt. Interrupts are handled as in {@link #ack}.
+     *
+     * @param error the failure, whose description is stored in the dead letter
+     * @throws LockLostException if this client no longer holds the item; the attempt still counts
+     */
+    public void fail(Throwable error) {
+        queue.context.awaitDespiteInterrupt("fail", path, () -> failAsync(error));
+    }
+
+    /** Asynchronous version of {@link #fail}. */
+    @CheckReturnValue
+    public CompletableFuture<Void> failAsync(Throwable error) {
+        Attempts failed = attempts.failed(Attempts.describe(Objects.requireNonNull(error, "error")));
+        return finish(() -> failed.isExhausted(queue.options.maxAttempts())
+                ? moveToDeadLetters(failed)
+                : retryAfter(queue.options.backoff(failed.count() - failed.forgiven()), failed));
+    }
+
+    /** Dead-letters an item that had no attempts left when it was claimed. Must be called on the event loop. */
+    CompletableFuture<Void> deadLetter() {
+        ended.set(true);
+        return settle(() -> moveToDeadLetters(attempts));
+    }
+
+    private CompletableFuture<Void> moveToDeadLetters(Attempts last) {
+        byte[] data = Objects.requireNonNull(node.data());
+        return Requests.retry(client, ACK_TIMEOUT, () -> queue.deadLetters.creation(id(), claim.token(), last, data))
+                .thenCompose(creation -> creation.isEmpty()
+                        ? CompletableFuture.completedFuture(
+                                "the limit for dead letters is reached; requeue or purge them")
+                        : new Settlement(removal(creation.get(), true), removal(creation.get(), false))
+                                .start()
+                                .thenApply(done -> ""))
+                .exceptionallyCompose(wrapped -> {
+                    Throwable error = CallbackFuture.unwrapped(wrapped);
+                    return error instanceof LockLostException || Failures.isFinal(error)
+                            ? CompletableFuture.failedFuture(error)
+                            : CompletableFuture.completedFuture(error.toString());
+                })
+                .thenCompose(obstacle -> {
+                    if (obstacle.isEmpty()) {
+                        LOG.warn(
+                                "an item has used up its attempts and is now a dead letter item={} attempts={} error={}",
+                                path,
+                                last.count(),
+                                last.lastError());
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    queue.warnings.warn("cannot move " + id() + " to the dead letters, so it stays in the queue without"
+                            + " being delivered: " + obstacle);
+                    return retryAfter(ExponentialBackoff.randomised(DEAD_LETTER_RETRY_DELAY), last);
+                });
+    }
+
+    private CompletableFuture<Void> retryAfter(Duration delay, Attempts last) {
+        Transaction delaying = client.transaction();
+        if (!delay.isZero()) {
+            ItemNote note = new ItemNote(id(), claim.incarnation(), queue.dueMillisAfter(delay));
+            delaying = delaying.create(queue.layout.pathOf(note), null);
+        }
+        return new Settlement(delaying.setData(claim.attemptsPath(), last.encode()), delaying)
+                .keepingItem()
+                .start();
+    }
+
+    /** Returns the operations that record that the client holds another item besides this one. */
+    Transaction markShared() {
+        return client.transaction()
+                .check(claim.holderPath())
+                .setData(claim.attemptsPath(), attempts.shared().encode());
+    }
+
+    /**
+     * Atomically replaces the item with a new one that is not delivered before the given time. The new item has a full
+     * set of attempts. Supported only by queues with {@link QueueOrder#delay}.
+     *
+     * @param newValue the value of the new item
+     * @param notBefore the due time, which overrides the one computed by the queue's order
+     * @throws LockLostException if this client no longer holds the item, as in {@link #ack}
+     */
+    public void postpone(T newValue, Instant notBefore) {
+        queue.context.awaitDespiteInterrupt("postpone", path, () -> postponeAsync(newValue, notBefore));
+    }
+
+    /** Asynchronous version of {@link #postpone}. */
     @CheckReturnValue
     public CompletableFuture<Void> postponeAsync(T newValue, Instant notBefore) {
         if (!queue.order.hasDueTimes()) {
-            throw new IllegalStateException("the queue has the order " + queue.order
-                    + "; only queues with QueueOrder.delay can postpone items");
+            throw new IllegalStateException(
+                    "cannot postpone an item in a queue with the order " + queue.order + "; use QueueOrder.delay");
         }
         String next =
                 ZnodePath.parent(path) + "/" + WorkQueue.PREFIX + queue.order.nameOfRank(notBefore.toEpochMilli());
-        return queue.callbacks.result(finish(client.transaction()
+        Transaction creation = client.transaction()
                 .create(
                         next,
-                        ItemCodec.encode(queue.codec.encode(newValue)),
-                        CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL))));
+                        ItemCodec.encode(queue.codec.encode(newValue), content.traceContext()),
+                        CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL));
+        return finish(() -> new Settlement(removal(creation, true), removal(creation, false)).start());
     }
 
-    /** Removes the item in one transaction with other operations. */
-    private CompletableFuture<Void> finish(Transaction more) {
+    /** Returns the operations that delete the item, followed by {@code more}. */
+    private Transaction removal(Transaction more, boolean withAttempts) {
+        // Delete the note first, so that other consumers do not mistake it for an orphan.
+        Transaction first = withAttempts ? client.transaction().delete(claim.attemptsPath()) : client.transaction();
+        return more.prepend(first.delete(path));
+    }
+
+    private CompletableFuture<Void> finish(Supplier<CompletableFuture<Void>> outcome) {
         if (!end()) {
-            return CompletableFuture.failedFuture(lost("the item was acknowledged or released before"));
+            return CompletableFuture.failedFuture(lost("the item was already acknowledged or released"));
         }
+        // Return a copy, so that cancelling only stops the wait and not the transaction.
+        return queue.context.call(() -> settle(outcome).copy());
+    }
+
+    private CompletableFuture<Void> settle(Supplier<CompletableFuture<Void>> outcome) {
+        beginEnding();
         CompletableFuture<Void> result = new CompletableFuture<>();
-        long deadline = System.nanoTime() + ACK_TIMEOUT.toNanos();
-        result.whenComplete((done, error) -> {
+        Futures.futureOf(outcome).whenComplete((done, error) -> {
             if (error == null) {
-                queue.reader.removed(id());
+                leaveSlot();
+                result.complete(null);
             } else {
-                queue.reader.putBack(id());
+                // The caller can no longer release the item, so remove the claim, which would otherwise last as long as
+                // the session. The attempt counts; if it did not, an item that cannot be acknowledged would be
+                // redelivered forever.
+                claim.abandonAsync(client).thenRun(() -> {
+                    leaveSlot();
+                    queue.reader.putBack(id());
+                });
+                Throwable cause = CallbackFuture.unwrapped(error);
+                result.completeExceptionally(outcomeUnknown ? Failures.afterUnknownWrite(cause) : cause);
             }
         });
-        acknowledge(more, deadline, result);
         return result;
     }
 
-    private void acknowledge(Transaction more, long deadline, CompletableFuture<Void> result) {
-        if (client.sessionId() != claim.session()) {
-            claimLost(result);
-            return;
+    private void beginEnding() {
+        queue.leaseRenewer.remove(this);
+        if (slot != null) {
+            slot.beginEnding();
         }
-        more.prepend(claim.deletion(client).delete(path)).commitAsync().whenComplete((done, error) -> {
-            if (error == null) {
-                result.complete(null);
-            } else if (error instanceof NoNodeException) {
-                claimLost(result);
+    }
+
+    private void leaveSlot() {
+        if (slot != null) {
+            slot.leave();
+        }
+    }
+
+    /** Commits the transaction that ends the claim, and finds out what happened if its reply is lost. */
+    private final class Settlement {
+        private final Transaction whole;
+        private final Transaction essential;
+        private final CompletableFuture<Void> result = new CompletableFuture<>();
+        private final long deadline = System.nanoTime() + ACK_TIMEOUT.toNanos();
+        private boolean keepsItem;
+        private boolean joinsLine;
+
+        /** See {@link ItemClaim#commit} for the parameters. */
+        Settlement(Transaction changes, Transaction essentialChanges) {
+            this.whole = claim.endWith(client, changes);
+            this.essential = claim.endWith(client, essentialChanges);
+        }
+
+        Settlement keepingItem() {
+            keepsItem = true;
+            return this;
+        }
+
+        Settlement joiningLineIf(boolean takesNext) {
+            joinsLine = takesNext
+                    && queue.reader.line().needsTicket(queue.reader.index().freeAt(0) != null);
+            return this;
+        }
+
+        CompletableFuture<Void> start() {
+            verifyAndCommit();
+            return result;
+        }
+
+        private void verifyAndCommit() {
+            // The claim is ephemeral, so it did not survive a change of session.
+            if (client.sessionId() != claim.session()) {
+                claimLost();
+                return;
+            }
+            if (queue.reader.generation() == generation && !queue.reader.isClosed()) {
+                commit();
+                return;
+            }
+            // The queue may have been deleted and recreated. The claim survives that, and a new item can have the old
+            // name, so check the item's identity before deleting it.
+            Requests.retry(client, ACK_TIMEOUT, () -> client.existsAsync(path)).whenComplete((stat, error) -> {
+                if (error != null) {
+                    result.completeExceptionally(CallbackFuture.unwrapped(error));
+                } else if (stat.isPresent() && stat.get().czxid() != node.stat().czxid()) {
+                    claimLost();
+                } else {
+                    commit();
+                }
+            });
+        }
+
+        private void commit() {
+            WaitingLine line = queue.reader.line();
+            boolean withTicket = joinsLine;
+            // Create the ticket for the next item only in the first attempt. If that attempt's outcome is unknown,
+            // recoverAfter looks for the ticket.
+            joinsLine = false;
+            ItemClaim.commit(withTicket ? line.join(whole) : whole, essential).whenComplete((done, wrapped) -> {
+                if (wrapped == null) {
+                    committed(done, withTicket);
+                    return;
+                }
+                Throwable error = CallbackFuture.unwrapped(wrapped);
+                if (withTicket) {
+                    line.recoverAfter(error);
+                }
+                failed(error);
+            });
+        }
+
+        private void committed(TransactionResult done, boolean withTicket) {
+            if (withTicket && done.results().size() > whole.size()) {
+                queue.reader.line().created(done.created(whole.size()).path());
+            }
+            succeeded();
+        }
+
+        private void succeeded() {
+            if (keepsItem) {
+                queue.reader.putBack(id());
+            } else {
+                queue.reader.removed(id());
+            }
+            result.complete(null);
+        }
+
+        private void failed(Throwable error) {
+            outcomeUnknown |= Failures.isOutcomeUnknown(error);
+            // If the holder, the item or the claim is missing, the claim is lost. Any other missing znode is the parent
+            // of a note or of a dead letter.
+            if (error instanceof NoNodeException missing
+                    && (missing.opIndex() <= (keepsItem ? 0 : 1) || missing.opIndex() == essential.size() - 1)) {
+                claimLost();
             } else if (!(error instanceof BatonException known)
-                    || RecipeUtils.isFinal(error)
+                    || Failures.isFinal(error)
                     || !known.retryable()
                     || deadline - System.nanoTime() < 0) {
                 result.completeExceptionally(error);
             } else if (known.applied() == Applied.UNKNOWN) {
-                lookUp(more, deadline, result);
+                lookUp();
             } else {
-                acknowledge(more, deadline, result);
+                verifyAndCommit();
             }
-        });
+        }
+
+        private void claimLost() {
+            result.completeExceptionally(
+                    outcomeUnknown
+                            ? new LockLostException(
+                                    Failures.context("process item", path, client),
+                                    "the reply was lost and the claim is gone, so the item will be redelivered unless"
+                                            + " the request was applied",
+                                    Applied.UNKNOWN,
+                                    null)
+                            : lost("the claim was deleted, so the item will be redelivered"));
+        }
+
+        /**
+         * Finds out whether the transaction committed. Only this transaction or the end of the session deletes the
+         * claim, so if the claim is gone and the session is still the same, it did.
+         */
+        private void lookUp() {
+            Requests.retry(client, ACK_TIMEOUT, () -> {
+                        CompletableFuture<Optional<Stat>> claimStat =
+                                Requests.afterQuorumSync(true, client, path, () -> client.existsAsync(claim.path()));
+                        return claimStat.thenCombine(client.existsAsync(path), Found::new);
+                    })
+                    .whenComplete((found, error) -> {
+                        if (error != null) {
+                            result.completeExceptionally(CallbackFuture.unwrapped(error));
+                        } else if (Found.is(found.claim(), claim.token())) {
+                            outcomeUnknown &= client.sessionId() != claim.session();
+                            verifyAndCommit();
+                        } else if ((keepsItem || found.item().isEmpty()) && client.sessionId() == claim.session()) {
+                            succeeded();
+                        } else {
+                            // A transaction that deletes the item has not been applied if the item still exists.
+                            outcomeUnknown &= keepsItem || found.item().isEmpty();
+                            claimLost();
+                        }
+                    });
+        }
     }
 
-    private void claimLost(CompletableFuture<Void> result) {
-        var unused = claim.removeAsync(client); // a person may have deleted only the claim
-        result.completeExceptionally(lost("the claim was deleted; another consumer gets the item"));
+    private record Found(Optional<Stat> claim, Optional<Stat> item) {
+        static boolean is(Optional<Stat> stat, long czxid) {
+            return stat.isPresent() && stat.get().czxid() == czxid;
+        }
     }
 
     /**
-     * Finds out what became of the transaction whose reply was lost. The claim ends only with the item, or with the
-     * session.
-     */
-    private void lookUp(Transaction more, long deadline, CompletableFuture<Void> result) {
-        CompletableFuture<Optional<Stat>> claimStat = RecipeUtils.retry(
-                ACK_TIMEOUT, () -> client.syncAsync(path).thenCompose(synced -> client.existsAsync(claim.path())));
-        CompletableFuture<Optional<Stat>> itemStat = RecipeUtils.retry(ACK_TIMEOUT, () -> client.existsAsync(path));
-        claimStat
-                .thenCombine(itemStat, (foundClaim, foundItem) -> {
-                    if (foundClaim.isPresent() && foundClaim.get().czxid() == claim.token()) {
-                        acknowledge(more, deadline, result);
-                    } else if (foundItem.isEmpty() && client.sessionId() == claim.session()) {
-                        result.complete(null);
-                    } else {
-                        claimLost(result);
-                    }
-                    return result;
-                })
-                .whenComplete((next, error) -> {
-                    if (error != null) {
-                        result.completeExceptionally(CallbackFuture.unwrapped(error));
-                    }
-                });
-    }
-
-    /**
-     * Releases the item, which keeps its place in the queue. Returns at once; the client deletes the claim in the
-     * background. Does nothing after {@code ack} or {@code postpone}.
+     * Releases the item, which keeps its place in the queue. The attempt does not count. Returns immediately and
+     * deletes the claim in the background. Has no effect after {@code ack}, {@code fail} or {@code postpone}.
      */
     public void release() {
         var unused = releaseAsync();
     }
 
     /**
-     * Does the same as {@link #release}. The future completes when other consumers can get the item. It never fails.
+     * Like {@link #release}, but returns a future that completes, never exceptionally, when other consumers can get the
+     * item.
      */
     @CheckReturnValue
     public CompletableFuture<Void> releaseAsync() {
         if (!end()) {
             return CompletableFuture.completedFuture(null);
         }
-        return queue.callbacks.result(
-                claim.removeAsync(client).whenComplete((done, error) -> queue.reader.putBack(id())));
+        return queue.context.call(() -> {
+            beginEnding();
+            return queue.reader
+                    .release(id(), claim.releaseAsync(client).thenRun(this::leaveSlot))
+                    .copy();
+        });
     }
 
-    /** Releases the item, unless it was acknowledged or postponed. */
+    /** Releases the item, unless it was acknowledged, failed or postponed. */
     @Override
     public void close() {
         release();

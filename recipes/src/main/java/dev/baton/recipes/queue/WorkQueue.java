@@ -4,19 +4,24 @@ import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.DataCodec;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.DeadlineExceededException;
-import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.FailureLog;
+import dev.baton.client.internal.Futures;
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.CreateMode;
-import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.node.Failures;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A queue that keeps each item until a consumer has processed it. Thread-safe.
+ * A work queue with at-least-once delivery, retries and dead letters: each item is kept until a consumer has processed
+ * it. Thread-safe.
  *
  * <pre>{@code
  * WorkQueue<String> mails = WorkQueue.on(client, "/queues/mails", DataCodec.utf8());
@@ -27,56 +32,76 @@ import java.util.concurrent.CompletableFuture;
  * }</pre>
  *
  * <ul>
- *   <li><b>Guarantee:</b> consumers process each item at least once, and one consumer holds it at a time.
- *       {@link WorkItem#fencingToken()} distinguishes the holders of an item. The order is that of {@link QueueOrder}
- *       as one consumer sees it. A released item keeps its place.
- *   <li><b>The connection of a consumer breaks:</b> it keeps its items while its session lives, see
+ *   <li><b>Guarantee:</b> each item is redelivered until it is acknowledged or becomes a {@linkplain #deadLetters dead
+ *       letter}, and only one consumer holds it at a time. {@link WorkItem#fencingToken()} distinguishes successive
+ *       holders. A single consumer receives items in {@link QueueOrder}; with N consumers, the order can be off by
+ *       about N items. A released or retried item keeps its place.
+ *   <li><b>If a consumer loses its connection</b>, it keeps its items as long as its session is alive; see
  *       {@link WorkItem#isHeld()}.
- *   <li><b>The session of a consumer ends:</b> other consumers get its items. Its acknowledgement fails with
+ *   <li><b>If a consumer's session expires</b>, other consumers get its items, and its acknowledgements fail with
  *       {@link dev.baton.recipes.LockLostException}.
- *   <li><b>A reply is lost:</b> the client finds out whether it has claimed or acknowledged the item. After a lost
- *       reply, {@link #put} fails with {@link dev.baton.client.error.OutcomeUnknownException}. To put the item again
- *       can duplicate it.
- *   <li><b>The limit</b> of items is approximate: concurrent calls of {@code put} can exceed it by their number.
- *   <li><b>The client is closed:</b> calls fail with {@link dev.baton.client.error.ClientClosedException}. Other
+ *   <li><b>If a reply is lost</b>, the client checks whether it has claimed or acknowledged the item. {@link #put},
+ *       however, fails with {@link dev.baton.client.error.OutcomeUnknownException}, and retrying it can create a
+ *       duplicate.
+ *   <li><b>The size limit</b> is approximate: concurrent producers can exceed it by the number of items that they are
+ *       adding.
+ *   <li><b>If the client is closed</b>, calls fail with {@link dev.baton.client.error.ClientClosedException}, and other
  *       consumers get the claimed items.
  * </ul>
  *
- * <p>Items are znodes {@code <path>/queue-...} with the names and data of Curator's queues. A claim is an ephemeral
- * znode with the item's name below the claim path, which is Curator's {@code lockPath}. So consumers of both libraries
- * can share a queue. A second ephemeral znode, {@code <claim>-<uuid>}, identifies the holder for
- * {@link WorkItem#fence}.
+ * <p>Items are znodes named {@code <path>/queue-...}, with the same names and data as in Curator's queues. A claim is
+ * an ephemeral znode, named after the item, under the claim path (Curator's {@code lockPath}), so Baton and Curator
+ * consumers can share a queue. A second ephemeral znode, {@code <claim>-<uuid>}, identifies the holder for
+ * {@link WorkItem#fence}. Attempts and delays are stored under {@code <path>-state} and are honored only by Baton
+ * consumers. Dead letters are stored under {@code <path>-dead}.
  *
  * @param <T> the type of the items
  */
 public final class WorkQueue<T> implements AutoCloseable {
     static final String PREFIX = "queue-";
     static final CreateOptions CLAIM = CreateOptions.of(CreateMode.EPHEMERAL);
-    static final CreateOptions CLAIM_PARENT =
-            CreateOptions.of(CreateMode.CONTAINER).withParents();
 
-    // the claims and the items of this queue use these, too
+    // also used by this queue's claims and items
+    final RecipeContext context;
     final BatonClient client;
-    final Callbacks callbacks;
     final String path;
-    final String claimPath;
+    final QueueLayout layout;
+    final WorkQueueOptions<? super T> options;
     final DataCodec<T> codec;
     final QueueOrder<? super T> order;
     final QueueReader reader;
     final LeaseRenewer leaseRenewer;
-    private final QueueWriter writer;
+    final DueTimeCheck dueTimeCheck;
+    final QueueWriter writer;
+    final DelayedPuts delayedPuts;
+    final DeadLetterStore<T> deadLetters;
+    final FailureLog warnings;
 
     private WorkQueue(BatonClient client, String path, DataCodec<T> codec, WorkQueueOptions<? super T> options) {
-        this.client = ClientHooks.onEventLoop(client);
-        this.callbacks = Callbacks.of(client);
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
         this.path = path;
-        this.claimPath = options.claimPath(path);
+        this.layout = new QueueLayout(this.client, path, options.claimPath(path));
+        this.options = options;
         this.codec = codec;
         this.order = options.order();
-        this.reader =
-                new QueueReader(this.client, path, claimPath, name -> name.startsWith(PREFIX), order.comparator());
-        this.leaseRenewer = new LeaseRenewer(this.client);
-        this.writer = new QueueWriter(this.client, path, options.maxItems());
+        // Give the reader its own clock check. It can only detect a slow clock, so it must not use up the once-a-minute
+        // check that puts and claims share.
+        DueTimeCheck whileWaiting = new DueTimeCheck(this.client, path, order.hasDueTimes(), options.clockMillis());
+        this.reader = new QueueReader(
+                this.client, path, layout, name -> name.startsWith(PREFIX), order.comparator(), whileWaiting);
+        this.dueTimeCheck = new DueTimeCheck(this.client, path, order.hasDueTimes(), options.clockMillis());
+        this.leaseRenewer = new LeaseRenewer(context);
+        this.writer = new QueueWriter(
+                this.client,
+                path,
+                options.maxItems(),
+                PREFIX.length() + order.rankLength(),
+                DeadLetterStore.reserveBytes(layout),
+                dueTimeCheck);
+        this.warnings = new FailureLog(SafeLogger.of(WorkQueue.class), path);
+        this.delayedPuts = new DelayedPuts(this);
+        this.deadLetters = new DeadLetterStore<>(this);
     }
 
     /** Returns the queue at a path, with {@link WorkQueueOptions#DEFAULT}. Sends no request. */
@@ -92,182 +117,341 @@ public final class WorkQueue<T> implements AutoCloseable {
         return on(client, path, codec, WorkQueueOptions.of(order));
     }
 
-    /** Returns the queue at a path, with options. Sends no request. */
+    /**
+     * Returns the queue at a path, with options. Sends no request.
+     *
+     * @throws IllegalArgumentException if the client could not list {@link WorkQueueOptions#withMaxItems} items
+     */
     @CheckReturnValue
     public static <T> WorkQueue<T> on(
             BatonClient client, String path, DataCodec<T> codec, WorkQueueOptions<? super T> options) {
-        return new WorkQueue<>(client, RecipeUtils.path(path), codec, options);
+        Objects.requireNonNull(codec, "codec");
+        return new WorkQueue<>(client, Arguments.path(path), codec, options);
     }
 
-    /** Processes one item at a time, as {@link #consume(int, ItemHandler)} describes. */
+    /** Starts a consumer that processes one item at a time. See {@link #consume(int, ItemHandler)}. */
     public WorkQueueConsumer consume(ItemHandler<T, ?> handler) {
         return consume(1, handler);
     }
 
     /**
-     * Processes the items of the queue until the returned consumer is closed.
+     * Starts a consumer that processes the queue's items until it is closed.
      *
-     * <p>The consumer acknowledges an item when the handler returns. When the handler throws, the consumer logs a
-     * warning, keeps the item for a pause, and then releases it. The pause is one second after the first failure of an
-     * item and doubles with each further one, up to a minute. Meanwhile the consumer processes other items. It survives
-     * disconnections and lost sessions. If the session is lost during {@code handle}, another consumer can get the same
-     * item at once: call {@link WorkItem#requireHeld()} before steps that must not happen twice.
+     * <p>The consumer acknowledges an item when the handler returns. If the handler throws an exception, the consumer
+     * logs a warning and {@linkplain WorkItem#fail fails} the item, which is retried after a backoff or becomes a dead
+     * letter. The consumer survives disconnections and session expiry. If the session expires during {@code handle},
+     * another consumer can get the same item immediately, so call {@link WorkItem#requireHeld()} before steps that must
+     * not happen twice.
      *
-     * @param concurrency the number of items that the consumer processes at a time, each on a separate daemon thread
+     * <p>An item whose previous consumer crashed is processed in isolation: this client's consumers, in all queues,
+     * first finish their current items and then wait for it. Each of these two waits is limited to ten seconds, except
+     * on the item's last attempt.
+     *
+     * @param concurrency the number of items to process concurrently, each on its own daemon thread
      */
     public WorkQueueConsumer consume(int concurrency, ItemHandler<T, ?> handler) {
-        if (concurrency < 1) {
-            throw new IllegalArgumentException("concurrency is " + concurrency + "; it must be positive");
-        }
+        Objects.requireNonNull(handler, "handler");
+        Arguments.atLeast("concurrency", concurrency, 1);
         return WorkQueueConsumer.start(this, client, path, concurrency, handler);
     }
 
     /**
-     * Adds an item, at the place that the {@link QueueOrder} gives it.
+     * Adds an item at the position determined by the {@link QueueOrder}.
      *
-     * @return the item's id, see {@link WorkItem#id()} and {@link #remove}
-     * @throws QueueFullException if the queue has no room
+     * @return the item's id, as used by {@link WorkItem#id()} and {@link #remove}
+     * @throws QueueFullException if the queue is full
      */
-    public String put(T item) throws InterruptedException {
-        return RecipeUtils.await(client, () -> putAsync(item));
+    public String put(T item) {
+        return context.awaitWrite("put", path, () -> putAsync(item));
     }
 
-    /** Does the same as {@link #put} and returns a future. */
+    /** Asynchronous version of {@link #put}. */
     @CheckReturnValue
     public CompletableFuture<String> putAsync(T item) {
-        return callbacks.unwrappedResult(writer.put(entry(item)));
+        QueueWriter.Entry entry = entry(item);
+        return context.call(view -> writer.put(view, entry));
     }
 
     /**
-     * Adds items in transactions of up to 500 items. If a transaction fails, the items of the transactions before it
-     * stay in the queue. Otherwise as {@link #put}.
+     * Adds a delayed item, which Baton consumers do not receive until the delay has elapsed. Once it is due, it takes
+     * the position determined by the {@link QueueOrder}. The due time is computed from this machine's clock and
+     * compared with the consumer's.
+     *
+     * <p>Curator consumers ignore the delay, unless the order is {@link QueueOrder#delay}. With that order, the later
+     * of the two due times applies.
+     *
+     * @return the item's id, as used by {@link WorkItem#id()} and {@link #remove}
+     * @throws QueueFullException if the queue is full; delayed items count towards the limit
+     */
+    public String put(T item, Duration delay) {
+        return context.awaitWrite("put", path, () -> putAsync(item, delay));
+    }
+
+    /** Asynchronous version of {@link #put(Object, Duration)}. */
+    @CheckReturnValue
+    public CompletableFuture<String> putAsync(T item, Duration delay) {
+        if (Arguments.notNegative("delay", delay).isZero()) {
+            return putAsync(item);
+        }
+        long dueMillis = dueMillisAfter(delay);
+        if (order.hasDueTimes()) {
+            QueueWriter.Entry entry = entry(order.nameOfRank(Math.max(dueMillis, order.rankOf(item))), item);
+            return context.call(view -> writer.put(view, entry));
+        }
+        QueueWriter.Entry entry = entry(item);
+        return context.call(
+                view -> writer.isReadable(entry) ? delayedPuts.put(view, entry, dueMillis) : writer.tooLarge(entry));
+    }
+
+    /** Returns the due time for a delay, rounding up both the delay and the clock's fraction of a millisecond. */
+    long dueMillisAfter(Duration delay) {
+        return dueTimeCheck.nowMillis() + (RecipeContext.nanos(delay) + 999_999) / 1_000_000 + 1;
+    }
+
+    /**
+     * Adds items like {@link #put}, in transactions of up to 500 items. If a transaction fails, the items from earlier
+     * transactions remain in the queue.
      *
      * @return the ids, in the order of the items
      */
-    public List<String> putAll(List<T> items) throws InterruptedException {
-        return RecipeUtils.await(client, () -> putAllAsync(items));
+    public List<String> putAll(List<T> items) {
+        return context.awaitWrite("putAll", path, () -> putAllAsync(items));
     }
 
-    /** Does the same as {@link #putAll} and returns a future. */
+    /** Asynchronous version of {@link #putAll}. */
     @CheckReturnValue
     public CompletableFuture<List<String>> putAllAsync(List<T> items) {
-        return callbacks.unwrappedResult(
-                writer.putAll(items.stream().map(this::entry).toList()));
+        List<QueueWriter.Entry> entries = items.stream().map(this::entry).toList();
+        return context.call(view -> writer.putAll(view, entries));
     }
 
     private QueueWriter.Entry entry(T item) {
-        return new QueueWriter.Entry(PREFIX + order.nameOf(item), ItemCodec.encode(codec.encode(item)));
+        return entry(order.nameOf(item), item);
+    }
+
+    private QueueWriter.Entry entry(String rank, T item) {
+        return new QueueWriter.Entry(PREFIX + rank, ItemCodec.encode(codec.encode(item), options.traceContext()));
     }
 
     /**
      * Removes an item that no consumer has claimed.
      *
-     * @param id the result of {@code put}
-     * @return whether this call removed the item; false if a consumer holds it now, or if it is not in the queue
-     * @throws dev.baton.client.error.OutcomeUnknownException if a reply was lost and the item does not exist: this call
-     *     or a consumer has removed it
+     * @param id the id returned by {@code put}
+     * @return whether this call removed the item; false if a consumer holds it or it is not in the queue
+     * @throws dev.baton.client.error.OutcomeUnknownException if a reply was lost and the item no longer exists, so that
+     *     either this call or a consumer has removed it
      */
-    public boolean remove(String id) throws InterruptedException {
-        return RecipeUtils.await(client, () -> removeAsync(id));
+    public boolean remove(String id) {
+        return context.awaitWrite("remove", path, () -> removeAsync(id));
     }
 
-    /** Does the same as {@link #remove} and returns a future. */
+    /** Asynchronous version of {@link #remove}. */
     @CheckReturnValue
     public CompletableFuture<Boolean> removeAsync(String id) {
-        if (!RecipeUtils.name("id of an item", id).startsWith(PREFIX)) {
-            throw new IllegalArgumentException("'" + id + "' is not the id of an item; use the result of put");
+        checkId(id);
+        return context.call(view -> new ItemRemoval(view, ZnodePath.child(path, id), layout).start());
+    }
+
+    private static void checkId(String id) {
+        if (!Arguments.name("item id", id).startsWith(PREFIX)) {
+            throw new IllegalArgumentException("'" + id + "' is not an item id; use the id that put returned");
         }
-        return callbacks.result(new ItemRemoval(client, ZnodePath.child(path, id), claimPath).start());
     }
 
     /**
-     * Claims the first free item, as soon as there is one. An interrupt releases the item.
+     * Claims the first free item, waiting for one if necessary. If the thread is interrupted, any item claimed by the
+     * call is released.
      *
-     * @throws DeadlineExceededException if no item was free until the timeout
+     * @throws DeadlineExceededException if no item became free before the timeout
      */
     @CheckReturnValue
     public WorkItem<T> take(Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(client, () -> takeAsync(timeout), WorkItem::release);
+        return context.await(() -> takeAsync(timeout));
+    }
+
+    /** Asynchronous version of {@link #take}. If the future is cancelled, the client releases the item. */
+    @CheckReturnValue
+    public CompletableFuture<WorkItem<T>> takeAsync(Duration timeout) {
+        return takeAsync(Arguments.positive(timeout), ClaimAttempt.Mode.WAIT);
+    }
+
+    CompletableFuture<WorkItem<T>> takeAsync(Duration timeout, ClaimAttempt.Mode mode) {
+        return context.call(
+                () -> Futures.mapped(
+                        claimWithin(timeout, mode),
+                        found -> found.orElseThrow(
+                                () -> Failures.waitedTooLong("take", path, client, "no item", timeout)),
+                        WorkItem::release),
+                WorkItem::release);
     }
 
     /**
-     * Does the same as {@link #take} and returns a future. If the future is cancelled, the client releases the item.
+     * Claims the first free item, if there is one, without waiting. The result is also empty while this client must
+     * isolate the last attempt of an item whose consumer crashed.
      */
     @CheckReturnValue
-    public CompletableFuture<WorkItem<T>> takeAsync(Duration timeout) {
-        CompletableFuture<WorkItem<T>> item = RecipeUtils.mapped(
-                claimWithin(timeout),
-                found -> found.orElseThrow(() -> RecipeUtils.waitedTooLong("take", path, client, "no item", timeout)),
-                WorkItem::release);
-        return callbacks.result(item, WorkItem::release);
+    public Optional<WorkItem<T>> poll() {
+        return context.awaitRead("poll", path, this::pollAsync);
     }
 
-    /** Claims the first free item if there is one now. */
-    @CheckReturnValue
-    public Optional<WorkItem<T>> poll() throws InterruptedException {
-        return poll(Duration.ZERO);
-    }
-
-    /** Does the same as {@link #poll()} and returns a future. */
+    /** Asynchronous version of {@link #poll()}. */
     @CheckReturnValue
     public CompletableFuture<Optional<WorkItem<T>>> pollAsync() {
         return pollAsync(Duration.ZERO);
     }
 
     /**
-     * Claims the first free item, if there is one in time. An interrupt releases the item.
+     * Claims the first free item, waiting up to the timeout for one. If the thread is interrupted, any item claimed by
+     * the call is released.
      *
-     * @param timeout how long to wait at most; zero for the same as {@link #poll()}
+     * @param timeout the maximum time to wait; zero behaves like {@link #poll()}
      */
     @CheckReturnValue
     public Optional<WorkItem<T>> poll(Duration timeout) throws InterruptedException {
-        return RecipeUtils.await(client, () -> pollAsync(timeout), item -> item.ifPresent(WorkItem::release));
+        return context.await(() -> pollAsync(timeout));
     }
 
-    /** Does the same as {@link #poll(Duration)} and returns a future. */
+    /** Asynchronous version of {@link #poll(Duration)}. */
     @CheckReturnValue
     public CompletableFuture<Optional<WorkItem<T>>> pollAsync(Duration timeout) {
-        return callbacks.result(
-                timeout.isZero() ? claimNow() : claimWithin(timeout), item -> item.ifPresent(WorkItem::release));
+        Arguments.notNegative("timeout", timeout);
+        return context.call(
+                () -> timeout.isZero() ? claimNow() : claimWithin(timeout, ClaimAttempt.Mode.WAIT),
+                item -> item.ifPresent(WorkItem::release));
     }
 
     private CompletableFuture<Optional<WorkItem<T>>> claimNow() {
         leaseRenewer.start();
-        ClaimAttempt<T> attempt = new ClaimAttempt<>(this, false);
+        ClaimAttempt<T> attempt = new ClaimAttempt<>(this, ClaimAttempt.Mode.POLL);
         reader.nextAfterSync(attempt);
+        context.onTimeout(attempt.result(), client.operationTimeout(), () -> {
+            attempt.fail(Failures.deadlineExceeded(Failures.context("poll", path, client), client));
+            reader.removeEnded();
+        });
         return attempt.result();
     }
 
-    private CompletableFuture<Optional<WorkItem<T>>> claimWithin(Duration timeout) {
-        RecipeUtils.positive(timeout);
+    private CompletableFuture<Optional<WorkItem<T>>> claimWithin(Duration timeout, ClaimAttempt.Mode mode) {
         leaseRenewer.start();
-        ClaimAttempt<T> attempt = new ClaimAttempt<>(this, true);
+        ClaimAttempt<T> attempt = new ClaimAttempt<>(this, mode);
         reader.next(attempt);
-        RecipeUtils.onTimeout(attempt.result(), timeout, () -> {
+        reader.limitWait(attempt, attempt.result(), timeout, () -> {
             attempt.result().complete(Optional.empty());
             reader.removeEnded();
         });
         return attempt.result();
     }
 
-    /** Returns the number of items, which includes claimed ones and all items that were put before this call. */
-    public int size() throws InterruptedException {
-        return RecipeUtils.await(client, this::sizeAsync);
+    /**
+     * Returns the number of items, including claimed ones, and taking into account all that were put before this call.
+     * Apache ZooKeeper can return a stale count shortly after a leader change.
+     */
+    public int size() {
+        return context.awaitRead("size", path, this::sizeAsync);
     }
 
-    /** Does the same as {@link #size} and returns a future. */
+    /** Asynchronous version of {@link #size}. */
     @CheckReturnValue
     public CompletableFuture<Integer> sizeAsync() {
-        return callbacks.result(writer.confirmedSize());
+        return context.call(() -> writer.confirmedSize());
+    }
+
+    /** Counts the items and dead letters. This lists the whole queue, so it costs more than {@link #size}. */
+    public QueueStatus status() {
+        return context.awaitRead("status", path, () -> statusAsync());
+    }
+
+    /** Asynchronous version of {@link #status}. */
+    @CheckReturnValue
+    public CompletableFuture<QueueStatus> statusAsync() {
+        return context.call(view -> QueueStatus.read(view, layout, dueTimeCheck.nowMillis()));
     }
 
     /**
-     * Ends all calls that wait for an item, and all consumers of this object. They and later ones fail with
-     * {@link IllegalStateException}. Claimed items stay claimed and can be acknowledged. {@code put} still works.
+     * Returns the items that have exhausted their attempts, oldest first. They are kept until they are requeued or
+     * purged.
+     */
+    public List<DeadLetter<T>> deadLetters() {
+        return context.awaitRead("deadLetters", path, () -> deadLettersAsync());
+    }
+
+    /** Asynchronous version of {@link #deadLetters}. */
+    @CheckReturnValue
+    public CompletableFuture<List<DeadLetter<T>>> deadLettersAsync() {
+        return context.call(view -> deadLetters.list(view));
+    }
+
+    /**
+     * Moves a dead letter back into the queue, as a new item with the same priority and a full set of attempts. The
+     * move is atomic, so it is safe to retry after an unknown outcome.
+     *
+     * @param id the dead letter's {@link DeadLetter#id()}
+     * @return false if there is no such dead letter
+     * @throws QueueFullException if the queue is full, in which case the dead letter is kept
+     */
+    public boolean requeueDeadLetter(String id) {
+        return context.awaitWrite("requeueDeadLetter", path, () -> requeueDeadLetterAsync(id));
+    }
+
+    /** Asynchronous version of {@link #requeueDeadLetter}. */
+    @CheckReturnValue
+    public CompletableFuture<Boolean> requeueDeadLetterAsync(String id) {
+        checkId(id);
+        return context.call(view -> deadLetters.requeue(view, id).thenApply(count -> count > 0));
+    }
+
+    /**
+     * Requeues all dead letters one by one, like {@link #requeueDeadLetter}. If one fails, those before it remain
+     * requeued.
+     *
+     * @return the number of requeued items
+     */
+    public int requeueDeadLetters() {
+        return context.awaitWrite("requeueDeadLetters", path, () -> requeueDeadLettersAsync());
+    }
+
+    /** Asynchronous version of {@link #requeueDeadLetters}. */
+    @CheckReturnValue
+    public CompletableFuture<Integer> requeueDeadLettersAsync() {
+        return context.call(view -> deadLetters.requeue(view, null));
+    }
+
+    /**
+     * Deletes a dead letter.
+     *
+     * @param id see {@link DeadLetter#id()}
+     * @return false if there is no such dead letter
+     */
+    public boolean purgeDeadLetter(String id) {
+        return context.awaitWrite("purgeDeadLetter", path, () -> purgeDeadLetterAsync(id));
+    }
+
+    /** Asynchronous version of {@link #purgeDeadLetter}. */
+    @CheckReturnValue
+    public CompletableFuture<Boolean> purgeDeadLetterAsync(String id) {
+        checkId(id);
+        return context.call(view -> deadLetters.purge(view, id).thenApply(count -> count > 0));
+    }
+
+    /** Deletes all dead letters, and returns their number. */
+    public int purgeDeadLetters() {
+        return context.awaitWrite("purgeDeadLetters", path, () -> purgeDeadLettersAsync());
+    }
+
+    /** Asynchronous version of {@link #purgeDeadLetters}. */
+    @CheckReturnValue
+    public CompletableFuture<Integer> purgeDeadLettersAsync() {
+        return context.call(view -> deadLetters.purge(view, null));
+    }
+
+    /**
+     * Closes this queue object for consuming, and stops all its consumers. Waiting and subsequent calls that take an
+     * item fail with {@link IllegalStateException}. Items that are already claimed stay claimed and can be
+     * acknowledged, and {@code put} still works.
      */
     @Override
     public void close() {
-        leaseRenewer.close();
+        context.execute(leaseRenewer::close);
         reader.close();
     }
 

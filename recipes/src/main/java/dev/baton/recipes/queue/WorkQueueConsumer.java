@@ -1,60 +1,57 @@
 package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.ClientHooks;
-import dev.baton.client.internal.ExponentialBackoff;
+import dev.baton.client.internal.Durations;
+import dev.baton.client.internal.FailureLog;
+import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
 /**
- * Processes the items of a {@link WorkQueue} until it is closed, see {@link WorkQueue#consume}. Thread-safe. Close it
- * before the client.
+ * Processes the items of a {@link WorkQueue} until it is closed. See {@link WorkQueue#consume}. Thread-safe.
+ *
+ * <p>For a graceful shutdown, close the consumer before the client. Closing the client interrupts running handlers
+ * immediately, and waits for them only up to its close timeout.
  */
 public final class WorkQueueConsumer implements AutoCloseable {
     private static final Logger LOG = SafeLogger.of(WorkQueueConsumer.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration FOREVER = Duration.ofDays(10_000);
-    private static final long PAUSE_SECONDS_MAX = 60;
-    private static final ExponentialBackoff BACKOFF =
-            new ExponentialBackoff(Duration.ofSeconds(1), Duration.ofSeconds(PAUSE_SECONDS_MAX));
-
-    /** The number of failed items that wait for their next attempt. Beyond it, threads wait and claim no more items. */
-    private static final int FAILED_ITEMS_MAX = 100;
-
-    /** The number of items whose failures are counted. */
-    private static final int COUNTED_ITEMS_MAX = 1_000;
 
     private final WorkQueue<?> queue;
     private final BatonClient client;
     private final String path;
+    private final FailureLog takeFailures;
     private final List<Thread> threads = new ArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final CountDownLatch running;
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final Set<CompletableFuture<?>> takes = ConcurrentHashMap.newKeySet();
-    private final Set<WorkItem<?>> failedItems = ConcurrentHashMap.newKeySet();
-    private final Semaphore failedItemSlots = new Semaphore(FAILED_ITEMS_MAX);
+    private final Set<WorkItem<?>> activeItems = ConcurrentHashMap.newKeySet();
 
-    /** The number of failures by the item's id. */
-    private final Map<String, Integer> failures = new ConcurrentHashMap<>();
+    /**
+     * Whether closing has interrupted the handlers, in which case their exceptions are not the fault of their items.
+     */
+    private volatile boolean aborted;
 
     private <T> WorkQueueConsumer(
             WorkQueue<T> queue, BatonClient client, String path, int concurrency, ItemHandler<T, ?> handler) {
         this.queue = queue;
         this.client = client;
         this.path = path;
+        this.takeFailures = new FailureLog(LOG, path);
 
         this.running = new CountDownLatch(concurrency);
         for (int i = 1; i <= concurrency; i++) {
@@ -67,8 +64,27 @@ public final class WorkQueueConsumer implements AutoCloseable {
     static <T> WorkQueueConsumer start(
             WorkQueue<T> queue, BatonClient client, String path, int concurrency, ItemHandler<T, ?> handler) {
         WorkQueueConsumer consumer = new WorkQueueConsumer(queue, client, path, concurrency, handler);
+        ListenerRegistration closeStep = queue.context.beforeClose(consumer::stopWithClient);
+        consumer.stopped.thenRun(closeStep::close);
         consumer.threads.forEach(Thread::start);
         return consumer;
+    }
+
+    /** Stops the handlers while the session still holds their items, so that they do not overlap with the next holder. */
+    private CompletableFuture<Void> stopWithClient() {
+        stopTaking();
+        abortHandlers();
+        return stopped;
+    }
+
+    private void abortHandlers() {
+        aborted = true;
+        threads.forEach(Thread::interrupt);
+    }
+
+    private void stopTaking() {
+        closed.countDown();
+        takes.forEach(take -> take.cancel(false));
     }
 
     private boolean isClosed() {
@@ -78,66 +94,83 @@ public final class WorkQueueConsumer implements AutoCloseable {
     private <T> void run(WorkQueue<T> source, ItemHandler<T, ?> handler) {
         try {
             while (!isClosed()) {
-                processNext(source, handler);
+                try {
+                    processNext(source, handler);
+                } catch (InterruptedException e) {
+                    // Only close() stops a consumer. Any other interrupt was meant for a handler that has returned.
+                    LOG.debug("a consumer thread was interrupted path={} closed={}", path, isClosed());
+                }
             }
-        } catch (InterruptedException e) {
-            LOG.debug("a consumer thread ends because close() has interrupted it path={}", path);
         } finally {
             running.countDown();
+            if (running.getCount() == 0) {
+                stopped.complete(null);
+            }
         }
     }
 
     private <T> void processNext(WorkQueue<T> source, ItemHandler<T, ?> handler) throws InterruptedException {
         WorkItem<T> item;
-        CompletableFuture<WorkItem<T>> take = source.takeAsync(FOREVER);
+        CompletableFuture<WorkItem<T>> take = source.takeAsync(FOREVER, ClaimAttempt.Mode.HANDLER);
         takes.add(take);
         try {
             if (isClosed()) {
-                take.cancel(false); // close() may have looked before this call was added
+                take.cancel(false); // close() may have run before this call was registered
             }
-            item = RecipeUtils.await(take, WorkItem::release);
+            item = Futures.await(take);
         } catch (RuntimeException e) {
             takeFailed(e);
             return;
         } finally {
             takes.remove(take);
         }
+        // Clear any stale interrupt before checking isClosed(). A later interrupt comes from close(), and must reach
+        // the handler.
+        Thread.interrupted();
+        if (isClosed()) {
+            release(item);
+            return;
+        }
+        activeItems.add(item);
         try {
             handler.handle(item);
         } catch (Throwable e) {
+            boolean unused = Thread.interrupted(); // the handler may have restored the flag
             handlerFailed(item, e);
             return;
+        } finally {
+            activeItems.remove(item);
         }
         acknowledge(item);
     }
 
     /**
-     * The server refuses to show the queue, for example. No other failure ends a call without a time limit while queue
-     * and client are open.
+     * Handles a failed take, for example when the server denies access to the queue. Transient failures do not get
+     * here, because a take without a timeout retries them as long as the queue and the client are open.
      */
     private void takeFailed(RuntimeException error) throws InterruptedException {
         if (isClosed()) {
             return;
         }
         if (queue.isClosed() || client.state().isFinal()) {
-            LOG.info("the consumer ends because the queue or the client was closed path={}", path);
+            LOG.info("stopping the consumer because the queue or the client was closed path={}", path);
             closed.countDown();
             return;
         }
-        LOG.warn("cannot take an item; the consumer tries again in {} s path={}", PAUSE_SECONDS_MAX, path, error);
-        boolean unused = closed.await(PAUSE_SECONDS_MAX, TimeUnit.SECONDS);
+        // Back off only briefly, because the cause can be a single unreadable item that must not hold up the others.
+        takeFailures.failed("cannot take an item; retrying every second", error);
+        boolean unused = closed.await(1, TimeUnit.SECONDS);
     }
 
     private void acknowledge(WorkItem<?> item) {
-        boolean unused = Thread.interrupted(); // by close(): the handler has processed the item
-        failures.remove(item.id());
+        boolean unused = Thread.interrupted(); // ignore an interrupt from close(): the item has been processed
         if (item.hasEnded()) {
-            return; // by the handler
+            return; // the handler has settled the item
         }
-        CallbackFuture.awaited(item.ackAsync())
+        CallbackFuture.awaited(item.ackAsync(!isClosed()))
                 .exceptionally(error -> {
                     LOG.warn(
-                            "an item was processed but not acknowledged; a consumer may get it again item={}",
+                            "an item was processed but not acknowledged, so it may be redelivered item={}",
                             item,
                             error);
                     return null;
@@ -145,65 +178,87 @@ public final class WorkQueueConsumer implements AutoCloseable {
                 .join();
     }
 
-    /** Keeps the item for a pause, so that neither this consumer nor another one gets it again at once. */
-    private void handlerFailed(WorkItem<?> item, Throwable error) throws InterruptedException {
-        if (failures.size() >= COUNTED_ITEMS_MAX) {
-            failures.clear(); // other consumers may have processed these items
+    private void handlerFailed(WorkItem<?> item, Throwable error) {
+        if (aborted) {
+            LOG.info("a handler was interrupted by the shutdown; its attempt does not count item={}", item, error);
+            release(item);
+            return;
         }
-        int count = failures.merge(item.id(), 1, Integer::sum);
-        Duration pause = Duration.ofNanos(BACKOFF.pauseNanos(count));
-        LOG.warn(
-                "the handler of a queue failed; a consumer gets the item again in {} ms item={} failures={}",
-                pause.toMillis(),
-                item,
-                count,
-                error);
-        try {
-            failedItemSlots.acquire();
-        } catch (InterruptedException e) {
-            item.release();
-            throw e;
+        LOG.warn("a queue handler failed item={} attempt={}", item, item.attempt(), error);
+        if (item.hasEnded()) {
+            return; // the handler has settled the item
         }
-        failedItems.add(item);
-        if (isClosed()) {
-            releaseFailed(item);
-        } else {
-            var unused = RecipeTimer.after(pause, () -> releaseFailed(item));
-        }
+        CallbackFuture.awaited(item.failAsync(error))
+                .exceptionally(failure -> {
+                    LOG.warn("cannot record a failed attempt; it counts as a crash item={}", item, failure);
+                    return null;
+                })
+                .join();
     }
 
-    private void releaseFailed(WorkItem<?> item) {
-        if (failedItems.remove(item)) {
-            item.release();
-            failedItemSlots.release();
-        }
+    /** Waits for the release if it can succeed soon, because the attempt would count if the session ended first. */
+    private void release(WorkItem<?> item) {
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        Futures.forward(CallbackFuture.awaited(item.releaseAsync()), released);
+        queue.context.onTimeout(released, HeldItems.releaseTimeout(client), () -> released.complete(null));
+        released.join();
     }
 
-    /** Does the same as {@link #close(Duration)} with 30 seconds. */
+    /** Returns the path of the queue. */
+    public String path() {
+        return path;
+    }
+
+    /** Returns the maximum number of items that the consumer processes concurrently. */
+    public int concurrency() {
+        return threads.size();
+    }
+
+    /** Returns the items whose handlers are running now. */
+    public List<WorkItem<?>> activeItems() {
+        return List.copyOf(activeItems);
+    }
+
+    /** Calls {@link #close(Duration)} with a timeout of 30 seconds. */
     @Override
     public void close() {
         close(CLOSE_TIMEOUT);
     }
 
     /**
-     * Stops the consumer: it takes no more items, releases those whose handler has failed, and waits for running
-     * handlers. After the timeout it interrupts the handlers that still run, and returns. If they throw, it releases
-     * their items. In a handler, or on the client's callback thread, this method returns at once.
+     * Shuts the consumer down gracefully: it stops taking items and waits for running handlers. When the timeout
+     * expires, it interrupts the remaining handlers and returns. If they then throw an exception, their items are
+     * released and the attempt does not count. If a handler is still running when the session ends, its attempt counts
+     * as a crash.
+     *
+     * <p>If this method is called from a handler or on the client's callback thread, or if the calling thread is
+     * interrupted, it returns immediately and the shutdown continues in the background.
      */
     public void close(Duration timeout) {
-        closed.countDown();
-        takes.forEach(take -> take.cancel(false));
-        failedItems.forEach(this::releaseFailed);
-        if (threads.contains(Thread.currentThread()) || ClientHooks.isCallbackThread(client)) {
+        Arguments.notNegative("timeout", timeout);
+        stopTaking();
+        if (threads.contains(Thread.currentThread()) || queue.context.isCallbackThread()) {
+            queue.context.schedule(timeout, () -> interruptHandlers(timeout));
             return;
         }
         try {
-            if (!running.await(RecipeTimer.boundedNanos(timeout), TimeUnit.NANOSECONDS)) {
-                LOG.warn("handlers still run after {}; the consumer interrupts them path={}", timeout, path);
-                threads.forEach(Thread::interrupt);
+            if (!running.await(RecipeContext.nanos(timeout), TimeUnit.NANOSECONDS)) {
+                interruptHandlers(timeout);
             }
         } catch (InterruptedException e) {
+            // The caller is no longer waiting, but the handlers still get the full timeout.
+            queue.context.schedule(timeout, () -> interruptHandlers(timeout));
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private void interruptHandlers(Duration timeout) {
+        if (running.getCount() > 0) {
+            LOG.warn(
+                    "interrupting the handlers that are still running after {} path={}",
+                    Durations.format(timeout),
+                    path);
+            abortHandlers();
         }
     }
 

@@ -1,25 +1,44 @@
 package dev.baton.recipes.queue;
 
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.Durations;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Options of a {@link WorkQueue}. Immutable. All clients of a queue must use the same order and the same claim path.
+ * Options for a {@link WorkQueue}. Immutable. All clients of a queue must use the same order and the same claim path.
  *
  * @param <T> the type of the items
  */
 public final class WorkQueueOptions<T> {
-    /** Items in the order of arrival, at most 10,000; claims below {@code <path>-claims}. */
+    /**
+     * The default options: at most 10,000 items in FIFO order, 10 attempts with a backoff from one second to one
+     * minute, at most 1,000 dead letters, and claims under {@code <path>-claims}.
+     */
     public static final WorkQueueOptions<Object> DEFAULT = of(QueueOrder.arrival());
+
+    /** The names of all dead letters must fit into one reply. */
+    private static final int DEAD_LETTERS_LIMIT = 10_000;
 
     private final Values<T> values;
 
-    /** The values; they change only before the options exist. */
+    /** The option values, which are never modified once they belong to an options object. */
     private static final class Values<T> {
         private final QueueOrder<T> order;
         private @Nullable String claimPath;
         private int maxItems = SimpleQueue.ITEMS_MAX_DEFAULT;
+        private int maxAttempts = 10;
+        private Duration initialBackoff = Duration.ofSeconds(1);
+        private Duration maxBackoff = Duration.ofMinutes(1);
+        private int maxDeadLetters = 1_000;
+        private Supplier<String> traceContext = () -> "";
+        private LongSupplier clockMillis = () -> System.currentTimeMillis();
 
         Values(QueueOrder<T> order) {
             this.order = order;
@@ -34,29 +53,122 @@ public final class WorkQueueOptions<T> {
         Values<T> copy = new Values<>(values.order);
         copy.claimPath = values.claimPath;
         copy.maxItems = values.maxItems;
+        copy.maxAttempts = values.maxAttempts;
+        copy.initialBackoff = values.initialBackoff;
+        copy.maxBackoff = values.maxBackoff;
+        copy.maxDeadLetters = values.maxDeadLetters;
+        copy.traceContext = values.traceContext;
+        copy.clockMillis = values.clockMillis;
         change.accept(copy);
         return new WorkQueueOptions<>(copy);
     }
 
-    /** Returns the default options with an order. */
+    /** Returns the default options with the given order. */
     public static <T> WorkQueueOptions<T> of(QueueOrder<T> order) {
+        Objects.requireNonNull(order, "order");
         return new WorkQueueOptions<>(new Values<>(order));
     }
 
     /**
-     * Returns these options with another parent for the claims. It must not be the queue's path or below it. Curator
-     * calls it {@code lockPath}.
+     * Sets the parent path of the claims, which Curator calls {@code lockPath}. It must not be the queue's path or a
+     * descendant of it.
      */
     public WorkQueueOptions<T> withClaimPath(String newClaimPath) {
-        return with(v -> v.claimPath = RecipeUtils.path(newClaimPath));
+        return with(v -> v.claimPath = Arguments.path(newClaimPath));
     }
 
-    /** Returns these options with another limit for the number of items, which includes claimed ones. */
+    /**
+     * Sets the maximum number of items, including claimed ones.
+     *
+     * <p>A consumer needs the names of all items in one reply, so {@link WorkQueue#on} rejects a limit that does not
+     * fit into {@link dev.baton.client.ClientOptions#withMaxFrameBytes}. The default frame size allows about 47,000
+     * items in FIFO order, 32,000 in priority order and 28,000 in due-time order.
+     */
     public WorkQueueOptions<T> withMaxItems(int newMaxItems) {
-        if (newMaxItems < 1) {
-            throw new IllegalArgumentException("maxItems is " + newMaxItems + "; it must be positive");
-        }
+        Arguments.atLeast("maxItems", newMaxItems, 1);
         return with(v -> v.maxItems = newMaxItems);
+    }
+
+    /**
+     * Sets the number of attempts after which an item becomes a dead letter. The default is 10, and
+     * {@link Integer#MAX_VALUE} retries forever. Each consumer applies its own limit.
+     *
+     * <p>An attempt counts if it {@linkplain WorkItem#fail fails}, or if its consumer crashes or loses its session. It
+     * does not count if the item is released. A crash makes an item a dead letter only if the client held no other item
+     * during that attempt, so an item that was being processed alongside others can get more attempts than this.
+     */
+    public WorkQueueOptions<T> withMaxAttempts(int newMaxAttempts) {
+        Arguments.atLeast("maxAttempts", newMaxAttempts, 1);
+        return with(v -> v.maxAttempts = newMaxAttempts);
+    }
+
+    /**
+     * Sets the exponential backoff between retries, which doubles with each failure of an item. By default it starts at
+     * one second and is capped at one minute.
+     *
+     * @param initial the delay after the first failure; zero retries immediately
+     * @param max the maximum delay
+     */
+    public WorkQueueOptions<T> withBackoff(Duration initial, Duration max) {
+        Arguments.notNegative("the initial backoff", initial);
+        if (Arguments.notNegative("the maximum backoff", max).compareTo(initial) < 0) {
+            throw new IllegalArgumentException("the maximum backoff is " + Durations.format(max)
+                    + "; it must be at least the initial backoff of " + Durations.format(initial));
+        }
+        return with(v -> {
+            v.initialBackoff = initial;
+            v.maxBackoff = max;
+        });
+    }
+
+    /**
+     * Sets the maximum number of dead letters, up to 10,000. The default is 1,000. Their total size is limited to 64
+     * MiB. While the dead letters are full, items that have exhausted their attempts stay in the queue without being
+     * delivered.
+     */
+    public WorkQueueOptions<T> withMaxDeadLetters(int newMaxDeadLetters) {
+        Arguments.between("maxDeadLetters", newMaxDeadLetters, 1, DEAD_LETTERS_LIMIT);
+        return with(v -> v.maxDeadLetters = newMaxDeadLetters);
+    }
+
+    /**
+     * Sets the source of the trace context for new items; see {@link WorkItem#traceContext()}. The context is stored
+     * after the item's data, where Curator consumers ignore it.
+     *
+     * @param current called by {@code put} on the caller's thread; a string that is empty or longer than 512 bytes is
+     *     not stored
+     */
+    public WorkQueueOptions<T> withTraceContext(Supplier<String> current) {
+        Objects.requireNonNull(current, "current");
+        return with(v -> v.traceContext = current);
+    }
+
+    int maxAttempts() {
+        return values.maxAttempts;
+    }
+
+    /** Returns the delay after a number of failures, counted from 1. */
+    Duration backoff(int failures) {
+        long initial = RecipeContext.nanos(values.initialBackoff);
+        int doublings = Math.max(0, Math.min(failures - 1, Long.numberOfLeadingZeros(initial) - 1));
+        return Duration.ofNanos(Math.min(initial << doublings, RecipeContext.nanos(values.maxBackoff)));
+    }
+
+    int maxDeadLetters() {
+        return values.maxDeadLetters;
+    }
+
+    String traceContext() {
+        return values.traceContext.get();
+    }
+
+    /** Replaces the clock for due times, for tests. */
+    WorkQueueOptions<T> withClock(LongSupplier millis) {
+        return with(v -> v.clockMillis = millis);
+    }
+
+    LongSupplier clockMillis() {
+        return values.clockMillis;
     }
 
     QueueOrder<T> order() {
@@ -70,18 +182,22 @@ public final class WorkQueueOptions<T> {
     /** Returns the parent of the claims for a queue's path. */
     String claimPath(String queuePath) {
         if (values.claimPath == null) {
-            return queuePath + "-claims";
+            return queuePath + QueueLayout.CLAIMS;
         }
-        if (values.claimPath.equals(queuePath) || values.claimPath.startsWith(queuePath + "/")) {
-            throw new IllegalArgumentException("the claim path " + values.claimPath + " is inside of the queue "
-                    + queuePath + "; choose another one");
+        for (String used : List.of(queuePath, queuePath + QueueLayout.STATE, queuePath + QueueLayout.DEAD)) {
+            if (values.claimPath.equals(used) || values.claimPath.startsWith(used + "/")) {
+                throw new IllegalArgumentException("the claim path " + values.claimPath + " is inside the queue " + used
+                        + "; choose a path outside it");
+            }
         }
         return values.claimPath;
     }
 
     @Override
     public String toString() {
-        return "WorkQueueOptions[" + values.order + ", claimPath=" + values.claimPath + ", maxItems=" + values.maxItems
-                + "]";
+        return "WorkQueueOptions[" + values.order + ", claimPath=" + values.claimPath + ", maxItems="
+                + values.maxItems + ", maxAttempts=" + values.maxAttempts + ", backoff="
+                + Durations.format(values.initialBackoff) + ".." + Durations.format(values.maxBackoff)
+                + ", maxDeadLetters=" + values.maxDeadLetters + "]";
     }
 }

@@ -1,5 +1,6 @@
 package dev.baton.recipes.scheduler;
 
+import dev.baton.client.internal.Arguments;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -8,12 +9,13 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calculates the local times of a cron expression. The fields are
- * {@code minute hour day-of-month month day-of-week}; with six fields, {@code second} is the first.
+ * Computes the local times that match a cron expression. The fields are {@code minute hour day-of-month month
+ * day-of-week}, optionally preceded by {@code second}.
  *
- * <p>A field is {@code *}, a number, a range {@code a-b}, or a list of these. Each can have a step {@code /n}. Months
- * and days of the week also have English names with three letters. Sunday is 0 or 7, a range of days can go
- * over the end of a week, and {@code ?} means {@code *}. A day must match both fields for days.
+ * <p>A field is {@code *}, a number, a range {@code a-b}, or a list of these, each with an optional step {@code /n}.
+ * Months and days of the week can also be given as three-letter English names. Sunday is 0 or 7, a range of days can
+ * wrap around the end of the week, and {@code ?} means {@code *}. A day must match both the day-of-month and the
+ * day-of-week field.
  */
 final class Cron {
     private static final List<String> MONTHS =
@@ -31,13 +33,13 @@ final class Cron {
     /**
      * Parses an expression.
      *
-     * @throws IllegalArgumentException if it is not valid; the message names the wrong field
+     * @throws IllegalArgumentException if it is invalid; the message names the offending field
      */
     Cron(String text) {
         String[] fields = text.strip().split("\\s+", -1);
         if (fields.length != 5 && fields.length != 6) {
             throw new IllegalArgumentException("cron expression '" + text + "' has " + fields.length
-                    + " fields. Allowed: 5, or 6 with seconds first");
+                    + " fields; expected 5, or 6 with seconds first");
         }
         int first = fields.length - 5;
         this.seconds = first == 0 ? 1 : field("second", fields[0], 0, 59, List.of());
@@ -61,11 +63,12 @@ final class Cron {
                     ? max
                     : dash < 0 ? from : number(name, range.substring(dash + 1), names, min);
             boolean week = names == DAYS;
-            if (from < min || from > max || to > max || from > to && !week || step < 1) {
-                throw new IllegalArgumentException(
-                        name + " '" + part + "' is not allowed. Allowed: " + min + " to " + max);
-            }
+            String where = " in the cron field '" + part + "'";
+            Arguments.between("the " + name + where, from, min, max);
+            Arguments.between("the last " + name + where, to, week ? min : from, max);
             int last = from > to ? to + DAYS.size() : to;
+            // A larger step leaves only the first value, so */90 would silently run every 60 minutes.
+            Arguments.between("the " + name + " step" + where, step, 1, Math.max(1, last - from));
             for (int value = from; value <= last; value += step) {
                 set |= 1L << (week ? value % DAYS.size() : value);
             }
@@ -79,12 +82,13 @@ final class Cron {
             return named + min;
         }
         if (!text.matches("[0-9]{1,4}")) {
-            throw new IllegalArgumentException(name + " '" + text + "' is not a number");
+            throw new IllegalArgumentException("invalid " + name + " '" + text
+                    + "' in a cron expression: expected a number" + (names.isEmpty() ? "" : " or one of " + names));
         }
         return Integer.parseInt(text);
     }
 
-    /** Returns the first time after another one, or null if there is none. */
+    /** Returns the first matching time after the given one, or null if there is none. */
     @Nullable
     LocalDateTime nextAfter(LocalDateTime after) {
         LocalDateTime start = after.withNano(0).plusSeconds(1);

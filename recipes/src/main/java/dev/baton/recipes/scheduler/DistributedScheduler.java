@@ -1,30 +1,44 @@
 package dev.baton.recipes.scheduler;
 
 import dev.baton.client.BatonClient;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.client.internal.Arguments;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Objects;
 
 /**
- * Runs jobs at scheduled times, each time on one of several instances. Every instance schedules the same jobs.
- * Thread-safe; needs no {@code close}.
+ * A scheduler that runs each occurrence of a job on only one of several instances. Every instance schedules the same
+ * jobs. It is thread-safe and does not need to be closed.
  *
  * <ul>
- *   <li><b>Guarantee:</b> the job runs at most once for each scheduled time. One transaction records the start of a run
- *       and checks the job's lock. Runs of a job do not overlap as long as the lock is held, and each has a larger
- *       fencing token than all before it.
- *   <li><b>The clocks of instances differ:</b> the instance with the fastest clock runs the job.
- *   <li><b>The session is lost, or another client deletes the lock's znode during a run:</b> the scheduler interrupts
- *       the task. It does so before another instance can run the job. That instance records
- *       {@link JobOutcome#ABANDONED}, and does not repeat the run.
- *   <li><b>The connection breaks:</b> a run continues while this instance can prove that it holds the lock. No run
- *       starts.
- *   <li><b>A request has an unknown outcome:</b> the scheduler reads the state of the job to find out.
- *   <li><b>Close:</b> the scheduler interrupts a run and waits for its end. No run starts.
- *   <li><b>The client is closed:</b> as after the loss of the session.
+ *   <li><b>Guarantee:</b> a job runs at most once for each scheduled time. The transaction that records the start of a
+ *       run also checks the job's lock. Runs of a job do not overlap as long as the lock is held, and each has a larger
+ *       fencing token than all previous runs.
+ *   <li><b>Operators</b> can trigger, pause and resume a job for all instances with {@link ScheduledJob} and
+ *       {@link JobInspector}.
+ *   <li><b>If the schedule changes</b>, that of the most recently started instance takes effect, beginning with its
+ *       first time after the change. Instances with a different schedule start no scheduled runs while one with that
+ *       schedule is up.
+ *   <li><b>If the instances' clocks differ</b>, the instance with the fastest clock runs the job, but at most five
+ *       seconds early by the server's clock. An instance whose clock is further off logs a warning.
+ *   <li><b>If the last run is in the future</b> by both the instance's clock and the server's, the scheduler logs a
+ *       warning and continues from the current time. This is the only case in which a scheduled time can run twice.
+ *   <li><b>If the server rejects a request</b>, for example because of an ACL or a quota, the instance logs a warning
+ *       once a minute, leaves the job to others, and retries every second.
+ *   <li><b>If the session expires, or another client deletes the lock's znode during a run</b>, the scheduler
+ *       interrupts the task. On session expiry, it does so before another instance can run the job,
+ *       {@linkplain dev.baton.recipes.FencedLease except behind an observer master}. That instance records the run as
+ *       {@link JobOutcome#ABANDONED} and does not retry it.
+ *   <li><b>If the connection is lost</b>, a run continues as long as this instance can prove that it holds the lock. No
+ *       new run starts.
+ *   <li><b>If the outcome of a request is unknown</b>, the scheduler reads the job's state to find out.
+ *   <li><b>If a job is closed</b>, no new run starts. {@link ScheduledJob#close(Duration)} lets the current run finish,
+ *       whereas {@link ScheduledJob#close()} interrupts it.
+ *   <li><b>If the client is closed</b>, the scheduler behaves as on session expiry.
  * </ul>
  *
- * <p>Znodes: {@code <path>/<job>/state} with the history, and {@code <path>/<job>/lock}.
+ * <p>Each job uses the znodes {@code <path>/<job>/state}, which includes the history, {@code <path>/<job>/lock}, and
+ * one znode per instance under {@code <path>/<job>/instances}.
  */
 public final class DistributedScheduler {
     private final BatonClient client;
@@ -33,36 +47,38 @@ public final class DistributedScheduler {
     private final InstantSource clock;
 
     private DistributedScheduler(BatonClient client, String path, String instance, InstantSource clock) {
-        this.client = client;
-        this.path = RecipeUtils.path(path);
-        this.instance = instance;
-        this.clock = clock;
+        this.client = Objects.requireNonNull(client, "client");
+        this.path = Arguments.path(path);
+        this.instance = Arguments.notBlank("instance", instance);
+        this.clock = Objects.requireNonNull(clock, "clock");
     }
 
     /**
-     * Returns a scheduler with its jobs below a path. Sends no request.
+     * Returns a scheduler that stores its jobs under a path. Sends no request.
      *
-     * @param instance the name of this instance, for the history
+     * @param instance the name of this instance, as recorded in the history
      */
     public static DistributedScheduler on(BatonClient client, String path, String instance) {
         return new DistributedScheduler(client, path, instance, InstantSource.system());
     }
 
-    /** Sets the clock. The scheduler reads it at least every ten minutes, and at each scheduled time. */
+    /**
+     * Sets the clock, which the scheduler reads at each scheduled time and at least every ten minutes. No clock can
+     * start a run well ahead of the server's time, so a test that advances its clock must start it in the past.
+     */
     public DistributedScheduler withClock(InstantSource newClock) {
         return new DistributedScheduler(client, path, instance, newClock);
     }
 
-    /**
-     * Schedules a job until the result is closed. The first run of a new job is at the first scheduled time after now.
-     */
+    /** Schedules a job until the returned object is closed. A new job first runs at its next scheduled time. */
     public ScheduledJob schedule(JobSpec job, JobTask task) {
+        Objects.requireNonNull(task, "task");
         ScheduledJob scheduled = new ScheduledJob(client, path + "/" + job.name(), instance, clock, job, task);
         scheduled.start();
         return scheduled;
     }
 
-    /** Schedules a job that runs once in each period, see {@link JobSpec#of(String, Duration)}. */
+    /** Schedules a job that runs at a fixed rate. See {@link JobSpec#of(String, Duration)}. */
     public ScheduledJob schedule(String name, Duration period, JobTask task) {
         return schedule(JobSpec.of(name, period), task);
     }

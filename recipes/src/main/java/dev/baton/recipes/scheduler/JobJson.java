@@ -16,20 +16,35 @@ final class JobJson {
 
     private JobJson() {}
 
-    static byte[] write(JobMachine.State state) {
+    static byte[] write(JobState state) {
         return Json.object(out -> {
             out.writeNumberField("cursor", state.cursorMillis());
-            JobRun running = state.running();
-            if (running != null) {
-                out.writeFieldName("running");
-                write(out, running);
+            out.writeStringField("mode", state.control().mode().name());
+            out.writeBooleanField("runRequested", state.control().runRequested());
+            out.writeArrayFieldStart("requestIds");
+            for (String id : state.control().requestIds()) {
+                out.writeString(id);
             }
+            out.writeEndArray();
+            out.writeStringField("schedule", state.plan().schedule());
+            out.writeNumberField("next", state.plan().nextMillis());
+            out.writeNumberField("created", state.progress().createdMillis());
+            out.writeNumberField("unmet", state.progress().unmetMillis());
+            writeField(out, "running", state.running());
+            writeField(out, "lastSuccess", state.progress().lastSuccess());
             out.writeArrayFieldStart("history");
             for (JobRun run : state.history()) {
                 write(out, run);
             }
             out.writeEndArray();
         });
+    }
+
+    private static void writeField(JsonGenerator out, String name, @Nullable JobRun run) throws IOException {
+        if (run != null) {
+            out.writeFieldName(name);
+            write(out, run);
+        }
     }
 
     private static void write(JsonGenerator out, JobRun run) throws IOException {
@@ -41,6 +56,7 @@ final class JobJson {
         out.writeStringField("outcome", run.outcome().name());
         out.writeStringField("instance", run.instance());
         out.writeNumberField("token", run.fencingToken());
+        out.writeBooleanField("manual", run.manual());
         out.writeStringField(
                 "message", message.length() <= MESSAGE_CHARS_MAX ? message : message.substring(0, MESSAGE_CHARS_MAX));
         out.writeEndObject();
@@ -49,12 +65,20 @@ final class JobJson {
     /**
      * Reads a state.
      *
-     * @throws IOException if the data are not a state
+     * @throws IOException if the data is not a valid state
      */
-    static JobMachine.State read(byte[] json) throws IOException {
-        long cursor = 0;
+    static JobState read(byte[] json) throws IOException {
+        Long cursor = null;
+        JobState.Mode mode = JobState.Mode.ACTIVE;
+        boolean runRequested = false;
+        List<String> requestIds = new ArrayList<>();
+        String schedule = "";
+        long next = 0;
+        long created = 0;
+        long unmet = 0;
+        JobRun lastSuccess = null;
         JobRun running = null;
-        List<JobRun> history = new ArrayList<>();
+        List<JobRun> history = null;
         try (JsonParser in = Json.FACTORY.createParser(json)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException("not a JSON object");
@@ -62,9 +86,22 @@ final class JobJson {
             for (String member = in.nextFieldName(); member != null; member = in.nextFieldName()) {
                 in.nextToken();
                 switch (member) {
-                    case "cursor" -> cursor = in.getValueAsLong();
+                    case "cursor" -> cursor = in.getLongValue();
+                    case "mode" -> mode = constantOf(JobState.Mode.class, in);
+                    case "runRequested" -> runRequested = in.getValueAsBoolean();
+                    case "requestIds" -> {
+                        while (in.nextToken() == JsonToken.VALUE_STRING) {
+                            requestIds.add(in.getText());
+                        }
+                    }
+                    case "schedule" -> schedule = in.getValueAsString("");
+                    case "next" -> next = in.getValueAsLong();
+                    case "created" -> created = in.getValueAsLong();
+                    case "unmet" -> unmet = in.getValueAsLong();
+                    case "lastSuccess" -> lastSuccess = readRun(in);
                     case "running" -> running = readRun(in);
                     case "history" -> {
+                        history = new ArrayList<>();
                         while (in.nextToken() == JsonToken.START_OBJECT) {
                             history.add(readRun(in));
                         }
@@ -73,7 +110,18 @@ final class JobJson {
                 }
             }
         }
-        return new JobMachine.State(cursor, running, history);
+        // Require both fields. Other programs also store a "cursor" in a znode named "state", and an operator's command
+        // would overwrite it.
+        if (cursor == null || history == null) {
+            throw new IOException("the object has no cursor or no history");
+        }
+        return new JobState(
+                cursor,
+                running,
+                history,
+                new JobState.Control(mode, runRequested, requestIds),
+                new JobState.Plan(schedule, next),
+                new JobState.Progress(created, lastSuccess, unmet));
     }
 
     private static JobRun readRun(JsonParser in) throws IOException {
@@ -84,6 +132,7 @@ final class JobJson {
         JobOutcome outcome = JobOutcome.RUNNING;
         String instance = "";
         String message = "";
+        boolean manual = false;
         for (@Nullable String member = in.nextFieldName(); member != null; member = in.nextFieldName()) {
             in.nextToken();
             switch (member) {
@@ -91,21 +140,22 @@ final class JobJson {
                 case "started" -> started = Instant.ofEpochMilli(in.getValueAsLong());
                 case "ended" -> ended = Instant.ofEpochMilli(in.getValueAsLong());
                 case "token" -> token = in.getValueAsLong();
-                case "outcome" -> outcome = outcomeOf(in.getValueAsString(""));
+                case "outcome" -> outcome = constantOf(JobOutcome.class, in);
+                case "manual" -> manual = in.getValueAsBoolean();
                 case "instance" -> instance = in.getValueAsString("");
                 case "message" -> message = in.getValueAsString("");
                 default -> in.skipChildren();
             }
         }
-        return new JobRun(due, started, ended, outcome, instance, token, message);
+        return new JobRun(due, started, ended, outcome, instance, token, message, manual);
     }
 
-    private static JobOutcome outcomeOf(String name) throws IOException {
-        for (JobOutcome outcome : JobOutcome.values()) {
-            if (outcome.name().equals(name)) {
-                return outcome;
-            }
+    private static <E extends Enum<E>> E constantOf(Class<E> type, JsonParser in) throws IOException {
+        String name = in.getValueAsString("");
+        try {
+            return Enum.valueOf(type, name);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("unknown " + type.getSimpleName() + " " + name, e);
         }
-        throw new IOException("unknown outcome " + name);
     }
 }

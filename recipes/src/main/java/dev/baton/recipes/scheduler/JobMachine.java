@@ -1,5 +1,6 @@
 package dev.baton.recipes.scheduler;
 
+import dev.baton.recipes.scheduler.JobState.Mode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,9 +8,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides for one instance what to do with a scheduled job that must run once on all instances together. The instance
- * waits, reads the job's state, and takes its lock when a run is due. It records the start in a fenced write, runs the
- * task, and records the outcome.
+ * Decides what one instance does with a scheduled job, so that each scheduled time runs on only one instance. The
+ * instance waits, reads the job's state, and takes the job's lock when a run is due. It records the start in a fenced
+ * write, runs the task, and records the outcome.
  *
  * <pre>
  * WAITING --time--> READING --run due--> LOCKING --locked--> REVIEWING --still due--> BEGINNING --written--> RUNNING
@@ -17,12 +18,21 @@ import org.jspecify.annotations.Nullable;
  *    +-----------------+---------------------+-------------------+-- unlock <------ ENDING <-------------------+
  * </pre>
  *
- * <p>The state has a cursor: the last scheduled time that was handled. The write that records the start of a run also
- * moves the cursor. So each time starts one run, even if the clocks of instances differ. If an instance loses the lock
- * during a run, the next holder records the run as abandoned. Pure; takes one event at a time.
+ * <p>The state contains a cursor, which is the last scheduled time that was handled. The write that records the start
+ * of a run also advances the cursor, so each scheduled time starts only one run, even if the instances' clocks differ.
+ * If an instance loses the lock during a run, the next holder records the run as abandoned.
+ *
+ * <p>A cursor in the future stalls the job on all instances, so no single clock is trusted to advance it. While it
+ * holds the lock, the machine also knows the server's time; see {@link #trustedOffset}.
+ *
+ * <p>A manual run takes the same path as a scheduled one, and takes priority. It does not advance the cursor.
+ *
+ * <p>The state names the schedule in effect, and only instances with that schedule start scheduled runs. An instance
+ * installs its own schedule once when it joins, and again whenever no live instance has the one in effect. The machine
+ * does no I/O and handles one event at a time.
  */
 final class JobMachine {
-    /** The requests of the machine. The driver reports each result later, never during the call. */
+    /** The commands that the machine issues. The driver reports each result later, never during the call. */
     interface Commands {
         /** Reads the state. {@link JobMachine#seen} or {@link JobMachine#failed} follows. */
         void read();
@@ -31,10 +41,10 @@ final class JobMachine {
         void tryLock();
 
         /**
-         * Writes the state if its znode has not changed and this instance holds the lock. Without the lock, it only
-         * creates the znode. {@link JobMachine#committed} or {@link JobMachine#uncertain} follows.
+         * Writes or creates the state, if its znode has not changed and this instance holds the lock.
+         * {@link JobMachine#committed}, {@link JobMachine#uncertain} or {@link JobMachine#refused} follows.
          */
-        void write(State state);
+        void write(JobState state);
 
         /** Runs the task. {@link JobMachine#ran} follows. */
         void runTask(JobRun run);
@@ -45,31 +55,14 @@ final class JobMachine {
         /** Waits for some time. {@link JobMachine#tick} follows. */
         void waitFor(long millis);
 
-        /** Waits for a moment after a failure. {@link JobMachine#tick} follows. */
+        /** Backs off briefly after a failure. {@link JobMachine#tick} follows. */
         void backOff();
+
+        /** Reports that the cursor is far in the future. The write that resets it follows. */
+        void rewinding(Instant from, Instant to);
 
         /** Reports that the job is closed. This is the last command. */
         void finished();
-    }
-
-    /**
-     * The state of the job, which all instances share.
-     *
-     * @param cursorMillis the last scheduled time that was handled
-     * @param running the run that has started and not ended, or null
-     * @param history the earlier runs, latest first
-     */
-    record State(long cursorMillis, @Nullable JobRun running, List<JobRun> history) {
-        State {
-            history = List.copyOf(history);
-        }
-
-        /** Returns the state without a current run, and with one more run in its history. */
-        State with(JobRun ended) {
-            List<JobRun> runs = new ArrayList<>(history);
-            runs.add(0, ended);
-            return new State(cursorMillis, null, runs.subList(0, Math.min(runs.size(), HISTORY_MAX)));
-        }
     }
 
     private enum Phase {
@@ -78,7 +71,6 @@ final class JobMachine {
         LOCKING,
         REVIEWING,
         PAUSING,
-        INITIALISING,
         BEGINNING,
         SKIPPING,
         RUNNING,
@@ -86,9 +78,15 @@ final class JobMachine {
         OVER
     }
 
-    private static final int HISTORY_MAX = 50;
     private static final long READ_INTERVAL_MILLIS = 600_000;
     private static final long BUSY_MILLIS = 5_000;
+    private static final long REFUSED_MILLIS = 1_000;
+
+    /** How often an instance with another schedule checks whether it must take over. */
+    private static final long STANDBY_MILLIS = 5_000;
+
+    /** How far ahead of a clock the state must be to contradict it. Ordinary skew and latency are far smaller. */
+    private static final long FUTURE_MILLIS = 60_000;
 
     private final Commands commands;
     private final JobSpec spec;
@@ -96,26 +94,55 @@ final class JobMachine {
     private final String instance;
     private Phase phase = Phase.WAITING;
     private long token;
+
+    /** The server's clock minus this instance's, as measured with the current lock; 0 if they agree. */
+    private long serverOffsetMillis;
+
+    /** The correction to this instance's clock for the current run. */
+    private long offsetMillis;
+
     private boolean stopping;
-    private @Nullable State known;
+
+    /** Whether the initial delay is still running. */
+    private boolean delayed;
+
+    /** Whether other instances can see this one. Until they can, they would undo its change of schedule. */
+    private boolean registered;
+
+    /** Whether this instance's schedule has been in effect at some point since it registered. */
+    private boolean joined;
+
+    /** Whether this instance has found that its schedule agrees with the stored next time. */
+    private boolean verified;
+
+    /** Whether the last write stores a next time that this instance has computed. */
+    private boolean writesNextTime;
+
+    /** Whether a live instance has the schedule that is in effect, according to the last read. */
+    private boolean scheduleInUse;
+
+    /** Whether something has changed since the last read was sent. */
+    private boolean outdated;
+
     private @Nullable JobRun own;
 
-    /** The outcome of the own run, until it is recorded. */
+    /** The outcome of this instance's run, until it is recorded. */
     private @Nullable JobRun ended;
 
     /**
-     * Creates a machine that knows nothing of the job. The first {@link #tick} starts it.
+     * Creates a machine that knows nothing about the job yet. The first {@link #tick} starts it.
      *
-     * @param lateMillis the delay after which {@link MisfirePolicy#SKIP} skips a time
+     * @param lateMillis the delay after which {@link MisfirePolicy#SKIP} skips a scheduled time
      */
     JobMachine(JobSpec spec, long lateMillis, String instance, Commands commands) {
         this.commands = commands;
         this.spec = spec;
         this.lateMillis = lateMillis;
         this.instance = instance;
+        this.delayed = !spec.initialDelay().isZero();
     }
 
-    /** Reports that the time of {@link Commands#waitFor} or {@link Commands#backOff} is up. */
+    /** Reports that the wait requested by {@link Commands#waitFor} or {@link Commands#backOff} has elapsed. */
     void tick() {
         if (phase == Phase.WAITING) {
             read(Phase.READING);
@@ -124,85 +151,260 @@ final class JobMachine {
         }
     }
 
-    /** Reports the state, null if there is none yet. */
-    void seen(@Nullable State state, long nowMillis) {
-        known = state;
-        if (stopping && phase == Phase.READING) {
-            finish();
-        } else if (state == null && (phase == Phase.READING || phase == Phase.REVIEWING)) {
-            unlock();
-            write(Phase.INITIALISING, new State(nowMillis, null, List.of()));
-        } else if (state != null && phase == Phase.READING) {
-            plan(state, nowMillis);
-        } else if (state != null && phase == Phase.REVIEWING) {
-            review(state, nowMillis);
+    /** Reports that an operator or another instance has changed the state in a way that can make a run due earlier. */
+    void changed() {
+        outdated = true;
+        if (phase == Phase.WAITING) {
+            read(Phase.READING);
         }
     }
 
-    private long nextTime(State state) {
+    /** Reports that the initial delay is over. */
+    void delayElapsed() {
+        delayed = false;
+        changed();
+    }
+
+    /** Reports that other instances can see that this one is alive, and which schedule it has. */
+    void registered() {
+        registered = true;
+        changed();
+    }
+
+    /**
+     * Reports the state, or null if there is none yet.
+     *
+     * @param inUse whether a live instance has the state's schedule; relevant only if this instance has a different one
+     */
+    void seen(@Nullable JobState state, boolean inUse, long nowMillis) {
+        scheduleInUse = inUse;
+        if (state != null && hasOwnSchedule(state)) {
+            joined |= registered && !delayed;
+            verified = verified || agreesOnNextTime(state);
+        }
+        if (stopping && phase == Phase.READING) {
+            finish();
+        } else if (phase == Phase.READING) {
+            plan(state, nowMillis);
+        } else if (phase == Phase.REVIEWING && state == null) {
+            // There is no history to judge the clocks by, so use the earlier one, which cannot put the cursor in the
+            // future.
+            initialize(nowMillis + Math.min(0, serverOffsetMillis));
+        } else if (phase == Phase.REVIEWING && state != null) {
+            offsetMillis = trustedOffset(state, nowMillis);
+            review(state, nowMillis + offsetMillis);
+        }
+    }
+
+    private void initialize(long nowMillis) {
+        if (stopping) {
+            unlock();
+            finish();
+        } else if (delayed) {
+            // Create the state even during the initial delay, so that operators can find the job.
+            write(Phase.SKIPPING, JobState.NEW, nowMillis);
+        } else {
+            restartSchedule(JobState.NEW, nowMillis);
+        }
+    }
+
+    private boolean hasOwnSchedule(JobState state) {
+        String schedule = state.plan().schedule();
+        return schedule.isEmpty() || schedule.equals(spec.schedule());
+    }
+
+    /**
+     * Detects a schedule change that the description does not show, such as a different function or new time zone
+     * rules.
+     */
+    private boolean agreesOnNextTime(JobState state) {
+        long stored = state.plan().nextMillis();
+        return stored == 0 || spec.hasFixedDelay() || stored == nextTime(state);
+    }
+
+    /** Returns whether this instance may start scheduled runs. */
+    private boolean isScheduling(JobState state) {
+        return !delayed && state.control().mode() != Mode.PAUSED;
+    }
+
+    private boolean mustRestartSchedule(JobState state) {
+        if (delayed) {
+            return false;
+        }
+        if (!hasOwnSchedule(state)) {
+            // Take over even while paused, so that resuming does not bring back the schedule of an earlier deployment.
+            return !scheduleInUse || (registered && !joined);
+        }
+        return state.control().mode() == Mode.STARTING
+                // a schedule function that fails yields no next time, which is not a schedule change
+                || (!verified && nextTime(state) != Long.MAX_VALUE);
+    }
+
+    /** Installs this instance's schedule from now on. Times that have already passed do not count as missed. */
+    private void restartSchedule(JobState state, long nowMillis) {
+        long cursor = isPendingInBothSchedules(state, nowMillis)
+                ? state.plan().nextMillis() - 1
+                : Math.max(state.cursorMillis(), nowMillis);
+        JobState restarted = state.withCursor(cursor).withPlan(spec.schedule(), 0);
+        boolean paused = state.control().mode() == Mode.PAUSED;
+        write(Phase.SKIPPING, paused ? restarted : restarted.withMode(Mode.ACTIVE), nowMillis);
+    }
+
+    /**
+     * Returns whether exactly one time is pending and both schedules include it. A deployment at that moment must not
+     * drop it.
+     */
+    private boolean isPendingInBothSchedules(JobState state, long nowMillis) {
+        long next = state.plan().nextMillis();
+        return state.control().mode() == Mode.ACTIVE
+                && !spec.hasFixedDelay()
+                && next > state.cursorMillis()
+                && next <= nowMillis
+                && spec.nextAfter(next - 1) == next
+                && spec.nextAfter(next) > nowMillis;
+    }
+
+    /**
+     * Chooses between this instance's clock and the server's. The earlier one wins, so that a fast clock on either side
+     * never starts a run early. But if the job has already run well past the earlier clock, that clock is the wrong
+     * one, and following it would stall the job.
+     */
+    private long trustedOffset(JobState state, long localMillis) {
+        long earlier = Math.min(0, serverOffsetMillis);
+        return isInFuture(state, localMillis + earlier) ? Math.max(0, serverOffsetMillis) : earlier;
+    }
+
+    private boolean isInFuture(JobState state, long nowMillis) {
+        return lastTime(state) > nowMillis + FUTURE_MILLIS;
+    }
+
+    /** Returns the time from which the next scheduled time is computed. */
+    private long lastTime(JobState state) {
         long last = state.cursorMillis();
         if (spec.hasFixedDelay() && !state.history().isEmpty()) {
             last = Math.max(last, state.history().get(0).ended().toEpochMilli());
         }
-        return spec.nextAfter(last);
+        return last;
     }
 
-    private void plan(State state, long nowMillis) {
-        long next = nextTime(state);
-        if (state.running() == null && next > nowMillis) {
-            rest(Math.min(READ_INTERVAL_MILLIS, next - nowMillis));
+    private long nextTime(JobState state) {
+        return spec.nextAfter(lastTime(state));
+    }
+
+    /** Waits if there is clearly nothing to do. Everything else is decided under the lock, with the server's time. */
+    private void plan(@Nullable JobState state, long nowMillis) {
+        long idle = state == null || needsAttention(state, nowMillis) ? 0 : idleMillis(state, nowMillis);
+        if (idle > 0) {
+            rest(idle);
         } else {
             phase = Phase.LOCKING;
             commands.tryLock();
         }
     }
 
-    private void review(State state, long nowMillis) {
+    private boolean needsAttention(JobState state, long nowMillis) {
+        return state.running() != null
+                || state.control().runRequested()
+                || mustRestartSchedule(state)
+                || (isScheduling(state) && hasOwnSchedule(state) && isInFuture(state, nowMillis));
+    }
+
+    /** Returns how long this instance can wait before it reads again; not positive if a scheduled run is due. */
+    private long idleMillis(JobState state, long nowMillis) {
+        if (!isScheduling(state)) {
+            return READ_INTERVAL_MILLIS;
+        }
+        return hasOwnSchedule(state) ? Math.min(READ_INTERVAL_MILLIS, nextTime(state) - nowMillis) : STANDBY_MILLIS;
+    }
+
+    private void review(JobState state, long nowMillis) {
         JobRun running = state.running();
         JobRun done = ended;
         if (done != null
                 && running != null
                 && running.fencingToken() == done.fencingToken()
                 && running.due().equals(done.due())) {
-            write(Phase.ENDING, state.with(done));
+            // Our run has finished but is still recorded as running. Record its outcome.
+            write(Phase.ENDING, state.ended(done), nowMillis);
             return;
         }
         ended = null;
-        if (running != null && running.fencingToken() == token) {
-            run(running); // the write that recorded the start had succeeded
+        if (done != null && done.fencingToken() == token) {
+            // Our write that recorded the end did succeed. The next run needs a new lock, so that it has a larger
+            // token.
+            unlock();
+            read(Phase.READING);
+        } else if (running != null && running.fencingToken() == token) {
+            run(running); // our write that recorded the start did succeed
         } else if (running != null) {
-            write(Phase.SKIPPING, state.with(ended(running, JobOutcome.ABANDONED, nowMillis, "")));
+            // We hold the lock, so the instance that started this run has lost it.
+            write(Phase.SKIPPING, state.ended(ended(running, JobOutcome.ABANDONED, nowMillis, "")), nowMillis);
         } else if (stopping) {
             unlock();
             finish();
+        } else if (mustRestartSchedule(state)) {
+            restartSchedule(state, nowMillis);
+        } else if (state.control().runRequested()) {
+            begin(state, nowMillis, nowMillis, true);
+        } else if (isScheduling(state) && hasOwnSchedule(state) && mustRewind(state, nowMillis)) {
+            rewind(state, nowMillis);
         } else {
             due(state, nowMillis);
         }
     }
 
-    private void due(State state, long nowMillis) {
-        long next = nextTime(state);
-        if (next > nowMillis) {
+    /**
+     * Returns whether both clocks contradict the state, so that the cursor must be reset. If only the next scheduled
+     * time has run early, nothing is blocked, and rewinding would run that time twice.
+     */
+    private boolean mustRewind(JobState state, long nowMillis) {
+        return isInFuture(state, nowMillis)
+                && (spec.hasFixedDelay() || spec.nextAfter(nowMillis) < state.cursorMillis());
+    }
+
+    private void rewind(JobState state, long nowMillis) {
+        List<JobRun> history = new ArrayList<>(state.history());
+        if (spec.hasFixedDelay() && !history.isEmpty()) {
+            // A fixed delay counts from the end of the last run, so move that back to the current time too.
+            JobRun last = history.get(0);
+            history.set(0, ended(last, last.outcome(), nowMillis, last.message()));
+        }
+        commands.rewinding(Instant.ofEpochMilli(lastTime(state)), Instant.ofEpochMilli(nowMillis));
+        write(Phase.SKIPPING, state.withCursor(nowMillis).withHistory(history), nowMillis);
+    }
+
+    private void due(JobState state, long nowMillis) {
+        long idle = idleMillis(state, nowMillis);
+        if (idle > 0) {
             unlock();
-            rest(Math.min(READ_INTERVAL_MILLIS, next - nowMillis));
+            rest(idle);
             return;
         }
+        long next = nextTime(state);
         long latest =
                 spec.misfire() == MisfirePolicy.RUN_ALL || spec.hasFixedDelay() ? next : latestBy(next, nowMillis);
-        Instant due = Instant.ofEpochMilli(latest);
-        Instant now = Instant.ofEpochMilli(nowMillis);
+        JobState handled = state.handled(next, latest);
         if (spec.misfire() == MisfirePolicy.SKIP && nowMillis - latest > lateMillis) {
-            JobRun missed = new JobRun(due, now, now, JobOutcome.MISSED, instance, token, "");
-            write(Phase.SKIPPING, new State(latest, null, state.history()).with(missed));
+            Instant now = Instant.ofEpochMilli(nowMillis);
+            JobRun missed =
+                    new JobRun(Instant.ofEpochMilli(latest), now, now, JobOutcome.MISSED, instance, token, "", false);
+            write(Phase.SKIPPING, handled.ended(missed), nowMillis);
         } else {
-            own = new JobRun(due, now, Instant.EPOCH, JobOutcome.RUNNING, instance, token, "");
-            write(Phase.BEGINNING, new State(latest, own, state.history()));
+            begin(handled, latest, nowMillis, false);
         }
     }
 
+    private void begin(JobState state, long dueMillis, long nowMillis, boolean manual) {
+        Instant due = Instant.ofEpochMilli(dueMillis);
+        Instant now = Instant.ofEpochMilli(nowMillis);
+        JobRun run = new JobRun(due, now, Instant.EPOCH, JobOutcome.RUNNING, instance, token, "", manual);
+        own = run;
+        write(Phase.BEGINNING, state.started(run), nowMillis);
+    }
+
     /**
-     * Returns the last scheduled time before now. Searches from one minute ago, then from further back, so it does not
-     * visit each time of a long pause.
+     * Returns the last scheduled time up to now. It searches the last minute first and then progressively further back,
+     * so that it does not visit every scheduled time in a long outage.
      */
     private long latestBy(long next, long nowMillis) {
         long latest = next;
@@ -218,13 +420,22 @@ final class JobMachine {
         }
     }
 
-    /** Reports that this instance holds the lock. */
-    void locked(long lockToken) {
+    /**
+     * Reports that this instance holds the lock.
+     *
+     * @param serverOffset the server's clock minus this instance's, in milliseconds; 0 if they agree
+     */
+    void locked(long lockToken, long serverOffset) {
         token = lockToken;
-        if (stopping || phase != Phase.LOCKING) {
+        serverOffsetMillis = serverOffset;
+        if (stopping) {
             unlock();
             finish();
+        } else if (phase != Phase.LOCKING) {
+            // The lock is no longer needed, because an earlier request failed late and a retry is already scheduled.
+            unlock();
         } else {
+            // Read again under the lock, because another instance may have run the job since the last read.
             read(Phase.REVIEWING);
         }
     }
@@ -241,32 +452,43 @@ final class JobMachine {
         if (phase == Phase.REVIEWING) {
             pause();
         } else if (phase == Phase.READING || phase == Phase.LOCKING) {
-            restAfterFailure();
+            retryAfterFailure();
+        }
+    }
+
+    /**
+     * Reports that the server has permanently rejected a request, for example because of an ACL or a quota. The machine
+     * releases the lock before it retries, because another instance may be permitted to run the job.
+     */
+    void refused() {
+        if (phase != Phase.WAITING && phase != Phase.RUNNING && phase != Phase.OVER) {
+            unlock();
+            rest(REFUSED_MILLIS);
         }
     }
 
     /** Reports that the state was written. */
     void committed() {
+        // Once we have stored our own next time, stop comparing against it. Otherwise a nondeterministic schedule
+        // function would restart the schedule forever.
+        verified |= writesNextTime;
         switch (phase) {
             case BEGINNING -> run(Objects.requireNonNull(own));
             case SKIPPING -> read(Phase.REVIEWING);
-            case INITIALISING -> read(Phase.READING);
             case ENDING -> {
                 ended = null;
                 unlock();
                 read(Phase.READING);
             }
             default -> {
-                // an outdated reply
+                // a stale reply
             }
         }
     }
 
     /** Reports that the state was not written, or that the outcome is unknown. */
     void uncertain() {
-        if (phase == Phase.INITIALISING) {
-            restAfterFailure();
-        } else if (phase == Phase.BEGINNING || phase == Phase.SKIPPING || phase == Phase.ENDING) {
+        if (phase == Phase.BEGINNING || phase == Phase.SKIPPING || phase == Phase.ENDING) {
             pause();
         }
     }
@@ -278,12 +500,11 @@ final class JobMachine {
             return;
         }
         own = null;
-        State state = known;
-        if (token == 0 || state == null) {
-            restAfterFailure(); // the lock was lost during the run; its next holder records that
+        if (token == 0) {
+            retryAfterFailure(); // the lock was lost during the run; its next holder records that
             return;
         }
-        ended = ended(run, outcome, nowMillis, message);
+        ended = ended(run, outcome, nowMillis + offsetMillis, message);
         read(Phase.REVIEWING);
     }
 
@@ -295,13 +516,13 @@ final class JobMachine {
         token = 0;
         ended = null;
         if (phase != Phase.RUNNING && phase != Phase.OVER) {
-            restAfterFailure();
+            retryAfterFailure();
         }
     }
 
     /**
-     * Closes the job. No run starts, and the machine waits for the current run. It does not wait for a read, which can
-     * take long without a connection.
+     * Closes the job. No further run starts, and the machine waits for the current one. It does not wait for a pending
+     * read, which can take a long time while disconnected.
      */
     void stop() {
         stopping = true;
@@ -318,17 +539,27 @@ final class JobMachine {
 
     private void read(Phase next) {
         phase = next;
+        outdated = false;
         commands.read();
     }
 
-    private void write(Phase next, State state) {
+    private void write(Phase next, JobState state, long nowMillis) {
         phase = next;
-        commands.write(state);
+        // Do not overwrite the stored next time until our schedule has been verified against it, because a mismatch is
+        // the only sign that a schedule function has changed.
+        writesNextTime = hasOwnSchedule(state) && (verified || state.plan().nextMillis() == 0);
+        JobState planned = writesNextTime ? withNextTime(state) : state;
+        commands.write(planned.createdBy(nowMillis));
+    }
+
+    private JobState withNextTime(JobState state) {
+        return state.withPlan(spec.schedule(), state.control().mode() == Mode.STARTING ? 0 : nextTime(state));
     }
 
     private static JobRun ended(JobRun run, JobOutcome outcome, long nowMillis, String message) {
         Instant now = Instant.ofEpochMilli(nowMillis);
-        return new JobRun(run.due(), run.started(), now, outcome, run.instance(), run.fencingToken(), message);
+        return new JobRun(
+                run.due(), run.started(), now, outcome, run.instance(), run.fencingToken(), message, run.manual());
     }
 
     private void pause() {
@@ -340,12 +571,14 @@ final class JobMachine {
         phase = Phase.WAITING;
         if (stopping) {
             finish();
+        } else if (outdated) {
+            read(Phase.READING);
         } else {
             commands.waitFor(Math.max(1, millis));
         }
     }
 
-    private void restAfterFailure() {
+    private void retryAfterFailure() {
         phase = Phase.WAITING;
         if (stopping) {
             finish();

@@ -2,14 +2,14 @@ package dev.baton.recipes.scheduler;
 
 /** The outcome of one run of a job. */
 public enum JobOutcome {
-    /** The run has not ended, as far as the ensemble knows. */
+    /** The run is still in progress, as far as the ensemble knows. */
     RUNNING,
-    /** The task has returned. */
+    /** The task returned normally. */
     DONE,
-    /** The task has thrown an exception. */
+    /** The task threw an exception. */
     FAILED,
-    /** The instance has died or lost the job's lock during the run. Some or all of the work can be done. */
+    /** The instance crashed or lost the job's lock during the run. Some or all of the work may have been done. */
     ABANDONED,
-    /** {@link MisfirePolicy#SKIP} has skipped this time, and all earlier ones since the previous run. */
+    /** {@link MisfirePolicy#SKIP} skipped this scheduled time, and all earlier ones since the previous run. */
     MISSED
 }

@@ -3,15 +3,16 @@ package dev.baton.recipes.scheduler;
 import java.time.Instant;
 
 /**
- * One run of a job in its history.
+ * One run in a job's history.
  *
- * @param due the scheduled time
- * @param started the start, by the clock of the instance
- * @param ended the end, by the clock of the instance; the epoch while the job runs
+ * @param due the scheduled time; for a manual run, its start time
+ * @param started the start time, by the clock that the instance used
+ * @param ended the end time, by the clock that the instance used; the epoch while the job is running
  * @param outcome the outcome
  * @param instance the instance that ran the job
- * @param fencingToken the fencing token, larger than those of all earlier runs
- * @param message the error of a failed run; otherwise empty
+ * @param fencingToken the fencing token, which is larger than those of all earlier runs
+ * @param message the error if the run failed; otherwise empty
+ * @param manual whether the run was requested with {@link ScheduledJob#runNow()}
  */
 public record JobRun(
         Instant due,
@@ -20,4 +21,5 @@ public record JobRun(
         JobOutcome outcome,
         String instance,
         long fencingToken,
-        String message) {}
+        String message,
+        boolean manual) {}

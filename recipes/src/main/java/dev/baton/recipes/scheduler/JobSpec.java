@@ -1,16 +1,21 @@
 package dev.baton.recipes.scheduler;
 
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.Durations;
 import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A job and its schedule. All instances should use the same specification. Immutable: each {@code with} method returns
- * a changed copy.
+ * A job's name and schedule. Immutable: each {@code with} method returns a modified copy.
+ *
+ * <p>If instances have different schedules, as during a rolling deployment, only that of the most recently started
+ * instance is in effect. A changed schedule begins with its first time after the change.
  */
 public final class JobSpec {
 
@@ -19,11 +24,17 @@ public final class JobSpec {
     private final MisfirePolicy misfire;
     private final Duration initialDelay;
 
-    /** @param afterEnd whether the next time counts from the end of the last run, not from its scheduled time */
+    /**
+     * When a job runs.
+     *
+     * @param afterEnd whether the next time is computed from the end of the last run rather than from its scheduled
+     *     time
+     * @param text a description that is stored with the job, and tells instances whether they have the same schedule
+     */
     private record Schedule(LongUnaryOperator times, boolean afterEnd, String text) {}
 
     private JobSpec(String name, Schedule schedule, MisfirePolicy misfire, Duration initialDelay) {
-        this.name = RecipeUtils.name("job name", name);
+        this.name = Arguments.name("job name", name);
         this.schedule = schedule;
         this.misfire = misfire;
         this.initialDelay = initialDelay;
@@ -34,37 +45,57 @@ public final class JobSpec {
     }
 
     /**
-     * Returns a job with {@link MisfirePolicy#RUN_ONCE}.
+     * Returns a job with a cron schedule and {@link MisfirePolicy#RUN_ONCE}.
      *
-     * @param name unique below the path of the scheduler; must be a valid segment of a path
+     * @param name the job's name, which must be unique within the scheduler's path and a valid path segment
      * @param cron five fields ({@code minute hour day-of-month month day-of-week}), or six with seconds first
      * @param zone the time zone of the expression
-     * @throws IllegalArgumentException if the expression is not valid; the message names the wrong field
+     * @throws IllegalArgumentException if the expression is invalid; the message names the offending field
      */
     public static JobSpec of(String name, String cron, ZoneId zone) {
-        ZonedSchedule times = new ZonedSchedule(name, new Cron(cron)::nextAfter, zone);
-        return new JobSpec(name, new Schedule(times::nextAfter, false, "Cron[" + cron + "]"));
+        Objects.requireNonNull(zone, "zone");
+        return of(name, new Cron(cron)::nextAfter, cron, zone);
     }
 
     /**
-     * Returns a job with {@link MisfirePolicy#RUN_ONCE} whose local times come from a function, for example from the
-     * cron parser of another library.
+     * Returns a job with {@link MisfirePolicy#RUN_ONCE} whose local times are computed by a function, such as another
+     * library's cron parser.
      *
-     * <p>When the clocks go forward, a time that does not exist moves to the first moment after the gap. When they go
-     * back, a time that exists twice counts once. If the job has a time in every hour of that day, neither rule
+     * <p>When daylight saving time begins, a time that does not exist moves to the first moment after the gap. When it
+     * ends, a time that occurs twice runs once. If the job is scheduled in every hour of that day, neither rule
      * applies, and the intervals stay the same.
      *
+     * <p>The scheduler cannot compare functions. A changed function does not run times that have already passed, but
+     * while instances with both functions are up, the job runs at the times of both. To avoid that, use
+     * {@link #of(String, Function, String, ZoneId)}.
+     *
      * @param nextTime returns the first time after its argument, in whole seconds, or null if there is none. It runs on
-     *     the threads of the client, so it must not block. If it fails, the scheduler logs a warning and starts no run
+     *     a worker thread. If it fails, the scheduler logs a warning, starts no run, and calls it again within ten
+     *     minutes
      */
     public static JobSpec of(String name, Function<LocalDateTime, @Nullable LocalDateTime> nextTime, ZoneId zone) {
-        ZonedSchedule times = new ZonedSchedule(name, nextTime, zone);
-        return new JobSpec(name, new Schedule(times::nextAfter, false, "times in " + zone));
+        return of(name, nextTime, "times", zone);
     }
 
     /**
-     * Returns a job with {@link MisfirePolicy#RUN_ONCE} that runs at each multiple of a period since the epoch. So all
-     * instances compute the same times.
+     * Like {@link #of(String, Function, ZoneId)}, but with a description by which the scheduler can compare schedules.
+     *
+     * @param description for example a cron expression. It must change whenever the times change, and be the same on
+     *     all instances that have the same times
+     */
+    public static JobSpec of(
+            String name, Function<LocalDateTime, @Nullable LocalDateTime> nextTime, String description, ZoneId zone) {
+        String words = Arguments.notBlank("description", description).strip().replaceAll("\\s+", " ");
+        Objects.requireNonNull(nextTime, "nextTime");
+        Objects.requireNonNull(zone, "zone");
+        ZonedSchedule times = new ZonedSchedule(name, nextTime, zone);
+        String zoneName = zone.normalized().equals(ZoneOffset.UTC) ? "UTC" : zone.getId();
+        return new JobSpec(name, new Schedule(times::nextAfter, false, words + " in " + zoneName));
+    }
+
+    /**
+     * Returns a fixed-rate job with {@link MisfirePolicy#RUN_ONCE}. It runs at each multiple of the period since the
+     * epoch, so all instances compute the same times.
      *
      * @param period at least one second
      */
@@ -75,8 +106,8 @@ public final class JobSpec {
     }
 
     /**
-     * Returns a job with {@link MisfirePolicy#RUN_ONCE} that pauses between the end of one run and the start of the
-     * next, on any instance. A new job begins with a pause.
+     * Returns a job with {@link MisfirePolicy#RUN_ONCE} and a fixed delay between the end of one run and the start of
+     * the next, on any instance. A new job waits for the delay before its first run.
      *
      * @param delay at least one second
      */
@@ -86,22 +117,22 @@ public final class JobSpec {
     }
 
     private static long checkedMillis(String what, Duration time) {
-        if (time.toMillis() < 1_000) {
-            throw new IllegalArgumentException(what + " is " + time + "; it must be at least one second");
-        }
-        return time.toMillis();
+        return Arguments.between(what, time, Duration.ofSeconds(1), Duration.ofDays(10_000))
+                .toMillis();
     }
 
-    /** Sets what happens with times that passed while no instance could run the job. */
+    /** Sets how to handle scheduled times that passed while no instance could run the job. */
     public JobSpec withMisfire(MisfirePolicy newMisfire) {
+        Objects.requireNonNull(newMisfire, "misfire");
         return new JobSpec(name, schedule, newMisfire, initialDelay);
     }
 
-    /** Sets how long this instance waits before it takes part in the job. Other instances can run the job meanwhile. */
+    /**
+     * Sets how long this instance waits before it starts scheduled runs. Other instances can run the job meanwhile, and
+     * a manual run does not wait.
+     */
     public JobSpec withInitialDelay(Duration delay) {
-        if (delay.isNegative()) {
-            throw new IllegalArgumentException("the initial delay is " + delay + "; it must not be negative");
-        }
+        Arguments.notNegative("initial delay", delay);
         return new JobSpec(name, schedule, misfire, delay);
     }
 
@@ -109,9 +140,16 @@ public final class JobSpec {
         return name;
     }
 
-    /** Returns the first time after another one, in milliseconds since the epoch, or {@link Long#MAX_VALUE}. */
+    /**
+     * Returns the first scheduled time after the given one, in milliseconds since the epoch, or {@link Long#MAX_VALUE}
+     * if there is none.
+     */
     long nextAfter(long millis) {
         return schedule.times().applyAsLong(millis);
+    }
+
+    String schedule() {
+        return schedule.text();
     }
 
     boolean hasFixedDelay() {
@@ -129,6 +167,6 @@ public final class JobSpec {
     @Override
     public String toString() {
         return "JobSpec[" + name + ", " + schedule.text() + ", " + misfire
-                + (initialDelay.isZero() ? "" : ", begins after " + initialDelay) + "]";
+                + (initialDelay.isZero() ? "" : ", begins after " + Durations.format(initialDelay)) + "]";
     }
 }

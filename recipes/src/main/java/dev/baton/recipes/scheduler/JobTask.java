@@ -4,10 +4,10 @@ package dev.baton.recipes.scheduler;
 @FunctionalInterface
 public interface JobTask {
     /**
-     * Does the work, on its own thread. The scheduler writes an exception to the history.
+     * Runs the job, on its own thread. The scheduler records any exception in the history.
      *
-     * @param run has the fencing token and the scheduled time, and says whether the work must stop
-     * @throws InterruptedException if the scheduler has interrupted the thread because the work must stop
+     * @param run provides the fencing token and the scheduled time, and indicates whether the task must stop
+     * @throws InterruptedException if the scheduler has interrupted the thread because the task must stop
      */
     void run(JobContext run) throws InterruptedException;
 }

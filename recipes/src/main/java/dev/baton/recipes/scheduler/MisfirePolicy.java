@@ -1,11 +1,14 @@
 package dev.baton.recipes.scheduler;
 
-/** Decides about scheduled times that passed while no instance could run the job, or while it was still running. */
+/**
+ * Determines how to handle scheduled times that were missed because no instance could run the job, or because it was
+ * still running.
+ */
 public enum MisfirePolicy {
-    /** Skips them all, and adds one entry to the history. */
+    /** Skips all missed times, and adds one entry to the history. */
     SKIP,
-    /** Runs the job once, for the last of these times. */
+    /** Runs the job once, for the last missed time. */
     RUN_ONCE,
-    /** Runs the job for each of these times, in order. */
+    /** Runs the job for each missed time, in order. */
     RUN_ALL
 }

@@ -2,33 +2,52 @@ package dev.baton.recipes.scheduler;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
-import dev.baton.client.CreateOptions;
-import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.RecipeContext.Timer;
+import dev.baton.client.Transaction;
+import dev.baton.client.error.RequestInterruptedException;
+import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ExponentialBackoff;
+import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
-import dev.baton.data.CreateMode;
 import dev.baton.recipes.LockLostException;
-import dev.baton.recipes.internal.node.Callbacks;
+import dev.baton.recipes.internal.node.ClockCheck;
+import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.NodeWatch;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.node.SerialExecutor;
+import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.LockOwner;
 import dev.baton.recipes.lock.Mutex;
+import dev.baton.recipes.node.AbsentReason;
+import dev.baton.recipes.node.PersistentNode;
+import dev.baton.recipes.node.PersistentNodeListener;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** A job that a {@link DistributedScheduler} has scheduled on this instance, until it is closed. Thread-safe. */
+/**
+ * A job that a {@link DistributedScheduler} runs on this instance until it is closed. {@link #runNow()},
+ * {@link #pause()} and {@link #resume()} apply to all instances, and still work after this object is closed.
+ * Thread-safe.
+ */
 public final class ScheduledJob implements AutoCloseable {
     private static final Logger LOG = SafeLogger.of(ScheduledJob.class);
     private static final Duration RETRY = Duration.ofMillis(250);
@@ -36,192 +55,484 @@ public final class ScheduledJob implements AutoCloseable {
     /** The delay after which {@link MisfirePolicy#SKIP} skips a time. */
     private static final Duration MISFIRE_THRESHOLD = Duration.ofMinutes(1);
 
+    private final RecipeContext context;
     private final BatonClient client;
-    private final Callbacks callbacks;
     private final String path;
     private final String state;
     private final InstantSource clock;
     private final JobSpec spec;
     private final JobTask task;
     private final Mutex mutex;
-    private final CompletableFuture<Void> finished = new CompletableFuture<>();
-    private final SerialExecutor serial = new SerialExecutor();
+    private final JobControl control;
 
-    // The executor guards these.
+    /** Tells other instances that this one is alive, and which schedule it has. */
+    private final PersistentNode registration;
+
+    private final FailureLog failures;
+    private final ClockCheck clockCheck;
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
+
+    /** The job's state lives on this worker instead of the event loop, because its schedule and its clock can be user code. */
+    private final Executor steps;
+
     private final JobMachine machine;
     private int version;
     private boolean exists;
     private @Nullable LockHandle lock;
-    private @Nullable ScheduledFuture<?> timer;
-    private @Nullable Thread worker;
+    private Timer timer = Timer.NONE;
+    private Timer initialDelay = Timer.NONE;
+    private @Nullable ListenerRegistration watch;
+    private long readCount;
     private boolean closing;
 
+    // read by any thread
+    private volatile @Nullable JobState observed;
+    private volatile @Nullable Thread worker;
+    private volatile boolean cancelled;
+
     ScheduledJob(BatonClient client, String path, String instance, InstantSource clock, JobSpec spec, JobTask task) {
-        this.client = ClientHooks.onEventLoop(client);
-        this.callbacks = Callbacks.of(client);
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
+        this.steps = context.newWorker();
         this.path = path;
-        this.state = path + "/state";
+        this.state = path + "/" + JobControl.STATE;
         this.clock = clock;
         this.spec = spec;
         this.task = task;
+        this.failures = new FailureLog(LOG, path);
+        this.clockCheck = new ClockCheck(LOG, path, "a job may run late");
         LockOptions owner = LockOptions.DEFAULT.withOwner(LockOwner.of("scheduler", instance));
         this.mutex = Mutex.on(this.client, path + "/lock", owner);
+        this.control = new JobControl(context, path, true);
+        this.registration = PersistentNode.on(
+                this.client,
+                path + "/" + JobControl.INSTANCES + "/" + prefixOf(spec.schedule()) + UUID.randomUUID(),
+                instance.getBytes(StandardCharsets.UTF_8));
         this.machine = new JobMachine(spec, MISFIRE_THRESHOLD.toMillis(), instance, new Commands());
     }
 
-    /** Returns the path below which the job has its znodes. */
+    /**
+     * Returns the znode name prefix for instances with a given schedule, so that one listing shows which schedules are
+     * in use.
+     */
+    private static String prefixOf(String schedule) {
+        CRC32 checksum = new CRC32();
+        checksum.update(schedule.getBytes(StandardCharsets.UTF_8));
+        return Long.toHexString(checksum.getValue()) + "-";
+    }
+
+    /** Returns the name of the job. */
+    public String name() {
+        return spec.name();
+    }
+
+    /** Returns the parent path of the job's znodes. */
     public String path() {
         return path;
     }
 
     void start() {
-        serial.execute(spec.initialDelay().isZero() ? machine::tick : () -> pause(spec.initialDelay()));
+        if (spec.nextAfter(clock.millis()) == Long.MAX_VALUE) {
+            LOG.warn("the schedule of a job has no future time, so the job will not run path={} spec={}", path, spec);
+        }
+        steps.execute(() -> {
+            // Use a listener rather than created(), which fails for good if the first attempt is rejected.
+            registration.addListener(new PersistentNodeListener() {
+                @Override
+                public void onPresent(String node, long fencingToken) {
+                    steps.execute(machine::registered);
+                }
+
+                @Override
+                public void onAbsent(AbsentReason reason) {
+                    // The client recreates the znode, and logs any rejection.
+                }
+            });
+            registration.start();
+            watch = NodeWatch.start(client, state, snapshot -> steps.execute(() -> observe(snapshot)));
+            if (!spec.initialDelay().isZero()) {
+                initialDelay = context.schedule(spec.initialDelay(), () -> steps.execute(machine::delayElapsed));
+            }
+            machine.tick();
+        });
+    }
+
+    private void observe(NodeSnapshot snapshot) {
+        JobState before = observed;
+        JobState now;
+        try {
+            now = JobJson.read(snapshot.bytes());
+        } catch (IOException e) {
+            now = null; // the machine creates a missing state, and reports and replaces a malformed one
+        }
+        observed = now;
+        // Wake the machine only if the operator controls or the schedule have changed. Otherwise every run would make
+        // all instances try the lock again.
+        if (before == null
+                || now == null
+                || !before.control().equals(now.control())
+                || !before.plan().schedule().equals(now.plan().schedule())) {
+            machine.changed();
+        }
     }
 
     /**
-     * Returns the runs of the job on all instances: first the current run, if there is one, and then the latest 50.
-     * The result includes everything that any instance has recorded before this call.
+     * Requests a manual run, and returns once the request is stored. One of the instances then runs the job once, as
+     * soon as no other run is in progress, even if the job is paused. If no instance is up, the request waits for the
+     * first one. {@link #status()} shows the request, the run and its outcome.
+     *
+     * <p>A manual run holds the same lock as a scheduled one, so scheduled times that pass in the meantime are subject
+     * to the {@link MisfirePolicy}. Like a scheduled run, it is not retried if it fails or is
+     * {@link JobOutcome#ABANDONED}.
+     *
+     * @return false if an earlier request is still pending, in which case one run serves both
+     * @throws dev.baton.client.error.OutcomeUnknownException if the reply was lost and the client could not determine
+     *     in time whether the request was stored. It is never stored twice
      */
-    public List<JobRun> history() throws InterruptedException {
-        return RecipeUtils.await(client, this::historyAsync);
+    public boolean runNow() {
+        return context.awaitWrite("runNow", path, this::runNowAsync);
     }
 
-    /** Does the same as {@link #history} and returns a future. */
+    /** Asynchronous version of {@link #runNow}. */
+    @CheckReturnValue
+    public CompletableFuture<Boolean> runNowAsync() {
+        return control.runNowAsync();
+    }
+
+    /**
+     * Pauses scheduled runs on all instances until {@link #resume()}. The pause is stored with the job, so it survives
+     * restarts and deployments. Manual runs are still possible. Pausing a paused job has no effect.
+     *
+     * @return the state of the paused job. A run that it shows as {@linkplain JobStatus#running() running} continues; no
+     *     other scheduled run starts
+     */
+    public JobStatus pause() {
+        return context.awaitWrite("pause", path, this::pauseAsync);
+    }
+
+    /** Asynchronous version of {@link #pause}. */
+    @CheckReturnValue
+    public CompletableFuture<JobStatus> pauseAsync() {
+        return control.pauseAsync();
+    }
+
+    /**
+     * Resumes a paused job. It continues with the first scheduled time after an instance notices the change, or after a
+     * run in progress has ended. Earlier times are skipped regardless of the {@link MisfirePolicy}; call
+     * {@link #runNow()} to make up for them. Resuming a job that is not paused has no effect.
+     *
+     * @return the state of the resumed job
+     */
+    public JobStatus resume() {
+        return context.awaitWrite("resume", path, this::resumeAsync);
+    }
+
+    /** Asynchronous version of {@link #resume}. */
+    @CheckReturnValue
+    public CompletableFuture<JobStatus> resumeAsync() {
+        return control.resumeAsync();
+    }
+
+    /**
+     * Reads the state of the job. It is as recent as the result of {@link #history()}.
+     *
+     * @throws dev.baton.recipes.node.MalformedValueException if another program has overwritten the state
+     */
+    public JobStatus status() {
+        return context.awaitRead("status", path, this::statusAsync);
+    }
+
+    /** Asynchronous version of {@link #status}. */
+    @CheckReturnValue
+    public CompletableFuture<JobStatus> statusAsync() {
+        return control.statusAsync();
+    }
+
+    /**
+     * Returns the job's last known status without sending a request, for example for metrics. A watch keeps it up to
+     * date while the client is connected and the job is not closed.
+     *
+     * @return the status, or empty if the job's state has not been created or read yet
+     */
+    public Optional<JobStatus> lastKnownStatus() {
+        return Optional.ofNullable(observed).map(known -> known.toStatus(path));
+    }
+
+    /**
+     * Returns the job's runs on all instances: the current run, if there is one, followed by the latest 50. The result
+     * reflects everything that any instance recorded before this call. Apache ZooKeeper can return a stale history
+     * shortly after a leader change.
+     */
+    public List<JobRun> history() {
+        return context.awaitRead("history", path, this::historyAsync);
+    }
+
+    /** Asynchronous version of {@link #history}. */
     @CheckReturnValue
     public CompletableFuture<List<JobRun>> historyAsync() {
-        return callbacks.unwrappedResult(NodeWatch.readAsync(client, state).thenApply(snapshot -> {
-            List<JobRun> runs = new ArrayList<>();
-            JobMachine.State known = snapshot.exists() ? parse(snapshot) : null;
-            if (known != null) {
-                if (known.running() != null) {
-                    runs.add(known.running());
-                }
-                runs.addAll(known.history());
-            }
-            return runs;
-        }));
+        return context.call(() -> NodeWatch.readEvenIfReadOnlyAsync(client, state)
+                .thenApply(snapshot -> {
+                    List<JobRun> runs = new ArrayList<>();
+                    JobState known = snapshot.exists() ? parse(snapshot) : null;
+                    if (known != null) {
+                        if (known.running() != null) {
+                            runs.add(known.running());
+                        }
+                        runs.addAll(known.history());
+                    }
+                    return runs;
+                }));
     }
 
     /**
-     * Starts no more runs, and interrupts the current one. Completes when that run has ended and its outcome is
-     * recorded.
+     * Shuts the job down gracefully on this instance: it starts no more runs, and lets the current one finish. When the
+     * timeout expires, it interrupts that run and returns. The instance keeps the job's lock until the task has
+     * actually returned.
+     *
+     * <p>If this method is called from the task or on the client's callback thread, or if the calling thread is
+     * interrupted, it returns immediately and the shutdown continues in the background.
+     */
+    public void close(Duration timeout) {
+        Arguments.notNegative("timeout", timeout);
+        stop(timeout);
+        if (Thread.currentThread().equals(worker) || context.isCallbackThread()) {
+            return;
+        }
+        try {
+            finished.get(RecipeContext.nanos(timeout), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            cancelRun(); // the timer set by stop() might fire only after we return
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * Asynchronous version of {@link #close(Duration)}. The future completes when the current run has ended and its
+     * outcome is recorded, which is after the timeout if the run has to be interrupted.
+     */
+    @CheckReturnValue
+    public CompletableFuture<Void> closeAsync(Duration timeout) {
+        stop(Arguments.notNegative("timeout", timeout));
+        return context.observe(finished);
+    }
+
+    /**
+     * Starts no more runs, and interrupts the current one immediately. The future completes when that run has ended and
+     * its outcome is recorded.
      */
     @CheckReturnValue
     public CompletableFuture<Void> closeAsync() {
-        serial.execute(() -> {
-            closing = true;
-            RecipeUtils.cancel(timer);
-            if (worker != null) {
-                worker.interrupt();
-            }
-            machine.stop();
-            // the machine can be waiting before it tries again
-            machine.tick();
-        });
-        return callbacks.result(finished.copy());
+        return closeAsync(Duration.ZERO);
     }
 
-    /** Does the same as {@link #closeAsync()}, and does not wait until the current run has ended. */
+    /**
+     * Closes the job like {@link #closeAsync()}, without waiting for the current run to end. For a graceful shutdown,
+     * use {@link #close(Duration)}.
+     */
     @Override
     public void close() {
-        var unused = closeAsync();
+        stop(Duration.ZERO);
     }
 
-    /** Returns null if the data are not a state. The job then starts without a history. */
-    private JobMachine.@Nullable State parse(NodeSnapshot snapshot) {
+    private void stop(Duration timeout) {
+        steps.execute(() -> {
+            if (timeout.isZero()) {
+                cancelRun();
+            } else {
+                context.onTimeout(finished, timeout, () -> steps.execute(this::cancelRun));
+            }
+            if (closing) {
+                return;
+            }
+            closing = true;
+            timer.cancel();
+            initialDelay.cancel();
+            registration.close();
+            machine.stop();
+            // Cut short any backoff, so that the machine stops promptly.
+            machine.tick();
+        });
+    }
+
+    private void cancelRun() {
+        boolean first = !cancelled;
+        // Set the flag before reading worker. runTask does the opposite, so one of the two interrupts the task.
+        cancelled = true;
+        Thread thread = worker;
+        if (thread != null && first) {
+            LOG.info("interrupting a run because its job was closed path={}", path);
+            thread.interrupt();
+        }
+    }
+
+    private void finish() {
+        if (watch != null) {
+            watch.close();
+        }
+        finished.complete(null);
+    }
+
+    /** Parses the state, or returns null if the data is malformed. The job then starts without a history. */
+    private @Nullable JobState parse(NodeSnapshot snapshot) {
         try {
             return JobJson.read(snapshot.bytes());
         } catch (IOException e) {
-            LOG.warn("the znode has no valid state, the job starts without a history path={}", state, e);
+            LOG.warn("the znode contains no valid job state, starting without a history path={}", state, e);
             return null;
         }
     }
 
-    /** Executes the commands of the machine, and passes each result to it through the executor. */
+    /** Executes the commands of the machine, and passes each result to it through the worker. */
     private final class Commands implements JobMachine.Commands {
         @Override
         public void read() {
+            long number = ++readCount;
             NodeWatch.readAsync(client, state)
-                    .whenComplete((snapshot, error) -> serial.execute(() -> {
-                        if (error != null) {
-                            LOG.debug("the state of a job was not read path={}", path, error);
-                            machine.failed();
+                    .whenComplete((snapshot, error) -> ifLatest(number, error, () -> {
+                        JobState read = snapshot.exists() ? parse(snapshot) : null;
+                        String schedule = read == null ? "" : read.plan().schedule();
+                        if (schedule.isEmpty() || schedule.equals(spec.schedule())) {
+                            seen(snapshot, read, true);
                             return;
                         }
-                        version = snapshot.version();
-                        exists = snapshot.exists();
-                        machine.seen(snapshot.exists() ? parse(snapshot) : null, clock.millis());
+                        String prefix = prefixOf(schedule);
+                        JobInspector.instances(client, path)
+                                .whenComplete((names, failure) -> ifLatest(
+                                        number,
+                                        failure,
+                                        () -> seen(
+                                                snapshot,
+                                                read,
+                                                names.stream().anyMatch(name -> name.startsWith(prefix)))));
                     }));
+        }
+
+        /**
+         * Drops the reply to a read that the machine has abandoned, which it would mistake for the reply to the next
+         * one.
+         */
+        private void ifLatest(long number, @Nullable Throwable error, Runnable success) {
+            steps.execute(() -> {
+                if (number != readCount) {
+                    return;
+                }
+                if (error == null) {
+                    success.run();
+                } else {
+                    failed("cannot read the state of a job", error, machine::failed);
+                }
+            });
+        }
+
+        private void seen(NodeSnapshot snapshot, @Nullable JobState read, boolean scheduleInUse) {
+            version = snapshot.version();
+            exists = snapshot.exists();
+            machine.seen(read, scheduleInUse, clock.millis());
         }
 
         @Override
         public void tryLock() {
+            long requestedMillis = clock.millis();
             mutex.tryAcquireAsync()
-                    .whenComplete((taken, error) -> serial.execute(() -> {
+                    .whenComplete((taken, error) -> steps.execute(() -> {
                         if (error != null) {
-                            LOG.debug("the lock of a job was not taken path={}", path, error);
-                            machine.failed();
+                            failed("cannot acquire the lock of a job", error, machine::failed);
                         } else if (taken.isEmpty()) {
                             machine.busy();
                         } else {
-                            LockHandle held = taken.get();
-                            lock = held;
-                            held.lost()
-                                    .thenRun(() -> serial.execute(() -> {
-                                        if (lock == held) {
-                                            lock = null;
-                                            machine.lost();
-                                        }
-                                    }));
-                            machine.locked(held.fencingToken());
+                            readServerTime(taken.get(), requestedMillis, clock.millis());
                         }
                     }));
         }
 
+        /** Reads the time with which the leader has just stamped the lock's znode. */
+        private void readServerTime(LockHandle held, long requestedMillis, long grantedMillis) {
+            client.getDataAsync(held.path())
+                    .whenComplete((node, error) -> steps.execute(() -> {
+                        if (error != null) {
+                            held.release();
+                            failed("cannot read the lock of a job", error, machine::failed);
+                            return;
+                        }
+                        lock = held;
+                        held.lost()
+                                .thenRun(() -> steps.execute(() -> {
+                                    if (lock == held) {
+                                        lock = null;
+                                        machine.lost();
+                                    }
+                                }));
+                        machine.locked(
+                                held.fencingToken(),
+                                clockCheck.serverOffset(node.stat().ctime(), requestedMillis, grantedMillis));
+                    }));
+        }
+
         @Override
-        public void write(JobMachine.State next) {
-            byte[] json = JobJson.write(next);
+        public void write(JobState next) {
             LockHandle held = lock;
-            CompletableFuture<?> written;
-            if (held != null) {
-                written = held.fence(client.transaction().setData(state, json, version))
-                        .commitAsync();
-            } else if (exists) {
-                written = client.transaction().setData(state, json, version).commitAsync();
-            } else {
-                written = RecipeUtils.ensureExists(
-                        client,
-                        state,
-                        json,
-                        CreateOptions.of(CreateMode.PERSISTENT).withParents());
+            if (held == null) {
+                steps.execute(machine::uncertain);
+                return;
             }
-            written.whenComplete((done, error) -> serial.execute(() -> {
-                if (error == null) {
-                    version++;
-                    machine.committed();
-                } else {
-                    LOG.debug("the state of a job was not written path={}", path, error);
-                    machine.uncertain();
-                }
-            }));
+            byte[] json = JobJson.write(next);
+            Transaction change = exists
+                    ? client.transaction().setData(state, json, version)
+                    : client.transaction().create(state, json);
+            held.fence(change)
+                    .commitAsync()
+                    .whenComplete((done, error) -> steps.execute(() -> {
+                        if (error == null) {
+                            machine.committed();
+                        } else {
+                            failed("cannot write the state of a job", error, machine::uncertain);
+                        }
+                    }));
+        }
+
+        private void failed(String what, Throwable error, Runnable ifTransient) {
+            failures.failed(what + "; the job will not run on this instance until a retry succeeds", error);
+            if (Failures.failureOf(CallbackFuture.unwrapped(error)) == NodeFailure.REFUSED) {
+                machine.refused();
+            } else {
+                ifTransient.run();
+            }
+        }
+
+        @Override
+        public void rewinding(Instant from, Instant to) {
+            LOG.warn(
+                    "the last run of a job is in the future, so it was recorded with a wrong clock; continuing the"
+                            + " schedule from the current time path={} lastRun={} now={}",
+                    path,
+                    from,
+                    to);
         }
 
         @Override
         public void runTask(JobRun run) {
             LockHandle held = lock;
             if (held == null) {
-                serial.execute(() -> machine.ran(JobOutcome.FAILED, "the lock was lost", clock.millis()));
+                steps.execute(() -> machine.ran(JobOutcome.FAILED, "the lock was lost", clock.millis()));
                 return;
             }
-            LOG.info("a job starts path={} due={} token={}", path, run.due().toEpochMilli(), run.fencingToken());
+            LOG.info(
+                    "starting a job path={} due={} token={} manual={}",
+                    path,
+                    run.due().toEpochMilli(),
+                    run.fencingToken(),
+                    run.manual());
             Thread thread = new Thread(() -> work(run, held), "baton-job-" + spec.name());
             thread.setDaemon(true);
+            // Publish the thread before starting it, because the task may close its own job.
+            worker = thread;
             if (!isStarted(thread)) {
-                serial.execute(() -> machine.ran(JobOutcome.FAILED, "no thread could be started", clock.millis()));
+                worker = null;
+                steps.execute(() -> machine.ran(JobOutcome.FAILED, "no thread could be started", clock.millis()));
                 return;
             }
-            worker = thread;
-            if (closing) {
+            if (cancelled) {
                 thread.interrupt();
             }
         }
@@ -236,56 +547,58 @@ public final class ScheduledJob implements AutoCloseable {
 
         @Override
         public void waitFor(long millis) {
-            pause(Duration.ofMillis(millis));
+            tickAfter(Duration.ofMillis(millis));
         }
 
         @Override
         public void backOff() {
-            pause(ExponentialBackoff.randomised(RETRY));
+            tickAfter(ExponentialBackoff.randomised(RETRY));
         }
 
         @Override
         public void finished() {
-            finished.complete(null);
+            finish();
         }
     }
 
-    private void pause(Duration time) {
+    private void tickAfter(Duration time) {
+        timer.cancel(); // a state change may have cut the previous wait short
         if (client.state().isFinal()) {
-            finished.complete(null);
+            initialDelay.cancel();
+            finish();
         } else {
-            timer = RecipeTimer.after(time, () -> serial.execute(machine::tick));
+            timer = context.schedule(time, () -> steps.execute(machine::tick));
         }
     }
 
     /**
-     * Starts a thread. Returns false if that is impossible, and the run has then failed. Otherwise this instance would
-     * hold the lock and never run the job.
+     * Starts a thread, and returns false if that is impossible. The run must then fail, or this instance would hold the
+     * lock without ever running the job.
      */
     static boolean isStarted(Thread thread) {
         try {
             thread.start();
             return true;
         } catch (OutOfMemoryError e) {
-            LOG.warn("no thread could be started for a job name={}", thread.getName(), e);
+            LOG.warn("cannot start a thread for a job name={}", thread.getName(), e);
             return false;
         }
     }
 
     private void work(JobRun run, LockHandle held) {
         JobOutcome outcome = JobOutcome.FAILED;
-        String message = "the task ended with an error";
+        String message = "the task failed with an error";
         try {
             held.run(context -> {
-                task.run(new JobContext(run.due(), context));
+                task.run(new JobContext(run, context, () -> cancelled));
                 return true;
             });
             outcome = JobOutcome.DONE;
             message = "";
         } catch (LockLostException e) {
             message = String.valueOf(e.getMessage());
-            LOG.warn("a job was stopped path={}", path, e);
-        } catch (InterruptedException e) {
+            LOG.warn("a job stopped because it lost its lock path={}", path, e);
+        } catch (InterruptedException | RequestInterruptedException e) {
             message = "the task was interrupted";
         } catch (Throwable e) {
             message = e.toString();
@@ -293,7 +606,7 @@ public final class ScheduledJob implements AutoCloseable {
         } finally {
             JobOutcome how = outcome;
             String why = message;
-            serial.execute(() -> {
+            steps.execute(() -> {
                 worker = null;
                 machine.ran(how, why, clock.millis());
             });

@@ -12,11 +12,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Converts the local times of a job to instants, by the rules of {@link JobSpec#of(String, Function, ZoneId)}. */
+/** Converts a job's local times to instants, following the rules of {@link JobSpec#of(String, Function, ZoneId)}. */
 record ZonedSchedule(String job, Function<LocalDateTime, @Nullable LocalDateTime> times, ZoneId zone) {
     private static final Logger LOG = SafeLogger.of(ZonedSchedule.class);
 
-    /** Returns the first time after another one, both in milliseconds since the epoch, or {@link Long#MAX_VALUE}. */
+    /**
+     * Returns the first scheduled time after the given one, both in milliseconds since the epoch, or
+     * {@link Long#MAX_VALUE} if there is none.
+     */
     long nextAfter(long millis) {
         try {
             long next = nextAfter(Instant.ofEpochMilli(millis));
@@ -24,8 +27,8 @@ record ZonedSchedule(String job, Function<LocalDateTime, @Nullable LocalDateTime
                 throw new IllegalStateException("the next time is not after " + Instant.ofEpochMilli(millis));
             }
             return next;
-        } catch (RuntimeException e) {
-            LOG.warn("a job does not run, because the function for its times has failed name={}", job, e);
+        } catch (Throwable e) { // an error would stop the job's state machine, possibly while it holds the lock
+            LOG.warn("a job will not run because its schedule function failed name={}", job, e);
             return Long.MAX_VALUE;
         }
     }
@@ -36,7 +39,7 @@ record ZonedSchedule(String job, Function<LocalDateTime, @Nullable LocalDateTime
         LocalDateTime local = LocalDateTime.ofInstant(after, offset);
         ZoneOffsetTransition repeated = rules.getTransition(local);
         if (repeated != null && !after.isBefore(repeated.getInstant()) && !hasEveryHour(local.toLocalDate())) {
-            local = repeated.getDateTimeBefore().minusSeconds(1); // this hour has had its times already
+            local = repeated.getDateTimeBefore().minusSeconds(1); // this hour's times have already run
         }
         ZoneOffsetTransition change = rules.nextTransition(after);
         while (true) {
@@ -53,7 +56,7 @@ record ZonedSchedule(String job, Function<LocalDateTime, @Nullable LocalDateTime
             if (change.isGap() && !everyHour && next.isBefore(behind)) {
                 return change.getInstant().toEpochMilli();
             }
-            // the hour that repeats has had its times already, unless the job runs in every hour
+            // The repeated hour's times have already run, so skip it unless the job runs in every hour.
             local = (change.isGap() || everyHour ? behind : before).minusSeconds(1);
             offset = change.getOffsetAfter();
             change = rules.nextTransition(change.getInstant());

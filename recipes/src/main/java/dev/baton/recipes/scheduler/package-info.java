@@ -1,4 +1,6 @@
-/** Scheduled jobs: one of several instances runs each job at each scheduled time, with a fencing token. */
+/**
+ * Distributed job scheduling: each scheduled run of a job executes on one of several instances, with a fencing token.
+ */
 @NullMarked
 package dev.baton.recipes.scheduler;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Each call ends at its own timeout, even if others have more time. The server of this client never replies. */
+/** Each call fails at its own timeout, even if others have more time. The server in this test never replies. */
 class LimitsTest {
     private static final Duration LONG = Duration.ofMinutes(10);
     private static final Duration BRIEF = Duration.ofMillis(50);
@@ -76,7 +76,9 @@ class LimitsTest {
     }
 
     private static CompletableFuture<?> change(BatchedNodeUpdater updater, Duration timeout) {
-        return updater.change("add", snapshot -> new byte[1], NodeUpdate.WriteIdentity.AMBIGUOUS, timeout);
+        return updater.context()
+                .call(() ->
+                        updater.change("add", snapshot -> new byte[1], NodeUpdate.WriteIdentity.AMBIGUOUS, timeout));
     }
 
     private static void assertLate(CompletableFuture<?> call) {

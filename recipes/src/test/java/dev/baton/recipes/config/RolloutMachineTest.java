@@ -3,6 +3,7 @@ package dev.baton.recipes.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.recipes.config.RolloutRecorder.Act;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -25,7 +26,7 @@ class RolloutMachineTest {
             double enough = random.nextInt(11) / 10.0;
             List<Act> acts = new ArrayList<>();
             RolloutMachine machine =
-                    new RolloutMachine(percents.length, enough, emptySuffices, new RolloutRecorder(acts));
+                    new RolloutMachine(percents.length, enough, emptySuffices, false, new RolloutRecorder(acts));
             TreeMap<Integer, Boolean> answers = new TreeMap<>();
             machine.start();
             assertThat(acts).containsExactly(Act.STAGE);
@@ -106,5 +107,27 @@ class RolloutMachineTest {
             assertThat(tenth).isBetween(850, 1_150);
         }
         assertThat(same).isBetween(850, 1_150);
+    }
+
+    @Test
+    void theSoakTimeStartsAgainWhenAnInstanceVanishes() {
+        List<Act> acts = new ArrayList<>();
+        RolloutMachine machine =
+                RolloutPlan.percentages(Duration.ofMinutes(1), 100).newMachine(new RolloutRecorder(acts));
+        machine.start();
+        machine.staged();
+
+        machine.counted(2, 2, 0);
+        assertThat(acts).as("the default plan soaks").containsExactly(Act.STAGE, Act.SOAK);
+
+        machine.counted(2, 1, 0);
+        machine.counted(2, 2, 0);
+        machine.soaked(1);
+        machine.counted(2, 2, 0);
+        assertThat(acts).as("the first soak time no longer counts").containsExactly(Act.STAGE, Act.SOAK, Act.SOAK);
+
+        machine.soaked(2);
+        machine.counted(2, 2, 0);
+        assertThat(acts).endsWith(Act.PROMOTE);
     }
 }

@@ -97,6 +97,7 @@ class RolloutProgressTest {
             List<Act> acts = new ArrayList<>();
             RolloutMachine machine = RolloutPlan.of(Duration.ofMinutes(1), audiences.toArray(Audience[]::new))
                     .withAppliedFraction(fraction)
+                    .withSoakTime(Duration.ZERO)
                     .newMachine(new RolloutRecorder(acts));
             RolloutProgress progress = new RolloutProgress(PATH);
             Map<String, Boolean> answers = new HashMap<>();

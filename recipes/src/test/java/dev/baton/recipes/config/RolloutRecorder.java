@@ -6,6 +6,7 @@ import java.util.List;
 record RolloutRecorder(List<Act> acts) implements RolloutMachine.Commands {
     enum Act {
         STAGE,
+        SOAK,
         PROMOTE,
         ROLL_BACK
     }
@@ -13,6 +14,11 @@ record RolloutRecorder(List<Act> acts) implements RolloutMachine.Commands {
     @Override
     public void stage(int step) {
         acts.add(Act.STAGE);
+    }
+
+    @Override
+    public void soak(int ticket) {
+        acts.add(Act.SOAK);
     }
 
     @Override

@@ -55,7 +55,7 @@ class LoadBalancerTest {
         return new NoInstanceException(new ErrorContext("call", "/services/s", 0), "s", "for a test");
     }
 
-    /** A call that has not ended. */
+    /** A call in flight. */
     private record Call(ServiceInstance instance, CompletableFuture<String> reply) {
         static Call begin(LoadBalancer balancer) {
             AtomicReference<ServiceInstance> chosen = new AtomicReference<>();

@@ -48,7 +48,7 @@ class ServiceRegistrationTest {
                         new ServiceRegistration(client, "/services/s/i", ServiceInstance.of("s", "i", "h", 1))) {
             assertThatThrownBy(() -> registration.setState(InstanceState.DRAINING))
                     .isInstanceOf(DeadlineExceededException.class)
-                    .hasMessageContaining("the client still tries");
+                    .hasMessageContaining("the client keeps trying");
             assertThat(registration.instance().state()).isEqualTo(InstanceState.DRAINING);
         }
     }

@@ -64,7 +64,7 @@ class SubsetTest {
     }
 
     /**
-     * 1,000 clients use 20 of 100 instances each. So about 200 clients use each instance; the test allows five standard
+     * 1,000 clients each use 20 of 100 instances, so each instance has about 200 clients. The test allows five standard
      * deviations.
      */
     @Test

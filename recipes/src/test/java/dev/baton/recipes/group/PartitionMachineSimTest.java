@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Simulates several {@link PartitionMachine}s with random seeds. Assignments reach members at different times, claims
- * wait in queues, work ends at random, and members learn late that their sessions have ended. A partition rejects
- * writes with outdated fencing tokens.
+ * wait in queues, work finishes at random, and members learn late that their sessions have expired. A partition rejects
+ * writes with stale fencing tokens.
  */
 class PartitionMachineSimTest {
     private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);

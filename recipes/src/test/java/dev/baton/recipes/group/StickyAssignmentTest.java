@@ -66,8 +66,8 @@ class StickyAssignmentTest {
     }
 
     /**
-     * The least number of moves follows from the partitions without a member, above the largest
-     * share and below the smallest share.
+     * The minimum number of moves is determined by the unassigned partitions, the excess over the largest share, and
+     * the shortfall below the smallest share.
      */
     @Test
     void noMorePartitionsMoveThanNecessary() {

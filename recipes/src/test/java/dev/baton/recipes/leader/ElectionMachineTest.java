@@ -57,7 +57,7 @@ class ElectionMachineTest {
                 case LOST -> machine.lost(EndReason.SESSION_LOST);
                 case FINISHED -> machine.finished();
                 case REFUSED -> machine.refused();
-                case PAUSE_OVER -> machine.pauseOver();
+                case PAUSE_OVER -> machine.backoffElapsed();
             }
             return List.copyOf(out);
         }
@@ -163,7 +163,7 @@ class ElectionMachineTest {
         assertThat(tell(Input.PAUSE_OVER)).containsExactly(Output.CONTEND);
     }
 
-    /** The rejection was under way when the run was withdrawn, and no other input reports its end. */
+    /** The rejection was in flight when the run was withdrawn, and no other input reports that the run is over. */
     @Test
     void takesPartAgainAfterALateRejection() {
         tell(Input.START);

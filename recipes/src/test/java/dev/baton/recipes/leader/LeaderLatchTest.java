@@ -34,7 +34,7 @@ class LeaderLatchTest {
                 LeaderLatch latch = LeaderLatch.on(client, "/leader").start()) {
             assertThatThrownBy(() -> latch.runWhileLeader(leadership -> {}))
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("/leader was started before");
+                    .hasMessageContaining("/leader has already been started");
         }
     }
 
@@ -45,7 +45,7 @@ class LeaderLatchTest {
             latch.close();
             assertThatThrownBy(latch::start)
                     .isInstanceOf(IllegalStateException.class)
-                    .hasMessageContaining("/leader is closed; create another one");
+                    .hasMessageContaining("/leader is closed; create a new one");
         }
     }
 

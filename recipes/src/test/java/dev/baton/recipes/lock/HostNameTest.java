@@ -11,8 +11,8 @@ class HostNameTest {
     @Test
     void theNameOfTheOperatingSystemIsUsed(@TempDir Path directory) throws Exception {
         Path kernels = directory.resolve("hostname");
-        assertThat(LockOwner.atHand(kernels)).isEmpty();
+        assertThat(LockOwner.readHostName(kernels)).isEmpty();
         Files.writeString(kernels, "by-kernel\n");
-        assertThat(LockOwner.atHand(kernels)).isEqualTo("by-kernel");
+        assertThat(LockOwner.readHostName(kernels)).isEqualTo("by-kernel");
     }
 }

@@ -15,7 +15,7 @@ class LockOwnerTest {
 
     @Test
     void anOwnerNamesItsHostAndProcess() {
-        // at once if the kernel or the environment has the name, otherwise after a request to the system
+        // immediate if the kernel or the environment has the name, otherwise after a lookup
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> !LockOwner.UNNAMED.forCurrentThread().host().isEmpty());
         LockOwner here = LockOwner.of("billing", "pod-7").forCurrentThread();
@@ -60,12 +60,14 @@ class LockOwnerTest {
     @Test
     void theDataCanBeReadAfterARequestForRevocation() {
         String asked = new String(OWNER.encode(), StandardCharsets.UTF_8) + " asked=__REVOKE__";
-        assertThat(ParticipantInspector.isAsked(bytes(asked))).isTrue();
+        assertThat(ParticipantInspector.isRevocationRequested(bytes(asked))).isTrue();
         assertThat(LockOwner.decode(bytes(asked))).contains(OWNER);
-        assertThat(ParticipantInspector.isAsked(bytes("__REVOKE__"))).isTrue();
+        assertThat(ParticipantInspector.isRevocationRequested(bytes("__REVOKE__")))
+                .isTrue();
         LockOwner sly = LockOwner.of("a", "b asked=__REVOKE__");
-        assertThat(ParticipantInspector.isAsked(sly.encode())).isFalse();
-        assertThat(ParticipantInspector.isAsked(new LockOwner("", "", "", 0, "", " asked=__REVOKE__").encode()))
+        assertThat(ParticipantInspector.isRevocationRequested(sly.encode())).isFalse();
+        assertThat(ParticipantInspector.isRevocationRequested(
+                        new LockOwner("", "", "", 0, "", " asked=__REVOKE__").encode()))
                 .isFalse();
     }
 

@@ -2,13 +2,13 @@ package dev.baton.recipes.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.baton.recipes.internal.node.SilentServer;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class MultiLockTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    private final List<String> asked = new ArrayList<>();
+    private final List<String> asked = new CopyOnWriteArrayList<>();
 
     /** A lock that only records its acquisitions. */
     private final class Noted implements FencedLock {
@@ -44,7 +44,7 @@ class MultiLockTest {
         @Override
         public CompletableFuture<Optional<LockHandle>> tryAcquireAsync() {
             asked.add(path);
-            throw new IllegalStateException("on purpose");
+            throw new NoClassDefFoundError("on purpose");
         }
     }
 
@@ -73,16 +73,17 @@ class MultiLockTest {
         Noted first = new Noted("/a");
         CompletableFuture<LockHandle> both =
                 MultiLock.of(List.of(new Noted("/b"), first)).acquireAsync(LIMIT);
-        assertThat(asked).containsExactly("/a");
+        await().atMost(LIMIT).until(() -> !asked.isEmpty());
         both.cancel(false);
-        assertThat(first.acquisition).isCancelled();
+        await().atMost(LIMIT).until(first.acquisition::isCancelled);
+        assertThat(asked).containsExactly("/a");
     }
 
     @Test
     void aLockThatThrowsFailsTheAcquisition() {
         CompletableFuture<Optional<LockHandle>> both =
                 MultiLock.of(List.of(new Noted("/b"), new Noted("/a"))).tryAcquireAsync();
-        assertThat(both).isCompletedExceptionally();
+
         assertThatThrownBy(both::get)
                 .isInstanceOf(ExecutionException.class)
                 .cause()

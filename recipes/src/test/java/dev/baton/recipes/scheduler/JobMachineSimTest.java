@@ -2,8 +2,8 @@ package dev.baton.recipes.scheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.baton.recipes.scheduler.JobMachine.State;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -32,7 +32,7 @@ class JobMachineSimTest {
         assertThat(instance.commands).containsExactly("read", "finished");
         instance.commands.clear();
         instance.machine.failed();
-        instance.machine.seen(null, 1);
+        instance.machine.seen(null, true, 1);
         assertThat(instance.commands).isEmpty();
     }
 
@@ -110,7 +110,7 @@ class JobMachineSimTest {
         long newest;
 
         @Nullable
-        State state;
+        JobState state;
 
         int version;
         int abandoned;
@@ -158,7 +158,7 @@ class JobMachineSimTest {
             }
 
             @Override
-            public void write(State next) {
+            public void write(JobState next) {
                 instance.commands.add("write");
                 instance.requests.add((faults, fails) -> commit(instance, instance.machine, next, faults));
             }
@@ -185,6 +185,11 @@ class JobMachineSimTest {
             @Override
             public void backOff() {
                 waitFor(250);
+            }
+
+            @Override
+            public void rewinding(Instant from, Instant to) {
+                require(false, "rewinds although all clocks are nearly right", from);
             }
 
             @Override
@@ -220,7 +225,10 @@ class JobMachineSimTest {
             } else if (!instance.requests.isEmpty()) {
                 instance.requests.poll().serve(faults, faults && random.nextInt(12) == 0);
             } else if (!instance.working.isEmpty()) {
-                work(instance);
+                // A task that has lost its lock often hangs, so that it overlaps with the next run.
+                if (!faults || instance.token != 0 || random.nextInt(4) == 0) {
+                    work(instance);
+                }
             } else if (instance.wakeAt <= now) {
                 instance.wakeAt = Long.MAX_VALUE;
                 instance.machine.tick();
@@ -236,11 +244,11 @@ class JobMachineSimTest {
                 answer(instance, machine, machine::failed);
                 return;
             }
-            State seen = state;
+            JobState seen = state;
             int seenVersion = version;
             answer(instance, machine, () -> {
                 instance.version = seenVersion;
-                machine.seen(seen, now + instance.skew);
+                machine.seen(seen, true, now + instance.skew);
             });
         }
 
@@ -252,7 +260,7 @@ class JobMachineSimTest {
                 holder = ++zxid;
                 instance.token = holder;
                 long token = holder;
-                answer(instance, machine, () -> machine.locked(token));
+                answer(instance, machine, () -> machine.locked(token, 0));
             } else {
                 answer(instance, machine, machine::busy);
             }
@@ -266,12 +274,10 @@ class JobMachineSimTest {
             });
         }
 
-        private void commit(Instance instance, JobMachine machine, State next, boolean faults) {
+        private void commit(Instance instance, JobMachine machine, JobState next, boolean faults) {
             boolean arrives = !faults || random.nextInt(10) != 0;
             boolean answered = !faults || random.nextInt(10) != 0;
-            boolean first = state == null && instance.token == 0 && next.running() == null;
-            boolean held = instance.token != 0 && holder == instance.token && version == instance.version;
-            boolean fits = first || (state != null && held);
+            boolean fits = instance.token != 0 && holder == instance.token && version == instance.version;
             if (arrives && fits) {
                 written(instance, next);
                 state = next;
@@ -288,7 +294,7 @@ class JobMachineSimTest {
             });
         }
 
-        private void written(Instance instance, State next) {
+        private void written(Instance instance, JobState next) {
             if (state == null) {
                 return;
             }
@@ -321,7 +327,7 @@ class JobMachineSimTest {
             begun.add(due);
         }
 
-        /** Lets a task write with its fencing token, and sometimes ends it. */
+        /** Makes a task write with its fencing token, and sometimes finish. */
         private void work(Instance instance) {
             JobRun run = instance.working.get(0);
             if (run.fencingToken() < newest) {

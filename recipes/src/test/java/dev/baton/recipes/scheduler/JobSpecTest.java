@@ -23,7 +23,7 @@ class JobSpecTest {
         assertThat(job.nextAfter(0)).isEqualTo(Duration.ofHours(22).toMillis());
     }
 
-    /** A time that does not advance would keep the event loop of the client busy for ever. */
+    /** A time that does not advance would make the client's event loop spin forever. */
     @Test
     void aFunctionThatFailsOrDoesNotAdvanceHasNoTimes() {
         assertThat(JobSpec.of("report", time -> time, ZoneOffset.UTC).nextAfter(0))
@@ -31,5 +31,18 @@ class JobSpecTest {
         assertThat(JobSpec.of("report", time -> time.plusYears(Integer.MAX_VALUE), ZoneOffset.UTC)
                         .nextAfter(0))
                 .isEqualTo(Long.MAX_VALUE);
+    }
+
+    /** An error that reached the job's state machine would stop it for good, possibly while it holds the lock. */
+    @Test
+    void aFunctionThatThrowsAnErrorHasNoTimes() {
+        JobSpec spec = JobSpec.of(
+                "report",
+                time -> {
+                    throw new NoClassDefFoundError("calendar");
+                },
+                ZoneOffset.UTC);
+
+        assertThat(spec.nextAfter(0)).isEqualTo(Long.MAX_VALUE);
     }
 }

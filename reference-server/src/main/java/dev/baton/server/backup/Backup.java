@@ -36,9 +36,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A file with one snapshot and all transactions after it. It is a zip archive with a {@link Manifest}. The other files
- * are a data directory that servers of Baton and Apache ZooKeeper can read.
+ * form a data directory that both Baton and Apache ZooKeeper can read.
  *
- * <p>{@link #save} reads the files of a member. The member may run, write, begin new logs and delete old ones meanwhile.
+ * <p>{@link #save} reads the files of a member. The member may keep running meanwhile, including rolling and purging
+ * its logs.
  */
 public record Backup(Path file, Manifest manifest) {
     private static final String SUFFIX = ".zip";
@@ -47,12 +48,14 @@ public record Backup(Path file, Manifest manifest) {
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final int ATTEMPTS_MAX = 5;
 
-    /** The suffix of an empty file beside a backup that {@link #verify} has loaded. Its time is that of the check. */
+    /**
+     * The suffix of an empty marker file next to a verified backup. Its modification time is that of the verification.
+     */
     private static final String VERIFIED = ".verified";
 
     private static final String TEMPORARY = ".tmp";
 
-    /** A running backup writes its temporary file more often than this. */
+    /** A temporary file that has not been written to for this long belongs to an interrupted backup. */
     private static final Duration INTERRUPTED_AFTER = Duration.ofHours(1);
 
     /**
@@ -71,7 +74,7 @@ public record Backup(Path file, Manifest manifest) {
     public static Backup save(Path dataDir, @Nullable Path logDir, Path target, Instant now, ProgressListener progress)
             throws IOException {
         if (!Files.isDirectory(dataDir.resolve("version-2"))) {
-            throw new StorageException(dataDir + " is no data directory: it has no subdirectory version-2.");
+            throw new StorageException(dataDir + " is not a data directory: it has no version-2 subdirectory.");
         }
         FileProgress files = new FileProgress(progress);
         StoredHistory history = files.history(dataDir, logDir);
@@ -96,13 +99,14 @@ public record Backup(Path file, Manifest manifest) {
             throws IOException {
         IOException missing = new IOException("There is no complete snapshot in " + dataDir + ".");
         StorageException unusable = null;
-        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+        int attemptsMax = ATTEMPTS_MAX + history.snapshots().size();
+        for (int attempt = 0; attempt < attemptsMax; attempt++) {
             List<StoredHistory.Snapshot> snapshots = startingBefore(covered, history.snapshots());
             if (snapshots.isEmpty()) {
                 break;
             }
             List<String> replacements = history.replacements();
-            // If a purge deletes files meanwhile, or old logs are missing, a later snapshot is the next choice.
+            // If files are purged meanwhile or old logs are missing, retry with a later snapshot.
             StoredHistory.Snapshot base = snapshots.get(Math.min(attempt, snapshots.size() - 1));
             try {
                 Manifest manifest = write(history, files, base, file, now);
@@ -123,8 +127,8 @@ public record Backup(Path file, Manifest manifest) {
     }
 
     /**
-     * Returns the file for a new backup. In a directory, several members can save a backup at the same time. So the
-     * temporary file reserves the name, and the next ones get later names.
+     * Returns the file for a new backup. Several members can save into one directory concurrently, so the name is
+     * reserved by creating the temporary file; on a collision, a later timestamp is used.
      */
     private static Path fileIn(Path target, Instant now) throws IOException {
         if (!Files.isDirectory(target)) {
@@ -150,8 +154,8 @@ public record Backup(Path file, Manifest manifest) {
      * @param snapshot the content of a snapshot file, which this method does not close
      * @param bytes the length of the content, or -1 if it is unknown
      * @param zxid transaction at which the server began the snapshot
-     * @throws StorageException if the snapshot is incomplete, or if it contains a part of later transactions. Apache's
-     *     server sends such snapshots while clients write
+     * @throws StorageException if the snapshot is incomplete, or if it contains effects of later transactions. Apache
+     *     ZooKeeper sends such snapshots while clients write
      */
     public static Backup saveSnapshot(
             InputStream snapshot, long bytes, long zxid, Path target, Instant now, ProgressListener progress)
@@ -171,8 +175,9 @@ public record Backup(Path file, Manifest manifest) {
                 verify(temporary(file), progress);
             } catch (StorageException e) {
                 throw new StorageException(
-                        "The server has sent a snapshot without one exact state, because clients wrote meanwhile. Try"
-                                + " again, or save the files of a member. Cause: " + e.getMessage(),
+                        "The snapshot from the server is not a consistent point-in-time copy, because clients"
+                                + " were writing while it was taken. Try again, or back up a member's files. Cause: "
+                                + e.getMessage(),
                         e);
             }
             publish(temporary(file), file);
@@ -189,8 +194,9 @@ public record Backup(Path file, Manifest manifest) {
     }
 
     /**
-     * Drops all snapshots before the last one that does not leave a gap after the earlier backups. The new backup has the
-     * last transaction of the earlier ones, too. Otherwise neither knew the state between this and the next transaction.
+     * Returns the snapshots that a new backup can start from, beginning with the newest one before {@code covered}, the
+     * last zxid of the earlier backups. The backups must overlap by at least that transaction; otherwise none of them
+     * would cover the time between it and the next transaction.
      */
     private static List<StoredHistory.Snapshot> startingBefore(long covered, List<StoredHistory.Snapshot> snapshots) {
         int first = 0;
@@ -206,7 +212,7 @@ public record Backup(Path file, Manifest manifest) {
         return file.resolveSibling(file.getFileName() + TEMPORARY);
     }
 
-    /** Deletes the temporary files of backups that were interrupted. Other backups may run now. */
+    /** Deletes the temporary files of interrupted backups, but not those of backups that are still running. */
     private static void deleteInterrupted(Path directory, Instant now) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PREFIX + "*" + SUFFIX + TEMPORARY)) {
             for (Path file : files) {
@@ -230,7 +236,7 @@ public record Backup(Path file, Manifest manifest) {
             throws IOException {
         SortedMap<String, String> checksums = new TreeMap<>();
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(temporary(file)))) {
-            // A member may run on the same machine.
+            // Save CPU time, since a member may be running on the same machine.
             zip.setLevel(Deflater.BEST_SPEED);
             Entry snapshot = Entry.begin(zip, String.valueOf(base.file().getFileName()));
             files.begin("Saving", history, base);
@@ -253,7 +259,7 @@ public record Backup(Path file, Manifest manifest) {
         }
     }
 
-    /** Writes one log file from the snapshot's transaction on. Returns the last transaction. */
+    /** Writes one log file, starting at the snapshot's zxid, and returns the last zxid written. */
     private static long writeLog(
             StoredHistory history, long snapshotZxid, ZipOutputStream zip, SortedMap<String, String> checksums)
             throws IOException {
@@ -299,7 +305,7 @@ public record Backup(Path file, Manifest manifest) {
         }
     }
 
-    /** Returns the complete backups in a directory, the oldest one first. */
+    /** Returns the complete backups in a directory, oldest first. */
     public static List<Backup> list(Path directory) throws IOException {
         List<Path> files;
         try (Stream<Path> all = Files.list(directory)) {
@@ -316,7 +322,7 @@ public record Backup(Path file, Manifest manifest) {
                     found.add(new Backup(file, Manifest.parse(new String(text, StandardCharsets.UTF_8))));
                 }
             } catch (ZipException e) {
-                // An interrupted copy lacks the end of the file, and is no complete backup.
+                // Skip an interrupted copy, which lacks the end of the file.
                 continue;
             }
         }
@@ -330,7 +336,7 @@ public record Backup(Path file, Manifest manifest) {
         return file.toFile().length();
     }
 
-    /** Returns when {@link #verify} has loaded this backup, or null if it has not, or if the file is newer. */
+    /** Returns when {@link #verify} last loaded this backup, or null if it never has or the file has changed since. */
     public @Nullable Instant verified() {
         long checkedMillis = mark(file).toFile().lastModified();
         return checkedMillis == 0 || checkedMillis < file.toFile().lastModified()
@@ -369,13 +375,13 @@ public record Backup(Path file, Manifest manifest) {
         return verify(file, ProgressListener.NONE);
     }
 
-    /** Loads the newest state of a backup as {@link #verify(Path)}, and reports the progress. */
+    /** Like {@link #verify(Path)}, but reports progress. */
     public static PastTree verify(Path file, ProgressListener progress) throws IOException {
         try (History history = History.open(file, null, progress)) {
             PastTree tree = history.at(history.range().lastZxid());
             if (tree.digestMismatches() > 0) {
                 throw new StorageException("The data in " + file + " differs from the digests in its log after "
-                        + tree.digestMismatches() + " transactions. Make a backup of another member.");
+                        + tree.digestMismatches() + " transactions. Back up another member instead.");
             }
             return tree;
         }

@@ -20,17 +20,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of one znode in the log.
+ * A change to one znode in the log.
  *
- * @param time leader's clock
+ * @param time timestamp from the leader's clock
  * @param session session that made the request, 0 for the server
- * @param operation {@code create}, {@code delete}, {@code setData}, {@code setAcl} or {@code closeSession}, which deletes
- *     an ephemeral znode
+ * @param operation {@code create}, {@code delete}, {@code setData}, {@code setAcl} or {@code closeSession}, which
+ *     deletes an ephemeral znode
  * @param data new data of the znode, or null if the change has none
- * @param acl new rights of the znode, or null if they stay as they are
- * @param owner of a new znode: the owner field, see {@link ZnodeState#owner()}; else 0
+ * @param acl new ACL of the znode, or null if it is unchanged
+ * @param owner the {@link ZnodeState#owner()} of a new znode; otherwise 0
  */
-@SuppressWarnings("ArrayRecordComponent") // no one compares changes
+@SuppressWarnings("ArrayRecordComponent") // changes are never compared
 public record Change(
         long zxid,
         Instant time,
@@ -41,7 +41,7 @@ public record Change(
         @Nullable List<Acl> acl,
         long owner) {
 
-    /** Passes the changes of all znodes in a transaction. */
+    /** Passes each znode change in a transaction to the consumer. */
     static void read(TxnEntry entry, Consumer<Change> consumer) {
         read(entry.header(), entry.txn(), consumer);
     }

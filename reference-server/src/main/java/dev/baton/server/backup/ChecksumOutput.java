@@ -30,12 +30,12 @@ final class ChecksumOutput extends DigestOutputStream {
         count.addAndGet(length);
     }
 
-    /** Returns how many bytes this stream has received in arrays. Any thread may call this method. */
+    /** Returns the number of bytes written through the array methods. Thread-safe. */
     long count() {
         return count.get();
     }
 
-    /** Returns the checksum in hexadecimal. The caller calls this method once, at the end. */
+    /** Returns the checksum in hexadecimal. Call this only once, after the last write. */
     String sha256() {
         return HexFormat.of().formatHex(getMessageDigest().digest());
     }

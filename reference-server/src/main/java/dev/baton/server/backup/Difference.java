@@ -19,7 +19,7 @@ public record Difference(
         return before == null ? "created" : after == null ? "deleted" : "changed";
     }
 
-    /** Returns the differences in the data and rights of znodes, sorted by path. */
+    /** Returns the differences in the data and ACLs of znodes, sorted by path. */
     public static List<Difference> between(SortedMap<String, ZnodeState> first, SortedMap<String, ZnodeState> second) {
         TreeSet<String> paths = new TreeSet<>(first.keySet());
         paths.addAll(second.keySet());

@@ -18,9 +18,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipInputStream;
 
-/** The files of a backup in a temporary directory, with correct checksums. */
+/** The files of a backup, extracted to a temporary directory and verified against their checksums. */
 record Extract(Path dir, Manifest manifest) implements AutoCloseable {
-    /** @throws StorageException if the file is no backup, or a checksum is wrong */
+    /** @throws StorageException if the file is not a backup, or a checksum is wrong */
     static Extract of(Path backup, FileProgress files) throws IOException {
         Path dir = Files.createTempDirectory("baton-backup");
         try {
@@ -34,7 +34,7 @@ record Extract(Path dir, Manifest manifest) implements AutoCloseable {
             }
             Path manifest = dir.resolve(Manifest.NAME);
             if (!Files.exists(manifest)) {
-                throw new StorageException(backup + " is no complete backup: it has no manifest.");
+                throw new StorageException(backup + " is not a complete backup: it has no manifest.");
             }
             Manifest read = Manifest.parse(Files.readString(manifest, StandardCharsets.UTF_8));
             for (Map.Entry<String, String> file : read.checksums().entrySet()) {
@@ -57,7 +57,7 @@ record Extract(Path dir, Manifest manifest) implements AutoCloseable {
         Path target = dir.resolve(name).normalize();
         Path folder = target.resolveSibling("");
         if (!target.startsWith(dir) || !Files.isDirectory(folder) || Files.isDirectory(target)) {
-            throw new StorageException("The archive contains a file that is no part of a backup: " + name);
+            throw new StorageException("The archive contains a file that is not part of a backup: " + name);
         }
         ChecksumOutput out = new ChecksumOutput(Files.newOutputStream(target));
         try (out) {

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Opens real files, and reports how far their reader has come. */
+/** Opens real files and tracks how much of them has been read. */
 final class FileProgress implements FileOpener {
     private final ProgressListener listener;
 
-    /** The file that the reader has opened last in this step. */
+    /** The file most recently opened in this step. */
     private volatile @Nullable Opened current;
 
     private record Opened(Path file, FileChannel channel) {}
@@ -25,7 +25,10 @@ final class FileProgress implements FileOpener {
         this.listener = listener;
     }
 
-    /** Returns a history that reads its files here. Without a directory of the logs, {@code dataDir} must contain them. */
+    /**
+     * Returns a history that opens its files through this object. If {@code logDir} is null, {@code dataDir} must
+     * contain the logs.
+     */
     StoredHistory history(Path dataDir, @Nullable Path logDir) throws IOException {
         return logDir == null ? StoredHistory.in(dataDir, this) : StoredHistory.in(dataDir, logDir, this);
     }
@@ -58,7 +61,7 @@ final class FileProgress implements FileOpener {
         try {
             return before + opened.channel().position();
         } catch (IOException e) {
-            // The reader has closed the file.
+            // The reader has already closed the file, so count all of it as read.
             return before + opened.file().toFile().length();
         }
     }

@@ -12,11 +12,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The past of an ensemble, from the data directory of a member or from a backup. A server may run on the directory. The
- * caller closes the history, which deletes the extracted files of a backup.
+ * The history of an ensemble, read from a member's data directory or from a backup. A server may be running on the
+ * directory. The caller must close the history, which deletes any files extracted from a backup.
  *
  * <p>Methods throw {@link StorageException} if the files are damaged or do not go back far enough.
  */
@@ -64,7 +65,7 @@ public final class History implements AutoCloseable {
         FileProgress files = new FileProgress(progress);
         if (Files.isDirectory(source)) {
             if (!Files.isDirectory(source.resolve("version-2"))) {
-                throw new StorageException(source + " is no data directory: it has no subdirectory version-2.");
+                throw new StorageException(source + " is not a data directory: it has no version-2 subdirectory.");
             }
             return new History(source, files.history(source, logDir), null, files);
         }
@@ -77,7 +78,7 @@ public final class History implements AutoCloseable {
         }
     }
 
-    /** Returns the range from the oldest snapshot that the log continues without a gap. */
+    /** Returns the range of the history, which starts at the oldest snapshot that is followed by a log without gaps. */
     private static Range findRange(StoredHistory stored, Path source, FileProgress files) throws IOException {
         StorageException failure = new StorageException("There is no complete snapshot in " + source + ".");
         for (StoredHistory.Snapshot snapshot : stored.snapshots()) {
@@ -93,7 +94,7 @@ public final class History implements AutoCloseable {
         throw failure;
     }
 
-    /** Finds the range of a history from its entries. The first ones can be older than the snapshot. */
+    /** Computes the range of a history from its log entries. The first entries can be older than the snapshot. */
     private static final class RangeReader {
         private final long snapshotZxid;
         private long lastZxid;
@@ -131,16 +132,15 @@ public final class History implements AutoCloseable {
     }
 
     /**
-     * Returns the last transaction until a time.
+     * Returns the last transaction at or before the given time.
      *
-     * @throws StorageException if the history begins later, ended before, or reaches the time twice because a clock was
-     *     wrong
+     * @throws StorageException if the time is outside the history, or occurs twice in it because a clock was wrong
      */
     public long zxidAt(Instant time) throws IOException {
         Instant knownUntil = extract == null ? Instant.MAX : extract.manifest().time();
         if (time.isAfter(knownUntil)) {
-            throw new StorageException("The backup " + source + " is from " + knownUntil + " and does not know " + time
-                    + ". Use a later backup.");
+            throw new StorageException("The backup " + source + " was taken at " + knownUntil + " and does not cover "
+                    + time + ". Use a later backup.");
         }
         Moment moment = new Moment(time.toEpochMilli());
         files.begin("Finding the time", stored.logFilesAfter(range.snapshotZxid()));
@@ -154,14 +154,13 @@ public final class History implements AutoCloseable {
                             + " the state by its zxid, 0x" + Long.toHexString(range.snapshotZxid()) + ".");
         }
         if (moment.again() != 0) {
-            throw new StorageException("The clock of a leader was wrong, so there are two states of " + time + " in "
-                    + source + ". Choose one by its zxid: 0x"
-                    + Long.toHexString(Math.max(moment.zxid(), range.snapshotZxid())) + " or, later, 0x"
-                    + Long.toHexString(moment.again()) + ".");
+            throw new StorageException("A leader's clock was wrong, so two states match " + time + " in " + source
+                    + ". Choose one by its zxid: 0x" + Long.toHexString(Math.max(moment.zxid(), range.snapshotZxid()))
+                    + " or, later, 0x" + Long.toHexString(moment.again()) + ".");
         }
         if (time.isBefore(range.firstTime())) {
             throw new StorageException(
-                    "The state of " + time + " is not in " + source + ". The earliest possible time is "
+                    "The state at " + time + " is not in " + source + ". The earliest available time is "
                             + range.firstTime() + ". Check the time zone, or use an older backup.");
         }
         return moment.zxid();
@@ -175,7 +174,8 @@ public final class History implements AutoCloseable {
                 return StoredHistory.find(snapshot, path);
             }
         }
-        throw new StorageException("A purge has deleted the first snapshot in " + source + " meanwhile. Try again.");
+        throw new StorageException(
+                "The first snapshot in " + source + " was purged while it was being read. Try again.");
     }
 
     /** Returns all znodes after a transaction. */
@@ -194,18 +194,30 @@ public final class History implements AutoCloseable {
         return new PastTree(stored.stateAt(zxid));
     }
 
-    /** Passes the changes from one transaction to another, both included, in their order. */
+    /** Passes the changes in an inclusive range of zxids to the consumer, in order. */
     public void forEachChange(long from, long upTo, Consumer<Change> consumer) throws IOException {
+        forEachChangeWithPrevious(from, upTo, (change, previousZxid) -> consumer.accept(change));
+    }
+
+    /**
+     * Passes each change to the consumer, together with the zxid that precedes its transaction. The tree at that zxid
+     * can be rebuilt from this history unless the zxid is below {@link Range#snapshotZxid()}.
+     */
+    public void forEachChangeWithPrevious(long from, long upTo, ObjLongConsumer<Change> consumer) throws IOException {
         WireReader reader = new WireReader(new byte[0]);
+        long[] last = {range.snapshotZxid()};
         stored.forEachEntry(range.snapshotZxid(), entry -> {
             long zxid = StoredHistory.zxidOf(entry);
             if (zxid > upTo) {
                 return false;
             }
+            // The log can begin before the snapshot, in which case the snapshot's zxid does not precede this entry.
+            long previous = Math.min(last[0], zxid - 1);
             if (zxid >= from) {
                 reader.reset(entry, 0, entry.length);
-                Change.read(TxnEntry.decode(reader), consumer);
+                Change.read(TxnEntry.decode(reader), change -> consumer.accept(change, previous));
             }
+            last[0] = Math.max(last[0], zxid);
             return true;
         });
     }

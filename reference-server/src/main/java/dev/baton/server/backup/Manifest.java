@@ -10,9 +10,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Describes a backup. It is the file {@code manifest} in the archive, with lines {@code key=value}.
+ * Describes a backup. It is the file {@code manifest} in the archive, with {@code key=value} lines.
  *
- * @param time when the backup began, by the clock of its machine
+ * @param time when the backup began, by the clock of the machine that took it
  * @param snapshotZxid transaction of the snapshot
  * @param lastZxid last transaction in the log
  * @param ensemble identity of the ensemble, or {@code none} for Apache ZooKeeper and standalone servers
@@ -53,7 +53,7 @@ public record Manifest(
         text.append(key).append('=').append(value).append('\n');
     }
 
-    /** @throws StorageException if the text is no manifest */
+    /** @throws StorageException if the text is not a manifest */
     static Manifest parse(String text) {
         Properties lines = new Properties();
         try {
@@ -77,7 +77,7 @@ public record Manifest(
                     members.toString(),
                     checksums);
         } catch (IOException | RuntimeException e) {
-            throw new StorageException("The manifest of the backup cannot be understood: " + e.getMessage(), e);
+            throw new StorageException("Cannot parse the backup manifest: " + e.getMessage(), e);
         }
     }
 }

@@ -1,11 +1,11 @@
 package dev.baton.server.backup;
 
 /**
- * Finds the last transaction until a time. The times come from clocks of leaders, which can go back. The last transaction
- * is therefore the one before the first that is later.
+ * Finds the last transaction at or before a given time. Timestamps come from the leaders' clocks, which can go
+ * backwards, so the result is the transaction just before the first one with a later timestamp.
  *
- * <p>If a clock was wrong for longer than a minute, the history can reach the time twice. Then only an operator knows which
- * state is meant.
+ * <p>If a clock was wrong for more than a minute, the time can occur twice in the history. Only an operator can then
+ * tell which state is meant.
  */
 final class Moment {
     private static final long SKEW_MILLIS_MAX = 60_000;
@@ -30,12 +30,15 @@ final class Moment {
         }
     }
 
-    /** Returns the last transaction until the time, or 0 if all are later. */
+    /** Returns the last transaction at or before the time, or 0 if all are later. */
     long zxid() {
         return zxid;
     }
 
-    /** Returns the last transaction until the time after a clock went back, or 0 if the history reaches the time once. */
+    /**
+     * Returns the transaction for the second occurrence of the time, after a clock went back, or 0 if it occurs only
+     * once.
+     */
     long again() {
         return again;
     }

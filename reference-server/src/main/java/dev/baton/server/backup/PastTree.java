@@ -10,15 +10,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** All znodes after one transaction. */
+/** The data tree as of a given transaction. */
 public final class PastTree {
-    /** The bytes of a znode in a snapshot besides its path and its data. */
+    /** The size of a znode in a snapshot, excluding its path and data. */
     private static final long ZNODE_BYTES = 76;
 
     private final StoredHistory.State state;
 
     PastTree(StoredHistory.State state) {
         this.state = state;
+    }
+
+    /** Returns the tree of an ensemble before its first transaction. */
+    public static PastTree empty() {
+        return new PastTree(new StoredHistory.State(new DataTree(), 0, 0));
     }
 
     DataTree tree() {
@@ -35,7 +40,7 @@ public final class PastTree {
         return state.tree().nodeCount();
     }
 
-    /** Returns about how many bytes a snapshot of this tree has. */
+    /** Returns the approximate size of a snapshot of this tree, in bytes. */
     public long snapshotBytes() {
         return state.tree().dataSizeBytes() + size() * ZNODE_BYTES;
     }
@@ -56,7 +61,7 @@ public final class PastTree {
         return new ZnodeState(path, node.data(), state.tree().aclOf(node), node.stat(), owner);
     }
 
-    /** Returns the sorted names of the children of a znode. There are none if it did not exist. */
+    /** Returns the sorted names of the children of a znode; empty if it did not exist. */
     public List<String> children(String path) {
         List<String> names = new ArrayList<>();
         Znode node = state.tree().find(path);
@@ -67,7 +72,7 @@ public final class PastTree {
         return names;
     }
 
-    /** Returns a znode and all below it by path, parents first. There are none if the znode did not exist. */
+    /** Returns a znode and its descendants by path, parents first; empty if the znode did not exist. */
     public SortedMap<String, ZnodeState> subtree(String path) {
         SortedMap<String, ZnodeState> found = new TreeMap<>();
         Znode top = state.tree().find(path);

@@ -1,6 +1,8 @@
 package dev.baton.server.backup;
 
+import dev.baton.data.Acl;
 import dev.baton.data.CreateMode;
+import dev.baton.server.tree.SequenceCounter;
 import dev.baton.server.tree.ZnodeLifetime;
 import dev.baton.wire.op.Create2;
 import dev.baton.wire.op.CreateContainer;
@@ -15,23 +17,41 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the requests that give znodes the data and rights of an earlier moment. */
+/** Computes the requests that restore the data and ACLs of znodes to an earlier state. */
 public final class Undo {
     private static final String RESERVED = "/zookeeper";
 
     private Undo() {}
 
     /**
-     * Returns what must change. Ephemeral and reserved znodes stay as they are, and so do znodes above an ephemeral one,
-     * which would block their deletion.
+     * Returns the changes that restore the earlier state. Ephemeral and reserved znodes are left alone, as are the
+     * ancestors of an ephemeral znode, which would block their deletion.
      *
-     * @param present the znodes now, by path
+     * @param present the current znodes, by path
      * @param past the same part of the tree at the earlier moment
      */
     public static List<Difference> steps(SortedMap<String, ZnodeState> present, SortedMap<String, ZnodeState> past) {
         return Difference.between(present, past).stream()
                 .filter(step -> !isKept(step, present))
                 .toList();
+    }
+
+    /** Returns the differences that {@link #steps} leaves out. */
+    public static List<Difference> kept(SortedMap<String, ZnodeState> present, SortedMap<String, ZnodeState> past) {
+        return Difference.between(present, past).stream()
+                .filter(step -> isKept(step, present))
+                .toList();
+    }
+
+    /**
+     * Returns the requests that advance the {@link SequenceCounter} of a znode to a value, or at least by one. They
+     * must be sent in one transaction, so that no client sees the temporary marker znode.
+     */
+    public static List<OpRequest> advanceSequence(String parent, int value) {
+        String marker = SequenceCounter.markerPath(parent, value);
+        return List.of(
+                new Create2.Request(marker, null, Acl.OPEN, CreateMode.PERSISTENT.flag()),
+                new Delete.Request(marker, 0));
     }
 
     private static boolean isKept(Difference step, SortedMap<String, ZnodeState> present) {
@@ -53,8 +73,9 @@ public final class Undo {
     }
 
     /**
-     * Returns the requests in their order: parents are created first and deleted last. Each request expects the version
-     * of the znode in {@link Difference#before()}, so it fails if another client has changed the znode meanwhile.
+     * Returns the requests in execution order: parents are created first and deleted last. Each request expects the
+     * version of the znode in {@link Difference#before()}, so it fails if another client has changed the znode
+     * meanwhile.
      */
     public static List<OpRequest> requests(List<Difference> steps) {
         List<OpRequest> requests = new ArrayList<>();
@@ -76,7 +97,7 @@ public final class Undo {
     }
 
     /**
-     * Returns a znode that another client has deleted and created again since the steps were found, or null. Such a
+     * Returns a znode that another client has deleted and created again since the steps were computed, or null. Such a
      * znode can have the same version as the deleted one.
      *
      * @param now the znodes now, by path

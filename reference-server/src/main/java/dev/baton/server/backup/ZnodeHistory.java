@@ -12,30 +12,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The past of one znode, with the newest changes in the order of their zxids.
+ * The history of one znode: its most recent changes, in zxid order.
  *
  * @param beforeZxid transaction of the state before the changes
- * @param before that state, or null if the znode did not exist. Its stat has no facts about children
+ * @param before that state, or null if the znode did not exist. Its stat has no information about children
  * @param left number of older changes that are not in the list
- * @param lastZxid the last transaction that this history contains. The memory of a member can be ahead of its disk
+ * @param lastZxid the last transaction that this history contains. A member's in-memory state can be ahead of its disk
  */
 public record ZnodeHistory(
         long beforeZxid, @Nullable ZnodeState before, List<Change> changes, int left, long lastZxid) {
-    /** The largest number of changes. */
+    /** The maximum number of changes. */
     static final int CHANGES_MAX = 100;
 
-    /** The largest sum of the data of all changes. The newest change is always in the list. */
+    /** The maximum total data size of the changes. The newest change is always included. */
     private static final long DATA_BYTES_MAX = 4 << 20;
 
     /**
-     * Reads the past of a znode. Needs memory for the result only, so a server can do this beside its other work.
+     * Reads the history of a znode. Only the result is kept in memory, so a running server can afford this.
      *
      * @param upTo the last transaction to read
      * @throws StorageException if the files are damaged
      */
     public static ZnodeHistory read(History history, String path, long upTo) throws IOException {
         Reading reading = new Reading(history.range().snapshotZxid(), stateOf(path, history.first(path)));
-        // A snapshot of Apache's server can contain changes after the zxid in its name.
+        // A snapshot from Apache ZooKeeper can contain changes after the zxid in its name.
         long first = Math.max(
                 reading.beforeZxid,
                 reading.before == null ? 0 : reading.before.stat().mzxid());
@@ -73,7 +73,7 @@ public record ZnodeHistory(
         return new ZnodeState(path, found.data(), found.acl(), shown, owner);
     }
 
-    /** The newest changes so far. Older ones become a part of the state before them. */
+    /** The newest changes so far. Older ones are folded into the initial state. */
     private static final class Reading {
         private final Deque<Change> changes = new ArrayDeque<>();
         private long beforeZxid;
@@ -123,8 +123,8 @@ public record ZnodeHistory(
         return at(Long.MAX_VALUE);
     }
 
-    /** Returns the part of this history since the last change of the rights. */
-    public ZnodeHistory sinceLastRights() {
+    /** Returns the part of this history since the last ACL change. */
+    public ZnodeHistory sinceLastAclChange() {
         int first = 0;
         for (int i = 0; i < changes.size(); i++) {
             if (changes.get(i).acl() != null) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *     values of {@link dev.baton.server.tree.ZnodeLifetime}
  */
 public record ZnodeState(String path, byte @Nullable [] data, List<Acl> acl, Stat stat, long owner) {
-    /** Returns whether both have the same data and rights. */
+    /** Returns whether both have the same data and ACL. */
     public boolean hasContentOf(ZnodeState other) {
         return Arrays.equals(data, other.data) && acl.equals(other.acl);
     }

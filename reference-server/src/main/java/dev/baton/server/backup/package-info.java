@@ -1,5 +1,5 @@
 /**
- * Backups, and the past of an ensemble. The command line {@code baton} uses this package. It reads the files of a member
+ * Backups and point-in-time history, used by the {@code baton} command line. This package reads the files of a member
  * through {@link dev.baton.server.file.StoredHistory} and never changes them.
  */
 @NullMarked

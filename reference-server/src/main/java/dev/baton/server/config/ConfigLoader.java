@@ -13,6 +13,7 @@ import dev.baton.server.options.ServerOption;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.server.start.ClientAuth;
 import dev.baton.server.start.OptionMapper;
+import dev.baton.server.start.SecretFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,13 +32,16 @@ import org.jspecify.annotations.Nullable;
  * Reads a configuration file and the system properties. A system property overrides the file, and the file overrides
  * the default.
  *
- * <p>Keys in the file can have the prefix {@code zookeeper.}. A system property has the name that Apache ZooKeeper reads,
- * which mostly needs the prefix. The loader reports all problems together.
+ * <p>Keys in the file can have the prefix {@code zookeeper.}. A system property has the name that Apache ZooKeeper
+ * reads, which usually includes the prefix. The loader reports all problems together.
  */
 public final class ConfigLoader {
     private static final String PREFIX = "zookeeper.";
     private static final String AUTH_PROVIDER = "authProvider.";
     private static final String SUPER_USER = "superUser.";
+
+    /** The system properties that Apache ZooKeeper's scripts set for {@code logback.xml}. */
+    private static final List<String> LOG_VARIABLES = List.of("zookeeper.log.dir", "zookeeper.log.file");
 
     private final Map<String, ServerOption<?>> byKey = new HashMap<>();
     private final List<String> warnings = new ArrayList<>();
@@ -56,7 +60,7 @@ public final class ConfigLoader {
      *
      * @param file configuration file, or null for none
      * @param strict whether an unknown key is an error instead of a warning
-     * @throws InvalidOptionException if the configuration is wrong; the message has one line for each problem
+     * @throws InvalidOptionException if the configuration is invalid; the message has one line for each problem
      */
     public static LoadedConfig load(@Nullable Path file, boolean strict) {
         return load(file, System.getProperties(), strict);
@@ -65,7 +69,7 @@ public final class ConfigLoader {
     /**
      * Loads a configuration with the given system properties.
      *
-     * @throws InvalidOptionException if the configuration is wrong; the message has one line for each problem
+     * @throws InvalidOptionException if the configuration is invalid; the message has one line for each problem
      */
     public static LoadedConfig load(@Nullable Path file, Properties system, boolean strict) {
         return new ConfigLoader(strict).run(file, system);
@@ -94,7 +98,7 @@ public final class ConfigLoader {
         return new LoadedConfig(options, warnings);
     }
 
-    /** Returns the options in a file, sorted by their keys. If a key is there several times, the last line counts. */
+    /** Returns the options in a file, sorted by key. If a key occurs several times, the last one wins. */
     private List<ConfigText.Entry> readFile(Path file) {
         SortedMap<String, List<ConfigText.Entry>> byOption = new TreeMap<>();
         try {
@@ -115,15 +119,15 @@ public final class ConfigLoader {
                 .toList();
     }
 
-    /** Refuses repeated entries of members. With one entry too few, a server could begin to serve alone. */
+    /** Rejects duplicate member entries. With one member missing, a server could start serving on its own. */
     private void reportRepeated(Path file, String key, List<ConfigText.Entry> entries) {
         String lines =
                 entries.stream().map(entry -> Integer.toString(entry.line())).collect(Collectors.joining(", "));
-        String where = "Option " + key + ": is on several lines of " + file + ": " + lines + ". ";
+        String where = "Option " + key + ": appears on several lines of " + file + ": " + lines + ". ";
         if (EnsembleConfig.Builder.isMemberKey(key)) {
             problems.add(where + "Give each entry its own number, and remove the others.");
         } else {
-            warnings.add(where + "Only the last one counts. Remove the others.");
+            warnings.add(where + "Only the last one takes effect. Remove the others.");
         }
     }
 
@@ -156,10 +160,22 @@ public final class ConfigLoader {
         for (String name : option.properties()) {
             String value = system.getProperty(name);
             if (value != null) {
+                Object inFile = options.isSet(option) ? options.get(option) : null;
                 set(option, value);
+                if (inFile != null && !isSame(option, inFile, options.get(option))) {
+                    // The values are omitted because they can be passwords.
+                    warnings.add("Option " + option.key() + ": the system property " + name + " overrides a different"
+                            + " value in the file. In Apache ZooKeeper the file takes precedence. Remove one of them.");
+                }
                 return;
             }
         }
+    }
+
+    /** Compares two values of an option. A relative path in the file matches its absolute form. */
+    private static boolean isSame(ServerOption<?> option, Object inFile, Object inProperty) {
+        return inFile.equals(inProperty)
+                || (option.isPath() && Path.of(inProperty.toString()).endsWith(inFile.toString()));
     }
 
     private <T> void set(ServerOption<T> option, String value) {
@@ -199,7 +215,7 @@ public final class ConfigLoader {
         (strict ? problems : warnings).add("Option " + shown + " is not known." + hint);
     }
 
-    /** Adds one authentication provider or super user. The end of its key can be any text. */
+    /** Adds one authentication provider or super user, whose key can have any suffix. */
     private void add(ServerOption<List<String>> all, String shown, String value) {
         if (value.isBlank() || value.trim().equalsIgnoreCase("false")) {
             return;
@@ -213,9 +229,12 @@ public final class ConfigLoader {
         }
     }
 
-    /** Reports each system property that looks like one of Apache ZooKeeper and that no option reads. */
+    /** Reports system properties that look like Apache ZooKeeper settings but that no option reads. */
     private void propertiesWithoutEffect(Properties system) {
         for (String name : new TreeSet<>(system.stringPropertyNames())) {
+            if (LOG_VARIABLES.contains(name) && system.containsKey("logback.configurationFile")) {
+                continue;
+            }
             ServerOption<?> option = byKey.get(bare(name));
             if (option == null) {
                 if (name.startsWith(PREFIX) || UnsupportedKeys.isBareProperty(name)) {
@@ -227,19 +246,19 @@ public final class ConfigLoader {
         }
     }
 
-    /** Reads the entries of the members from a separate file, if the configuration names one. */
+    /** Reads the member entries from the dynamic configuration file, if there is one. */
     private void readDynamicFile() {
         String name = options.get(OptionTable.DYNAMIC_CONFIG_FILE);
         if (name.isEmpty()) {
             return;
         }
         if (!members.isEmpty()) {
-            problems.add("Option dynamicConfigFile: the main file has server, group or weight entries too."
-                    + " Move all of them to one file.");
+            problems.add("Option dynamicConfigFile: the main file also has server, group or weight entries. Move"
+                    + " all of them to one file.");
             return;
         }
         try {
-            // The version in the name counts if the file has no entry for it.
+            // Fall back to the version in the file name if the file has no version entry.
             addToEnsemble("version", Long.toHexString(ConfigFiles.versionOf(Path.of(name))));
             readFile(Path.of(name)).forEach(entry -> {
                 String key = entry.key();
@@ -247,7 +266,7 @@ public final class ConfigLoader {
                     addToEnsemble(key, entry.value());
                 } else {
                     problems.add("Option " + key + ": is not allowed in " + name
-                            + ". Allowed: server, group and weight entries, and version.");
+                            + ". Expected only server, group and weight entries, and version.");
                 }
             });
         } catch (InvalidOptionException e) {
@@ -256,8 +275,8 @@ public final class ConfigLoader {
     }
 
     /**
-     * Uses the entries of the members. A single entry describes a standalone server, unless {@code standaloneEnabled}
-     * is false.
+     * Applies the member entries. A single entry describes a standalone server, unless {@code standaloneEnabled} is
+     * false.
      */
     private void useMembers() {
         if (members.isEmpty()) {
@@ -303,20 +322,18 @@ public final class ConfigLoader {
         boolean observer = all.isObserver(self);
         if (options.isSet(OptionTable.PEER_TYPE)
                 && observer != options.get(OptionTable.PEER_TYPE).equals("observer")) {
-            warnings.add("Option peerType: the entry server." + self + " has another role and overrides it.");
+            warnings.add("Option peerType: the entry server." + self
+                    + " specifies a different role, which takes precedence.");
         }
         String host = options.get(OptionTable.CLIENT_PORT_ADDRESS);
         if (options.isSet(OptionTable.CLIENT_PORT_ADDRESS)
                 && !options.clientHost().equals(host)) {
-            warnings.add(
-                    "Option clientPortAddress: the entry server." + self + " has another address and overrides it.");
+            warnings.add("Option clientPortAddress: the entry server." + self
+                    + " specifies a different address, which takes precedence.");
         }
     }
 
-    /**
-     * Returns whether the server entry and {@code clientPort} name the same port. It also returns true if one of them
-     * names none.
-     */
+    /** Returns false only if the server entry and {@code clientPort} specify different ports. */
     private boolean fitsClientPort(EnsembleMember self) {
         int port = self.clientPort();
         if (port == EnsembleMember.NO_PORT
@@ -330,30 +347,33 @@ public final class ConfigLoader {
     }
 
     /**
-     * Returns the number in the file {@code myid}, or null if there is no valid one. It adds the reason to the
-     * problems.
+     * Returns the server ID from the {@code myid} file. If there is no valid one, records the problem and returns null.
      */
     private @Nullable Long myId(boolean needed) {
         Path file = options.dataDir().resolve("myid");
         if (!Files.isRegularFile(file)) {
             if (needed) {
-                problems.add(
-                        "File " + file + " is missing. It must contain the number of this server in its ensemble, for"
-                                + " example 1 for the entry server.1.");
+                problems.add("File " + file
+                        + " is missing. It must contain this server's ID, for example 1 for the entry server.1.");
             }
             return null;
         }
         try {
-            String text = ConfigText.read(file).trim();
-            if (text.matches(EnsembleMember.ID_FORM)) {
+            String text = idIn(ConfigText.read(file));
+            if (text.matches("\\+?" + EnsembleMember.ID_FORM)) {
                 return Long.valueOf(text);
             }
             problems.add("File " + file + ": value '" + text
-                    + "' is not allowed. Allowed: a whole number, for example 1 for the entry server.1.");
+                    + "' is invalid. Expected an integer, for example 1 for the entry server.1.");
         } catch (IOException e) {
             problems.add("File " + file + " cannot be read: " + e);
         }
         return null;
+    }
+
+    /** Returns the ID in the text of a {@code myid} file. Apache ZooKeeper ignores everything after the first line. */
+    static String idIn(String myid) {
+        return myid.trim().lines().findFirst().orElse("").trim();
     }
 
     /** Warns of settings for TLS and SASL that have no effect because TLS or SASL is off. */
@@ -392,6 +412,7 @@ public final class ConfigLoader {
 
     private void checkRelations() {
         try {
+            options = SecretFiles.read(options);
             OptionMapper.check(options);
         } catch (InvalidOptionException e) {
             problems.add(e.getMessage());

@@ -17,15 +17,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Configures a server in a container from the variables of the official ZooKeeper image. As in that image, it writes a
- * configuration file and a {@code myid} if they are missing, and existing files override the variables. In contrast to
- * that image, it rejects a wrong value before it writes anything, and names the variable.
+ * Configures a server in a container from the environment variables of the official ZooKeeper image. As in that image,
+ * it writes a configuration file and a {@code myid} if they are missing, and existing files override the variables.
+ * Unlike that image, it rejects an invalid value before it writes anything, and names the variable.
  */
 public final class ContainerEnvironment {
     private static final String PREFIX = "ZOO_";
     private static final Pattern SPACES = Pattern.compile("\\s+");
     private static final Pattern SERVER = Pattern.compile(
-            "server\\." + EnsembleMember.ID_FORM + "=[^;]+:\\d+:\\d+(:(participant|observer))?(;([^;]+:)?\\d+)?");
+            "server\\." + EnsembleMember.ID_FORM + "=[^;]+:\\d+:\\d+(:(?i:participant|observer))?(;([^;]+:)?\\d+)?");
     private static final Pattern EXTRA = Pattern.compile("[^=\\s]+=\\S*");
     private static final Pattern DATA_DIR = Pattern.compile("\\s*dataDir\\s*[=:]\\s*(\\S+)\\s*");
     private static final String CLIENT_PORT = "clientPort=";
@@ -54,7 +54,7 @@ public final class ContainerEnvironment {
     /**
      * Creates the files from the environment variables of this process.
      *
-     * @throws InvalidOptionException if values are wrong; the message has one line for each problem
+     * @throws InvalidOptionException if values are invalid; the message has one line for each problem
      */
     public static Prepared prepare() {
         return prepare(System.getenv());
@@ -77,7 +77,7 @@ public final class ContainerEnvironment {
             warnOfIgnored(file, text);
         } else {
             refuseIfWrong();
-            write(file, text, "Mount a volume at ZOO_CONF_DIR, or give the user of the container write access to it.");
+            write(file, text, "Mount a volume at ZOO_CONF_DIR, or give the container's user write access to it.");
         }
         refuseIfWrong();
         writeId(idFile(file));
@@ -119,8 +119,7 @@ public final class ContainerEnvironment {
             return;
         }
         List<String> ignored = Arrays.stream(ContainerVariable.values())
-                .filter(variable ->
-                        variable != ContainerVariable.ZOO_CONF_DIR && variable != ContainerVariable.ZOO_MY_ID)
+                .filter(ContainerVariable::isInFile)
                 .filter(variable -> !value(variable).equals(variable.defaultValue()))
                 .map(Enum::name)
                 .toList();
@@ -145,14 +144,24 @@ public final class ContainerEnvironment {
                 "entries such as server.1=host:2888:3888;2181, separated by spaces");
         List<String> extra =
                 words(ContainerVariable.ZOO_CFG_EXTRA, EXTRA, "entries such as key=value, separated by spaces");
-        boolean portGiven = servers.stream().anyMatch(server -> server.indexOf(';') >= 0)
-                || extra.stream().anyMatch(entry -> entry.startsWith(CLIENT_PORT));
-        if (!portGiven) {
+        boolean listsMembers = !servers.isEmpty() || has(extra, "server.") || has(extra, "dynamicConfigFile=");
+        if (!listsMembers && value(ContainerVariable.ZOO_STANDALONE_ENABLED).equalsIgnoreCase("false")) {
+            // Like the official image, run an ensemble of one, to which members can be added later.
+            servers.add("server.1=localhost:2888:3888");
+        }
+        boolean portGiven = servers.stream().anyMatch(server -> server.indexOf(';') >= 0) || has(extra, CLIENT_PORT);
+        // In the official image, members that list only a TLS port do not accept plaintext connections.
+        boolean tlsOnly = listsMembers && has(extra, "secureClientPort=");
+        if (!portGiven && !tlsOnly) {
             lines.add(CLIENT_PORT + "2181");
         }
         lines.addAll(servers);
         lines.addAll(extra);
         return lines;
+    }
+
+    private static boolean has(List<String> entries, String prefix) {
+        return entries.stream().anyMatch(entry -> entry.startsWith(prefix));
     }
 
     private void check(ContainerVariable variable, String value) {
@@ -181,18 +190,18 @@ public final class ContainerEnvironment {
 
     private void refuse(ContainerVariable variable, String value, String allowed) {
         String standard = variable.defaultValue().isEmpty() ? "empty" : variable.defaultValue();
-        problems.add("Variable " + variable + ": value '" + value + "' is not allowed. Allowed: " + allowed
-                + ". Default: " + standard + ".");
+        problems.add("Variable " + variable + ": value '" + value + "' is invalid. Expected " + allowed + ". Default: "
+                + standard + ".");
     }
 
     private void checkId() {
         String id = value(ContainerVariable.ZOO_MY_ID);
         if (!id.matches(EnsembleMember.ID_FORM) || !EnsembleMember.isAllowed(Long.parseLong(id))) {
-            refuse(ContainerVariable.ZOO_MY_ID, id, "a whole number from 0 whose last byte is not 255");
+            refuse(ContainerVariable.ZOO_MY_ID, id, "a non-negative integer whose lowest byte is not 255");
         }
     }
 
-    /** Returns where the server looks for its number: in the directory that the configuration file names. */
+    /** Returns the path of {@code myid}, in the data directory that the configuration file specifies. */
     private Path idFile(Path configFile) {
         Path dir = Path.of(value(ContainerVariable.ZOO_DATA_DIR));
         for (String line : read(configFile).lines().toList()) {
@@ -202,16 +211,17 @@ public final class ContainerEnvironment {
         return dir.resolve("myid");
     }
 
-    /** Writes {@code myid} if it is missing. An existing id stays, because this member has voted with it. */
+    /** Writes {@code myid} if it is missing. An existing ID is kept, because this member may have voted with it. */
     private void writeId(Path file) {
         String id = value(ContainerVariable.ZOO_MY_ID);
         if (!Files.exists(file)) {
             checkId();
             refuseIfWrong();
-            write(file, id + "\n", "Give the user of the container write access to ZOO_DATA_DIR.");
+            write(file, id + "\n", "Give the container's user write access to ZOO_DATA_DIR.");
         } else if (environment.containsKey(ContainerVariable.ZOO_MY_ID.name())
-                && !read(file).equals(id)) {
-            warnings.add("File " + file + " contains " + read(file) + ", so ZOO_MY_ID=" + id + " has no effect.");
+                && !ConfigLoader.idIn(read(file)).equals(id)) {
+            warnings.add("File " + file + " contains " + ConfigLoader.idIn(read(file)) + ", so ZOO_MY_ID=" + id
+                    + " has no effect.");
         }
     }
 

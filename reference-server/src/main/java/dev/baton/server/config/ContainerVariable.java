@@ -20,14 +20,16 @@ enum ContainerVariable {
     ZOO_AUTOPURGE_SNAPRETAINCOUNT("3", "autopurge.snapRetainCount", OptionTable.PURGE_RETAIN_COUNT),
     ZOO_MAX_CLIENT_CNXNS("60", "maxClientCnxns", OptionTable.MAX_CLIENT_CNXNS),
     ZOO_4LW_COMMANDS_WHITELIST("", "4lw.commands.whitelist", OptionTable.FOUR_LETTER_WORDS),
-    ZOO_STANDALONE_ENABLED("", "standaloneEnabled", null),
-    ZOO_ADMINSERVER_ENABLED("", "admin.enableServer", AdminOptions.ENABLED),
+    ZOO_STANDALONE_ENABLED("true", "standaloneEnabled", null),
+    ZOO_ADMINSERVER_ENABLED("true", "admin.enableServer", AdminOptions.ENABLED),
     ZOO_MY_ID("1", null, null),
     ZOO_SERVERS("", null, null),
-    /** The script {@code zkServer.sh} reads this one. */
+    ZOO_CFG_EXTRA("", null, null),
+    // The variables from here on are read only by the shell scripts.
     ZOO_DATADIR_AUTOCREATE_DISABLE("", null, null),
+    ZOO_LOG_FILE("", null, null),
     ZOO_LOG4J_PROP("", null, null),
-    ZOO_CFG_EXTRA("", null, null);
+    ZOO_NOEXEC("", null, null);
 
     private final String defaultValue;
 
@@ -40,7 +42,7 @@ enum ContainerVariable {
         this.option = option;
     }
 
-    /** Returns the value of a variable that is not set. It can be empty. */
+    /** Returns the value to use if the variable is not set, which may be empty. */
     String defaultValue() {
         return defaultValue;
     }
@@ -55,6 +57,11 @@ enum ContainerVariable {
     @Nullable
     ServerOption<?> option() {
         return option;
+    }
+
+    /** Returns whether the variable contributes to {@code zoo.cfg}. */
+    boolean isInFile() {
+        return key != null || this == ZOO_SERVERS || this == ZOO_CFG_EXTRA;
     }
 
     static List<String> names() {

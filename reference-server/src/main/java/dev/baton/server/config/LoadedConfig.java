@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The result of reading a configuration.
  *
- * @param options effective options, whose values fit each other
+ * @param options effective options, which are consistent with each other
  * @param warnings one line for the operator about each setting that is unknown or has no effect
  */
 public record LoadedConfig(ServerOptions options, List<String> warnings) {

@@ -3,7 +3,7 @@ package dev.baton.server.config;
 import java.security.Security;
 import org.jspecify.annotations.Nullable;
 
-/** Sets the properties of the JVM and of Netty that suit a server process. It changes no property of the operator. */
+/** Sets JVM and Netty properties suitable for a server process, without overriding any that the operator has set. */
 public final class ProcessDefaults {
     private static final String FLIGHT_EVENTS = "io.netty.jfr.enabled";
     private static final String NO_CACHE = "0";
@@ -13,13 +13,13 @@ public final class ProcessDefaults {
 
     private ProcessDefaults() {}
 
-    /** Sets the properties. The caller does this before the JVM loads any class of Netty or looks up a host name. */
+    /** Sets the properties. Call this before any Netty class is loaded or any host name is resolved. */
     public static void apply() {
-        // Netty's flight recorder events would add a fifth to the start time of an empty server.
+        // Netty's flight recorder events would add 20% to the startup time of an empty server.
         if (System.getProperty(FLIGHT_EVENTS) == null) {
             System.setProperty(FLIGHT_EVENTS, "false");
         }
-        // By default, the JVM keeps addresses for 30 seconds. A member that returns with a new address would wait.
+        // By default, the JVM caches addresses for 30 seconds, which would delay a member that returns with a new one.
         lookUpEachTime("networkaddress.cache.ttl", "sun.net.inetaddr.ttl", null);
         lookUpEachTime("networkaddress.cache.negative.ttl", "sun.net.inetaddr.negative.ttl", JDK_FAILURE_TTL);
     }

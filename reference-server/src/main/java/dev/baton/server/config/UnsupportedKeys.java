@@ -8,9 +8,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of Apache ZooKeeper that this server does not have. It ignores a setting with a warning if clients
- * cannot rely on its effect, so that existing files work. It refuses to start with a setting that clients rely on, such
- * as encryption. For each limit of load, the warning explains which limit applies instead.
+ * The Apache ZooKeeper settings that this server does not support. A setting whose effect clients cannot rely on is
+ * ignored with a warning, so that existing files work. One that clients do rely on, such as encryption, fails startup.
+ * For each throttling setting, the warning explains which limit applies instead.
  */
 final class UnsupportedKeys {
     private static final String TLS = "this version does not support this TLS setting";
@@ -18,27 +18,28 @@ final class UnsupportedKeys {
 
     private static final String BECAUSE = NO_EFFECT + ": ";
     private static final String REQUESTS = BECAUSE
-            + "the server limits the requests of each connection (globalOutstandingLimit) and all writes together. At a"
-            + " limit it stops reading from connections, and no request fails because it has waited";
+            + "the server limits outstanding requests per connection (globalOutstandingLimit) and"
+            + " writes overall. When it reaches a limit it stops reading from connections; requests"
+            + " never fail for having waited too long";
     private static final String REQUEST_BYTES = BECAUSE
-            + "the server limits waiting writes to 64 MiB at each member, and at a leader to another 64 MiB for each"
-            + " learner. jute.maxbuffer limits a single request";
+            + "the server limits writes in flight to 16 MiB per member, plus 16 MiB per learner on the"
+            + " leader. jute.maxbuffer limits a single request";
     private static final String CONNECTIONS = BECAUSE
             + "the server does not limit the rate of new connections. maxClientCnxns and maxCnxns limit their number,"
             + " and localSessionsEnabled avoids their transactions";
     private static final String SYNCS = BECAUSE
-            + "a leader sends one snapshot at a time, and it sends log entries only as fast as the learner receives"
-            + " them";
+            + "a leader sends one snapshot at a time, and it sends log entries only as fast as the"
+            + " learner can accept them";
     private static final String FLOW =
-            BECAUSE + "the server stops reading from a client that does not receive its replies";
-    private static final String CACHES =
-            BECAUSE + "the server encodes replies directly from the data tree and needs no cache";
+            BECAUSE + "the server stops reading from a client that is not reading its replies";
+    private static final String CACHES = BECAUSE
+            + "the server sends data directly from the data tree, and its cache of long child lists is limited by the heap";
     private static final String BATCHES =
             BECAUSE + "one sync always covers all waiting writes, and the server does not wait for more";
     private static final String HANDSHAKES =
-            BECAUSE + "netty.server.outstandingHandshake.limit limits the simultaneous handshakes";
+            BECAUSE + "netty.server.outstandingHandshake.limit limits concurrent handshakes";
 
-    /** The limits of load by key. The documentation lists them in a table. */
+    /** The throttling settings by key. The documentation lists them in a table. */
     private static final SortedMap<String, String> LIMITS = new TreeMap<>();
 
     static {
@@ -93,16 +94,17 @@ final class UnsupportedKeys {
             "learner.asyncSending",
             "learner.closeSocketAsync");
 
-    private static final String CLIENTS = BECAUSE + "it configures clients of Apache ZooKeeper";
-    private static final String LOGGING = BECAUSE + "it configures the logging of Apache ZooKeeper";
+    private static final String CLIENTS = BECAUSE + "it only applies to Apache ZooKeeper clients";
+    private static final String LOGGING = BECAUSE + "it only applies to Apache ZooKeeper's logging";
     private static final String KERBEROS =
-            BECAUSE + "the server logs in to Kerberos with its key table, and gets a new ticket when it needs one";
-    private static final String HTTP = BECAUSE + "each connection for HTTP serves one request within fixed limits";
+            BECAUSE + "the server logs in to Kerberos with its keytab, and gets a new ticket when it needs one";
+    private static final String HTTP = BECAUSE + "each HTTP connection serves one request within fixed limits";
     private static final String LOGIN_CONTEXT =
             BECAUSE + "Apache ZooKeeper reads the name that ends in saslLoginContext";
     private static final String PROVIDER =
-            BECAUSE + "the server always uses the TLS of the JDK, which has the same protocols and cipher suites";
-    private static final String RELOAD = BECAUSE + "the server always uses changed files for the next connection";
+            BECAUSE + "the server always uses the JDK's TLS implementation, which has the same protocols and"
+                    + " cipher suites";
+    private static final String RELOAD = BECAUSE + "the server always reloads changed files for new connections";
 
     /** Settings without effect by key, with the reason. */
     private static final Map<String, String> EXPLAINED = Map.ofEntries(
@@ -180,7 +182,7 @@ final class UnsupportedKeys {
             "ssl.hostnameVerification",
             "fips-mode");
 
-    /** Values of TLS settings that describe what this server always does. */
+    /** TLS settings that are accepted with these values, because they match what this server always does. */
     private static final Map<String, String> AS_IT_IS = Map.of("ssl.authProvider", "x509");
 
     private static final List<String> IGNORED_PREFIXES = List.of(
@@ -200,7 +202,9 @@ final class UnsupportedKeys {
             "jvm.pause.",
             "audit.");
 
-    /** The longer prefixes come first. */
+    /**
+     * The key prefixes that fail startup, with the reason. The first match wins, so longer prefixes must come first.
+     */
     private static final Map<String, String> REFUSED_PREFIXES = new LinkedHashMap<>();
 
     static {
@@ -214,7 +218,7 @@ final class UnsupportedKeys {
         return BARE_PROPERTIES.contains(name);
     }
 
-    /** Returns why the server does not start with this setting, or null if it does. */
+    /** Returns why this setting fails startup, or null if it does not. */
     static @Nullable String refusal(String key, String value) {
         String set = value.trim();
         if (set.isEmpty()
@@ -249,8 +253,8 @@ final class UnsupportedKeys {
     }
 
     /**
-     * Returns the rows of a table in the documentation: the limits of load in Apache ZooKeeper and why they have no
-     * effect here.
+     * Returns the rows of the documentation table of Apache ZooKeeper's throttling settings and why they have no effect
+     * here.
      */
     static List<String> rows() {
         SortedMap<String, StringBuilder> keysByReason = new TreeMap<>();

@@ -11,15 +11,14 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the audit log. It has a line for each write and each failed authentication of a client. It also has lines for
- * ends of sessions, commands of operators, and the start and the stop of the server.
+ * Writes the audit log. It records each write, failed client authentication, closed or expired session and admin
+ * command, as well as server startup and shutdown.
  *
- * <p>The lines have the form of Apache ZooKeeper's audit log, or are JSON objects. They contain neither data nor
+ * <p>The lines use the format of Apache ZooKeeper's audit log, or are JSON objects. They contain neither data nor
  * passwords. The logger has a separate name, so that an operator can send these lines to another file.
  */
 public final class AuditLog implements ServerEvents {
@@ -39,7 +38,7 @@ public final class AuditLog implements ServerEvents {
         this.json = json;
     }
 
-    /** The fields of a line in their order. Empty fields are left out. */
+    /** The fields of a line, in order. Empty fields are omitted. */
     private static final class Fields {
         private final Map<String, String> values = new LinkedHashMap<>();
 
@@ -70,8 +69,7 @@ public final class AuditLog implements ServerEvents {
     }
 
     @Override
-    public void sessionEnded(
-            long sessionId, boolean expired, int ephemeralCount, long zxid, @Nullable ClientChannel channel) {
+    public void sessionEnded(long sessionId, boolean expired, int ephemeralCount, long zxid, String client) {
         write(
                 new Fields()
                         .withSession(sessionId)
@@ -126,7 +124,7 @@ public final class AuditLog implements ServerEvents {
         write(ofServer("serverStart"), FAILURE);
     }
 
-    /** Reports that the server has stopped in order. */
+    /** Reports that the server has shut down gracefully. */
     public void stopped() {
         write(ofServer("serverStop"), "invoked");
     }

@@ -3,7 +3,7 @@ package dev.baton.server.driver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The permanent stop of a server because its storage failed or an invariant broke. The driver logs it, closes all
- * connections and ends the server. After the next start, the state on disk is the true one.
+ * A permanent stop of the server after a storage failure or a broken invariant. The driver logs it, closes all
+ * connections and terminates the server. On the next start, the state on disk is authoritative.
  */
 public record Halt(String reason, @Nullable Throwable cause) {}

@@ -1,6 +1,6 @@
 package dev.baton.server.driver;
 
-/** Allows a number of log lines in each second and counts the others. Not thread-safe. */
+/** Allows a fixed number of log lines per second and counts the suppressed ones. Not thread-safe. */
 public final class LogRateLimiter {
     private static final long SECOND_NANOS = 1_000_000_000L;
 

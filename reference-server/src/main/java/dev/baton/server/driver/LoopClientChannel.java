@@ -10,17 +10,17 @@ public abstract class LoopClientChannel extends ClientChannel {
         super(id, peer);
     }
 
-    /** Sends the content of {@link #out()} as far as the connection accepts it, and removes what it has sent. */
+    /** Sends as much of {@link #out()} as the connection accepts, and removes the sent bytes from it. */
     protected abstract void flush();
 
     /** Stops reading requests. */
     protected abstract void pause();
 
-    /** Reads requests again. */
+    /** Resumes reading requests. */
     protected abstract void resume();
 
     /**
-     * Ends the connection.
+     * Closes the connection.
      *
      * @param afterFlush whether the connection first sends the content of {@link #out()}
      */

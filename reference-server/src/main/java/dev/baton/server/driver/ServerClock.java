@@ -1,6 +1,6 @@
 package dev.baton.server.driver;
 
-/** The clocks of a server. A simulation passes its own ones. */
+/** The clocks of a server, which a simulation replaces. */
 public interface ServerClock {
     /** The clocks of the operating system. */
     ServerClock SYSTEM = new ServerClock() {
@@ -15,9 +15,9 @@ public interface ServerClock {
         }
     };
 
-    /** Returns nanoseconds since an arbitrary time. This clock never goes back. */
+    /** Returns nanoseconds since an arbitrary origin. This clock is monotonic. */
     long nanoTime();
 
-    /** Returns milliseconds since the epoch. This clock may go back. */
+    /** Returns milliseconds since the epoch. This clock may go backwards. */
     long currentTimeMillis();
 }

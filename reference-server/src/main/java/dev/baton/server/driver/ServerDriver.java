@@ -9,6 +9,7 @@ import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.statemachine.Trends;
 import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.storage.Storage;
+import dev.baton.server.tree.DataTree;
 import dev.baton.server.zab.EnsembleConfigChange;
 import dev.baton.server.zab.PeerCommand;
 import java.util.ArrayList;
@@ -23,7 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the turns of a {@link Server} on an event loop, and carries out their work. All methods belong to that thread.
+ * Runs the turns of a {@link Server} on an event loop and executes their outputs. All methods must be called on that
+ * thread.
  *
  * <p>The first event after a turn begins the next turn. The driver then reads the clock and queues the end of the turn
  * as a task of the event loop. The event loop first passes on the requests of all readable sockets, so one turn
@@ -32,18 +34,17 @@ import org.slf4j.LoggerFactory;
  * <p>At its end, a turn handles a deadline that has passed and does a slice of background work. Then it submits all
  * operations to the storage together and flushes each channel once.
  *
- * <p>An exception of the server is a defect. The driver then stops, and publishes nothing more.
+ * <p>An exception from the server indicates a bug. The driver then stops and publishes nothing more.
  */
 public final class ServerDriver {
     private static final Logger LOG = LoggerFactory.getLogger(ServerDriver.class);
 
     /**
-     * Number of events after which a turn publishes its outputs, even if more events wait. So the disk has work
-     * meanwhile.
+     * The number of events after which a turn publishes its outputs even if more are waiting, to keep the disk busy.
      */
     private static final int TURN_EVENTS_MAX = 512;
 
-    /** The snapshot pauses while more than this number of bytes waits for the disk. */
+    /** Snapshotting pauses while more than this many bytes are waiting to be written. */
     private static final long SNAPSHOT_BYTES_PENDING_MAX = 16L << 20;
 
     private static final long SNAPSHOT_RETRY_NANOS = 2_000_000L;
@@ -63,6 +64,7 @@ public final class ServerDriver {
     private final Runnable endTurn = this::endTurn;
     private final Runnable backgroundTurn = this::backgroundTurn;
     private @Nullable PeerConnections peers;
+    private Consumer<EnsembleConfigChange> onEnsembleChange = change -> {};
     private boolean turnOpen;
     private boolean publishing;
     private boolean stopped;
@@ -76,8 +78,8 @@ public final class ServerDriver {
     /**
      * @param executor runs its tasks on one thread, in order
      * @param completions listener of the storage
-     * @param snapshotBytesPending returns how many bytes of snapshots wait for the disk
-     * @param onHalt receives the reason, once, when the state machine ends
+     * @param snapshotBytesPending returns how many bytes of snapshots are waiting to be written
+     * @param onHalt receives the reason, once, when the state machine halts
      */
     public ServerDriver(
             ScheduledExecutorService executor,
@@ -111,39 +113,54 @@ public final class ServerDriver {
         this.clock = clock;
         this.out = server.out();
         this.stalls = new StorageStallDetector(
-                check -> executor.schedule(check, StorageStallDetector.PATIENCE_MILLIS, TimeUnit.MILLISECONDS),
+                this::scheduleStallCheck,
                 completions::persistedToken,
                 millis -> report(events -> events.storageStalled(millis)));
     }
 
-    /** Sets the connections to the other members. The caller does this before {@link #start()}. */
+    private void scheduleStallCheck(Runnable check) {
+        Runnable task = () -> {
+            check.run();
+            if (stalls.isStalled()) {
+                input(Server::diskSlow);
+            }
+        };
+        executor.schedule(task, StorageStallDetector.PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Sets the connections to the other members. Call this before {@link #start()}. */
     public void attach(PeerConnections others) {
         peers = others;
     }
 
     /**
-     * Adds a listener for the events of this server. The caller does this before {@link #start()}. The log of the server
-     * is always a listener.
+     * Adds a listener for the events of this server. Call this before {@link #start()}. The server log is always a
+     * listener.
      */
     public void listen(ServerEvents listener) {
         listeners.add(listener);
     }
 
-    /** Writes an audit log from now on. The caller does this before {@link #start()}. */
+    /** Sets a listener for the member lists that this server learns of. Call this before {@link #start()}. */
+    public void onEnsembleChange(Consumer<EnsembleConfigChange> listener) {
+        onEnsembleChange = listener;
+    }
+
+    /** Enables the audit log. Call this before {@link #start()}. */
     public void audit(AuditLog log) {
         out.audit();
         listen(log);
     }
 
     /**
-     * Passes an event to all listeners. Parts of the server that are no state machines report their events here, on the
-     * event loop.
+     * Passes an event to all listeners. Components outside the state machine report their events here, on the event
+     * loop.
      */
     public void report(Consumer<ServerEvents> event) {
         listeners.forEach(event);
     }
 
-    /** Begins to receive completions and to observe the deadlines of the state machine. */
+    /** Starts receiving storage completions and tracking the state machine's deadlines. */
     public void start() {
         completions.attach(this);
         openTurn();
@@ -152,7 +169,7 @@ public final class ServerDriver {
     /**
      * Takes a sample for the {@link Trends} at the end of each interval, until the driver stops.
      *
-     * @param syncMicros returns the argument of {@link Server#sample}
+     * @param syncMicros supplies the recent log sync latency in microseconds, for {@link Server#sample}
      */
     public void sampleRegularly(LongSupplier syncMicros) {
         Runnable sample = () -> {
@@ -165,10 +182,7 @@ public final class ServerDriver {
         }
     }
 
-    /**
-     * Accepts no further event and publishes no further output. The storage still executes the operations that it has
-     * received.
-     */
+    /** Stops accepting events and publishing outputs. The storage still executes the operations already submitted. */
     public void stop() {
         stopped = true;
         if (sampleTimer != null) {
@@ -179,13 +193,19 @@ public final class ServerDriver {
         }
     }
 
+    /** Returns the tree for a last snapshot after {@link #stop}, or null if it may have uncommitted changes. */
+    public @Nullable DataTree committedTree() {
+        return server.committedTree();
+    }
+
     /** Passes an event to the server, as a call of one of its methods. Begins a turn unless one is open. */
     public void input(Consumer<? super Server> event) {
         if (stopped) {
             return;
         }
         if (publishing) {
-            // A socket can report that it is writable again while the driver still publishes the outputs.
+            // Defer the event until the outputs are published. Publishing can itself cause events, for example when a
+            // socket becomes writable again.
             executor.execute(() -> input(event));
             return;
         }
@@ -208,7 +228,7 @@ public final class ServerDriver {
         input(unused -> {});
     }
 
-    /** Returns whether the disk will probably report a write in a moment, so that the event loop should not sleep. */
+    /** Returns whether a sync is likely to complete so soon that the event loop should not sleep. */
     public boolean expectsSync(long nowNanos) {
         return syncWait.endsSoon(nowNanos);
     }
@@ -249,8 +269,8 @@ public final class ServerDriver {
     }
 
     /**
-     * Ends the server after a defect or a lack of memory. The state in memory may be wrong, but the data on disk are
-     * correct.
+     * Terminates the server after an internal error or running out of memory. The in-memory state may be corrupt, but
+     * the data on disk is correct.
      */
     private void die(Throwable cause) {
         LOG.error("server stops reason=defect", cause);
@@ -271,7 +291,8 @@ public final class ServerDriver {
         }
         armTimer();
         if (more) {
-            // A task that queues itself again would delay the sockets, so a timer begins the next slice.
+            // Schedule the next slice of background work with a timer. A task that kept requeuing itself would delay
+            // socket I/O.
             backgroundArmed = true;
             executor.schedule(backgroundTurn, diskAccepts ? 1 : SNAPSHOT_RETRY_NANOS, TimeUnit.NANOSECONDS);
         }
@@ -283,8 +304,8 @@ public final class ServerDriver {
     }
 
     /**
-     * Sets the timer only if the deadline is earlier than before. Most deadlines become later, and then the driver
-     * checks again when the timer fires.
+     * Reschedules the timer only if the deadline has moved earlier. Most deadlines move later, in which case the driver
+     * simply checks again when the timer fires.
      */
     private void armTimer() {
         long deadline = server.nextDeadlineNanos();
@@ -328,13 +349,14 @@ public final class ServerDriver {
     }
 
     /**
-     * Sends the commands for other members after the storage has received its operations. So this member's disk and the
-     * disks of the others work at the same time.
+     * Sends the commands for other members right after the storage operations are submitted, so that this member's disk
+     * works in parallel with theirs.
      */
     private void publishPeers() {
         PeerConnections others = peers;
         if (others != null) {
             for (EnsembleConfigChange change : out.ensembleChanges()) {
+                onEnsembleChange.accept(change);
                 others.configure(change);
             }
             for (PeerCommand command : out.peerCommands()) {
@@ -344,7 +366,7 @@ public final class ServerDriver {
         }
     }
 
-    /** Reports that the storage has checked a snapshot of another member. */
+    /** Reports that the storage has verified a snapshot from another member. */
     void snapshotReceived(SnapshotReceiver receiver, boolean ok) {
         if (peers != null && !stopped) {
             peers.snapshotReceived(receiver, ok);

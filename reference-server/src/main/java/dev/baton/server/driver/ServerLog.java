@@ -14,13 +14,13 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Writes the events of a server to its log, one line each. It limits the number of lines about clients, so that an
- * operator can read the log. No limit applies to lines about the ensemble, which are rare and important.
+ * Logs server events, one line each. Lines about clients are rate-limited to keep the log readable. Lines about the
+ * ensemble are rare and important, and are never limited.
  */
 final class ServerLog implements ServerEvents {
     private static final Logger LOG = LoggerFactory.getLogger(ServerLog.class);
     private static final int LINES_PER_SECOND = 20;
-    private static final long START_MILLIS_MAX = 30_000;
+    private static final int TEXT_CHARS_MAX = 2_048;
     private static final long SECONDS_PER_MINUTE = 60;
     private static final long SECONDS_PER_HOUR = 3_600;
     private static final long SECONDS_PER_DAY = 86_400;
@@ -36,7 +36,7 @@ final class ServerLog implements ServerEvents {
         }
         long suppressed = limit.takeSuppressed();
         if (suppressed > 0) {
-            LOG.info("log lines left out count={}", suppressed);
+            LOG.info("log lines suppressed count={}", suppressed);
         }
         return true;
     }
@@ -64,9 +64,8 @@ final class ServerLog implements ServerEvents {
     }
 
     @Override
-    public void sessionEnded(
-            long sessionId, boolean expired, int ephemeralCount, long zxid, @Nullable ClientChannel channel) {
-        // An expiry is a fault. The runbook finds its cause in these lines.
+    public void sessionEnded(long sessionId, boolean expired, int ephemeralCount, long zxid, String client) {
+        // An expiry indicates a problem, and the runbook relies on these lines to find its cause.
         Level level = expired ? Level.INFO : Level.DEBUG;
         if (LOG.isEnabledForLevel(level) && mayWrite()) {
             LOG.atLevel(level)
@@ -76,7 +75,7 @@ final class ServerLog implements ServerEvents {
                             expired ? "expired" : "closed",
                             ephemeralCount,
                             hex(zxid),
-                            channel == null ? "-" : channel.peer());
+                            client);
         }
     }
 
@@ -97,8 +96,8 @@ final class ServerLog implements ServerEvents {
             LOG.info(
                     "authentication failed client={} scheme={} user={} session={}",
                     channel.peer(),
-                    printable(scheme),
-                    printable(user),
+                    excerpt(scheme),
+                    excerpt(user),
                     hex(sessionId));
         }
     }
@@ -120,8 +119,8 @@ final class ServerLog implements ServerEvents {
     @Override
     public void snapshotOvertaken(long zxid, String receiver) {
         LOG.warn(
-                "snapshot cancelled zxid={} receiver={} cause=clients changed too much data meanwhile; the server tries"
-                        + " again, and a larger heap (-Xmx) allows more changes",
+                "snapshot cancelled zxid={} receiver={} cause=clients changed too much data during the"
+                        + " snapshot; the server will retry, and a larger heap (-Xmx) allows more changes",
                 hex(zxid),
                 receiver);
     }
@@ -136,7 +135,7 @@ final class ServerLog implements ServerEvents {
     @Override
     public void quotaExceeded(String quotaPath, boolean refused) {
         if (mayWrite()) {
-            LOG.warn("quota exceeded path={} refused={}", quotaPath, refused);
+            LOG.warn("quota exceeded path={} refused={}", excerpt(quotaPath), refused);
         }
     }
 
@@ -201,11 +200,21 @@ final class ServerLog implements ServerEvents {
                 text(quorum));
     }
 
+    @Override
+    public void memberJoining(long member, String address) {
+        LOG.info("member joining member={} address={}", member, address);
+    }
+
+    @Override
+    public void memberJoined(long member, String address) {
+        LOG.info("member joined member={} address={}", member, address);
+    }
+
     private static String text(@Nullable Quorum quorum) {
         return quorum == null ? "" : " quorum=" + quorum.present() + "/" + quorum.voters() + " spare=" + quorum.spare();
     }
 
-    /** Returns a text without spaces, so that programs can split the line at them. */
+    /** Replaces spaces with hyphens, so that log parsers can split the line on spaces. */
     private static String word(String text) {
         return text.replace(' ', '-');
     }
@@ -217,8 +226,7 @@ final class ServerLog implements ServerEvents {
     /** Writes a warning while the other members may still be starting, and an error later. */
     @Override
     public void noLeader(NoLeader state) {
-        boolean early = state.starting() && state.millis() < START_MILLIS_MAX;
-        LOG.atLevel(early ? Level.WARN : Level.ERROR)
+        LOG.atLevel(state.isStartup() ? Level.WARN : Level.ERROR)
                 .log(
                         "no {} reachable={} unreachable={} clients={} seconds={}",
                         state.quorum() ? "leader" : "quorum",
@@ -230,7 +238,7 @@ final class ServerLog implements ServerEvents {
                         seconds(state.millis()));
     }
 
-    /** Writes at most one line a second, since one stall of a disk delays many writes. */
+    /** Writes at most one line per second, since a single disk stall delays many writes. */
     @Override
     public void slowWrite(SlowWrite write) {
         if (!slowWrites.tryPass()) {
@@ -252,7 +260,7 @@ final class ServerLog implements ServerEvents {
 
     @Override
     public void storageStalled(long millis) {
-        LOG.warn("the disk of the transaction log does not answer millis={}", millis);
+        LOG.warn("the transaction log disk is not responding millis={}", millis);
     }
 
     @Override
@@ -292,15 +300,30 @@ final class ServerLog implements ServerEvents {
 
     @Override
     public void duplicateMember(long member, String address) {
-        LOG.error("two servers have the same number, check the file myid member={} address={}", member, address);
+        LOG.error("two servers have the same ID, check their myid files member={} address={}", member, address);
     }
 
-    /** Returns a text from a client without characters that could begin another line. */
+    /** Sanitizes client-supplied text, so that it cannot forge a log line. */
     static String printable(String text) {
         return text.replaceAll("[\\p{Cntrl}\\p{Cf}\\x{80}-\\x{9f}\\x{2028}\\x{2029}]", "?");
     }
 
-    /** Writes a problem. The state machine repeats a warning or an error at most once a minute. */
+    /** Sanitizes and truncates client-supplied text, which can be as long as a request. */
+    private static String excerpt(String text) {
+        return printable(text.length() <= TEXT_CHARS_MAX ? text : text.substring(0, TEXT_CHARS_MAX) + "...");
+    }
+
+    @Override
+    public void limitReached(long sessionId, @Nullable ClientChannel channel, String problem) {
+        if (mayWrite()) {
+            LOG.warn(
+                    "client limit reached session={} client={} problem={}",
+                    hex(sessionId),
+                    channel == null ? "-" : channel.peer(),
+                    excerpt(problem));
+        }
+    }
+
     @Override
     public void requestFailed(long sessionId, RuntimeException cause) {
         if (mayWrite()) {
@@ -308,6 +331,7 @@ final class ServerLog implements ServerEvents {
         }
     }
 
+    /** Writes a problem. The state machine repeats a warning or an error at most once a minute. */
     @Override
     public void ensembleProblem(Severity severity, String text) {
         switch (severity) {

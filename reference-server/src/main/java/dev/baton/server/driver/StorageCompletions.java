@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes completions from the threads of the storage to the event loop. Only the newest durable token matters. So
- * several completions share one task of a busy event loop, and an open turn takes them without any task.
+ * Passes completions from the storage threads to the event loop. Only the newest durable token matters, so a busy event
+ * loop handles several completions in one task, and an open turn picks them up without any task.
  */
 public final class StorageCompletions implements StorageListener {
     private static final Logger LOG = LoggerFactory.getLogger(StorageCompletions.class);
@@ -37,17 +37,14 @@ public final class StorageCompletions implements StorageListener {
 
     /**
      * @param executor event loop
-     * @param onError receives errors that end a thread of the storage, on that thread
+     * @param onError receives errors that terminate a storage thread, on that thread
      */
     public StorageCompletions(Executor executor, Consumer<Throwable> onError) {
         this.executor = executor;
         this.onError = onError;
     }
 
-    /**
-     * Sets the driver that this object wakes. The event loop calls this method before the storage receives any
-     * operation.
-     */
+    /** Sets the driver to wake. Must be called on the event loop before the storage receives any operation. */
     void attach(ServerDriver owner) {
         driver = owner;
     }
@@ -59,7 +56,7 @@ public final class StorageCompletions implements StorageListener {
             return token;
         }
         passedToken = token;
-        // The server needs a new tree before its token.
+        // Deliver each rebuilt tree before the token of the operation that built it.
         for (RebuiltTree next = rebuilt.peek(); next != null && next.token() <= token; next = rebuilt.peek()) {
             rebuilt.remove();
             server.treeRebuilt(next.token(), next.tree());
@@ -79,7 +76,7 @@ public final class StorageCompletions implements StorageListener {
     private void take() {
         queued.set(false);
         if (driver != null && persistedToken != passedToken) {
-            // Each turn begins with passTo.
+            // Waking the driver is enough, since every turn begins with passTo.
             driver.wake();
         }
     }
@@ -110,11 +107,13 @@ public final class StorageCompletions implements StorageListener {
 
     @Override
     public void slowSync(String directory, long millis, long count) {
+        input(Server::diskSlow);
         report(events -> events.slowSync(directory, millis, count));
     }
 
     @Override
     public void diskSpace(String directory, int freePercent, boolean low, long fullInSeconds) {
+        input(server -> server.diskSpace(directory, low));
         report(events -> events.diskSpace(directory, freePercent, low, fullInSeconds));
     }
 
@@ -131,10 +130,7 @@ public final class StorageCompletions implements StorageListener {
         return persistedToken;
     }
 
-    /**
-     * Reports a failure. If the failure is an {@link Error}, it may come from a lack of memory, so this method does not
-     * use the event loop.
-     */
+    /** Reports a failure. An {@link Error} may mean that the JVM is out of memory, so it bypasses the event loop. */
     @Override
     public void failed(Throwable cause) {
         if (cause instanceof Error) {
@@ -142,7 +138,7 @@ public final class StorageCompletions implements StorageListener {
             return;
         }
         if (cause instanceof StorageException) {
-            // The message explains the fault of the disk, and the server logs it as the reason of its end.
+            // The message explains the disk fault, and the server logs it as the reason for stopping.
             input(server -> server.storageFailed(String.valueOf(cause.getMessage())));
             return;
         }
@@ -162,7 +158,7 @@ public final class StorageCompletions implements StorageListener {
         try {
             executor.execute(work);
         } catch (RejectedExecutionException e) {
-            // The event loop has ended, so no receiver is left.
+            // The event loop has shut down, so there is no one left to notify.
             return;
         }
     }

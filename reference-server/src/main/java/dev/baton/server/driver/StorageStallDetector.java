@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Reports a disk that does not complete an operation for a second. The log thread cannot report that itself, because it
- * waits for the disk. There is a timer only while the disk has work. Only the event loop uses this class.
+ * is blocked on the disk. The timer runs only while operations are outstanding. Confined to the event loop.
  */
 final class StorageStallDetector {
     static final long PATIENCE_MILLIS = 1_000;
@@ -24,7 +24,7 @@ final class StorageStallDetector {
     /**
      * @param timer runs a task on the event loop after {@link #PATIENCE_MILLIS}
      * @param persistedToken returns the last token that the storage has completed
-     * @param onStall receives the milliseconds without an answer, once for each stall
+     * @param onStall receives the duration of the stall so far in milliseconds, once per stall
      */
     StorageStallDetector(Consumer<Runnable> timer, LongSupplier persistedToken, LongConsumer onStall) {
         this.timer = timer;
@@ -35,7 +35,7 @@ final class StorageStallDetector {
     /** Records operations that the storage has received. */
     void submitted(List<StorageOp> ops) {
         for (StorageOp op : ops) {
-            // Other operations may take long, for example when they build a tree.
+            // Watch only appends. Other operations can legitimately take long, for example to rebuild a tree.
             if (op.kind() == StorageOp.Kind.APPEND) {
                 submittedToken = op.token();
             }
@@ -43,6 +43,11 @@ final class StorageStallDetector {
         if (!armed && submittedToken > persistedToken.getAsLong()) {
             arm();
         }
+    }
+
+    /** Returns whether the last check found the disk stalled. */
+    boolean isStalled() {
+        return stalled;
     }
 
     private void arm() {

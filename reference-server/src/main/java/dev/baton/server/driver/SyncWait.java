@@ -4,28 +4,33 @@ import dev.baton.server.zab.StorageOp;
 import java.util.List;
 
 /**
- * Decides whether the event loop stays awake while a single write waits for the disk. Then the log thread need not wake
- * it. The loop serves its sockets and timers meanwhile, so a stalled disk delays nothing else.
+ * Decides whether the event loop keeps polling while a single write waits for the disk, which saves the log thread from
+ * waking it. The loop still serves its sockets and timers, so a stalled disk delays nothing else.
  *
- * <p>The loop sleeps as usual if several writes wait, or if recent writes were slow. A slow disk causes that, and so
- * do other processes that need the core. Only the event loop uses this class.
+ * <p>The loop sleeps as usual if several writes are waiting or if recent writes were slow, whether because of a slow
+ * disk or because other processes need the core. Confined to the event loop.
  */
 final class SyncWait {
-    /** After a longer wait, the wake-up is too small a part to be worth a busy core. */
+    /**
+     * The maximum time to poll. Beyond it, the saved wake-up is too small a part of the wait to justify a busy core.
+     */
     static final long NANOS_MAX = 500_000;
 
-    /** Limits how long one stall of the disk keeps the loop from staying awake. */
+    /** Caps the penalty, so that a single disk stall does not disable polling for long. */
     private static final long DELAY_NANOS_MAX = 20_000_000;
 
     private long submittedToken;
     private long persistedToken;
 
-    /** Whether exactly one entry waits for the disk, and since when. */
+    /** Whether exactly one log entry is waiting for the disk. */
     private boolean single;
 
     private long sinceNanos;
 
-    /** Grows by twice the time that a write takes beyond the limit, and falls by the time of each fast write. */
+    /**
+     * A penalty for slow writes, which disables polling until it is back at 0. A slow write adds twice the time by
+     * which it exceeded the polling limit, and a fast write subtracts its duration.
+     */
     private long delayNanos;
 
     /** Records the operations of a turn. */
@@ -50,7 +55,7 @@ final class SyncWait {
         }
     }
 
-    /** Returns whether the report of the disk will probably come in a moment. */
+    /** Returns whether the sync is likely to complete very soon. */
     boolean endsSoon(long nowNanos) {
         return single && delayNanos == 0 && nowNanos - sinceNanos < NANOS_MAX;
     }

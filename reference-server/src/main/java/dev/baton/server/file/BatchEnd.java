@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  * <p>The mark begins with zeros, which every server reads as the end of the log. It is shorter than a record, so no
  * part of it remains after the next write.
  *
- * @param unsyncedBytes number of bytes before the mark that no sync had covered when the mark was written
+ * @param unsyncedBytes number of bytes before the mark that were not yet synced when the mark was written
  * @param blankSectors number of sectors in these bytes that contain only zeros, see {@link BlankSectors}
  */
 record BatchEnd(long unsyncedBytes, int blankSectors) {
     private static final int ZERO_BYTES = LogFormat.RECORD_HEADER_BYTES;
 
-    /** The last byte is not zero, so that the end of the mark can be found in a file with zeros after it. */
+    /** The last byte of the mark. It is non-zero, so that the end of the mark can be found in a zero-padded file. */
     private static final byte LAST_BYTE = 'E';
 
     /** Length of the mark. */
@@ -46,7 +46,7 @@ record BatchEnd(long unsyncedBytes, int blankSectors) {
     static @Nullable BatchEnd read(FileChannel channel, long position) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES);
         while (position >= 0 && bytes.hasRemaining() && channel.read(bytes, position + bytes.position()) > 0) {
-            // until it is full
+            // read until the buffer is full
         }
         if (bytes.flip().limit() < BYTES || bytes.getLong() != 0 || bytes.getInt() != 0) {
             return null;
@@ -56,8 +56,8 @@ record BatchEnd(long unsyncedBytes, int blankSectors) {
     }
 
     /**
-     * Removes all bytes after a position durably, and marks the remaining ones as durable. The mark comes last: after a
-     * crash, a mark in front of the old records would look like damage.
+     * Durably truncates the file at a position, then marks the remaining bytes as durable. The mark is written last,
+     * because after a crash a mark in front of the old records would look like damage.
      */
     static void seal(FileChannel channel, long position) throws IOException {
         channel.truncate(position);

@@ -6,13 +6,13 @@ import java.nio.channels.FileChannel;
 
 /**
  * Counts the disk sectors of a batch that contain only zeros. After a power cut, a sector that the disk did not write
- * contains zeros too. So a batch with more of these sectors than its writer counted is incomplete.
+ * contains zeros too, so a batch with more of these sectors than its writer counted is incomplete.
  *
  * <p>The counter ignores the bytes of the {@link BatchEnd} that the batch overwrites, because a lost sector can still
  * contain them.
  */
 final class BlankSectors {
-    /** Disks write at least this number of bytes as a unit. */
+    /** The smallest unit that disks write atomically. */
     static final int SECTOR_BYTES = 512;
 
     private static final int CHUNK_BYTES = 1 << 18;
@@ -30,7 +30,7 @@ final class BlankSectors {
         this.count = 0;
     }
 
-    /** Counts in the next bytes of the batch, which are the remaining bytes of the buffer. */
+    /** Counts the blank sectors in the buffer's remaining bytes, which continue the batch. */
     void add(ByteBuffer bytes) {
         int at = bytes.position();
         while (at < bytes.limit()) {
@@ -61,7 +61,7 @@ final class BlankSectors {
         return count;
     }
 
-    /** Counts in a batch that a file contains. */
+    /** Counts the blank sectors of a batch in a file. */
     static int count(FileChannel channel, long from, long to) throws IOException {
         BlankSectors sectors = new BlankSectors();
         sectors.begin(from);

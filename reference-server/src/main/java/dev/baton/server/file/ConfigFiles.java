@@ -105,7 +105,7 @@ public final class ConfigFiles {
         replace(path(NEXT), sorted(next, true));
     }
 
-    /** Deletes the proposed configuration after the history has lost its proposal. */
+    /** Deletes the proposed configuration after its proposal has been dropped from the history. */
     public void withdraw() throws IOException {
         if (Files.deleteIfExists(path(NEXT))) {
             FileOpener.REAL.sync(directory());
@@ -145,7 +145,7 @@ public final class ConfigFiles {
         return String.join("\n", lines) + "\n";
     }
 
-    /** Replaces the members in the main file by the name of the dynamic file. Other settings and the comments stay. */
+    /** Replaces the member entries in the main file with a reference to the dynamic file, keeping everything else. */
     private void pointTo(Path dynamic, boolean ownClientPort) throws IOException {
         Path main = mainFile;
         if (main == null || !Files.isRegularFile(main)) {

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Reads configuration files in any encoding. Lines in UTF-8 keep their characters. Other lines count as ISO 8859-1, in
- * which Apache ZooKeeper reads the whole file. So no comment makes a file unreadable.
+ * Reads configuration files in any encoding. Lines that are valid UTF-8 are decoded as such. Others are decoded as ISO
+ * 8859-1, which Apache ZooKeeper uses for the whole file, so a comment can never make a file unreadable.
  */
 public final class ConfigText {
     private static final char UNREADABLE = '\uFFFD';
@@ -21,22 +21,22 @@ public final class ConfigText {
     private static final Pattern COMMENT = Pattern.compile("^\\s*[#!]");
     private static final Pattern CONTINUED = Pattern.compile("(?<!\\\\)(\\\\\\\\)*\\\\\n$");
 
-    /** The bytes with which some editors begin a file in UTF-8. They would become a part of the first key. */
+    /** Some editors start a UTF-8 file with these bytes, which would otherwise become part of the first key. */
     private static final String BYTE_ORDER_MARK = "\u00EF\u00BB\u00BF";
 
     /**
      * An option in a file.
      *
-     * @param line number of its first line; the first line of the file has the number 1
+     * @param line the one-based number of its first line
      */
     public record Entry(int line, String key, String value) {}
 
     private ConfigText() {}
 
     /**
-     * Returns the options of a file in the order of their lines. A file can have an option on several lines.
+     * Returns the options of a file in line order. An option can span several lines.
      *
-     * @throws IllegalArgumentException if a line has a wrong escape sequence
+     * @throws IllegalArgumentException if a line has an invalid escape sequence
      */
     public static List<Entry> entries(Path file) throws IOException {
         List<Entry> entries = new ArrayList<>();
@@ -60,7 +60,7 @@ public final class ConfigText {
         return entries;
     }
 
-    /** Returns whether an option continues on the next line. It then ends with an odd number of backslashes. */
+    /** Returns whether an option continues on the next line, that is, ends with an odd number of backslashes. */
     private static boolean isContinued(String option) {
         return CONTINUED.matcher(option).find() && !COMMENT.matcher(option).find();
     }

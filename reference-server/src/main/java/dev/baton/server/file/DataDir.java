@@ -39,7 +39,7 @@ final class DataDir {
         this.logRoot = logRoot;
     }
 
-    /** Returns the file system that has the directories. */
+    /** Returns the file system that contains the directories. */
     FileOpener files() {
         return files;
     }
@@ -146,17 +146,22 @@ final class DataDir {
         return snapshots().resolve(INSTALL_PREFIX + Long.toHexString(zxid));
     }
 
-    /** Returns the snapshots that wait for their installation. More than one is an error. */
+    /** Returns the snapshots that are waiting to be installed. More than one is an error. */
     List<Numbered> installFiles() throws IOException {
         return numbered(snapshots(), INSTALL_PREFIX, false);
     }
 
     /**
-     * Returns the path of a file that exists if an empty database was created although {@code db.autocreate} is false. It
-     * means nothing any more once the member has followed a leader.
+     * Returns the path of a file that exists if an empty database was created although {@code db.autocreate} is false.
+     * It is irrelevant once the member has followed a leader.
      */
     Path awaitsDataMarker() {
         return root.resolve("baton-awaits-data");
+    }
+
+    /** Returns the path of a file that exists while a snapshot replaces data that differs from that of a quorum. */
+    Path divergedMarker() {
+        return snapshots().resolve("baton-replacing-diverged");
     }
 
     /** Returns the marker file with which an operator declares an empty directory to be an empty database. */
@@ -198,8 +203,8 @@ final class DataDir {
     }
 
     /**
-     * Fails if the two directories are exchanged or had another setting before. Otherwise the server would miss half of
-     * the data.
+     * Fails if the two directories have been swapped or were configured differently before, in which case the server
+     * would miss half of its data.
      */
     void refuseMixedUp() throws IOException {
         if (!isSplit()) {

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Locks a directory against a second server, in this process or another one. The lock ends with the process at the
- * latest.
+ * Locks a directory against a second server, in this process or another one. The operating system releases the lock if
+ * the process exits.
  */
 final class DirLock implements Closeable {
     private static final String NAME = "baton.lock";
@@ -48,7 +48,7 @@ final class DirLock implements Closeable {
         }
     }
 
-    /** Releases the lock. The file stays, because its removal would race with the next server that takes the lock. */
+    /** Releases the lock. The file is kept, because deleting it would race with the next server that takes the lock. */
     @Override
     public void close() throws IOException {
         channel.close();

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class DiskFault {
     private DiskFault() {}
 
-    /** @param directories one directory, or several that can have the fault */
+    /** @param directories the affected directory, or several if it is not known which one failed */
     static StorageException in(String directories, IOException cause) {
         return new StorageException("The server cannot use " + directories + ": " + cause + remedy(cause), cause);
     }
@@ -22,11 +22,11 @@ public final class DiskFault {
     private static String remedy(IOException cause) {
         String text = cause.toString();
         if (isFull(cause)) {
-            return ". Free space on its disk, or inodes (df -i), and start the server again.";
+            return ". Free space on its disk, or inodes (df -i), and restart the server.";
         }
         if (text.contains("Read-only file system")) {
-            return ". Look for errors of the disk in the log of the kernel, and mount it for writing.";
+            return ". Check the kernel log for disk errors, and remount the file system read-write.";
         }
-        return cause instanceof AccessDeniedException ? ". Give it to the user that runs the server." : "";
+        return cause instanceof AccessDeniedException ? ". Make the user that runs the server its owner." : "";
     }
 }

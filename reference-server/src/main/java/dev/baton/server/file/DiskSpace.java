@@ -6,11 +6,11 @@ import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
 
 /**
- * Observes the free space of the disk with one directory. It reports when little is left, and forecasts from the last
- * hour when nothing will be left. Only the log thread uses this class.
+ * Monitors the free space on a directory's disk. It reports when space is low, and extrapolates from the last hour when
+ * the disk will be full. Confined to the log thread.
  */
 final class DiskSpace {
-    /** The log thread calls {@link #check} at least once in this time, and after each sync. */
+    /** The log thread calls {@link #check} at least this often, and after each sync. */
     static final long INTERVAL_NANOS = 10_000_000_000L;
 
     private static final long SECOND_NANOS = 1_000_000_000L;
@@ -58,7 +58,7 @@ final class DiskSpace {
         }
         sample(now, free);
         int percent = (int) (free * (double) PERCENT / total);
-        // An empty disk has no half.
+        // Report again each time the free percentage halves. The first condition keeps 0% from being repeated.
         boolean low = percent < Math.min(LOW_PERCENT, reportedPercent) && percent <= reportedPercent / 2;
         boolean sufficient = percent >= SUFFICIENT_PERCENT && reportedPercent < LOW_PERCENT;
         if (low || sufficient) {
@@ -77,7 +77,7 @@ final class DiskSpace {
         }
     }
 
-    /** Returns when the disk will be full if its free space shrinks as before, or -1 if it does not shrink. */
+    /** Returns the seconds until the disk is full at the current rate, or -1 if its free space is not shrinking. */
     private long secondsLeft(long now, long free) {
         Sample first = samples.element();
         long used = first.freeBytes() - free;

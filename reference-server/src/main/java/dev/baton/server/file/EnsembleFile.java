@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * id=5f1c9a3377d0e2b4
  * epoch=confirmed      or the epoch of the leader that chose the identity
- * aloneSince=2a        only if a standalone server has used this directory
+ * standaloneSince=2a        only if a standalone server has used this directory
  * name=restore-test    only if an operator has named the ensemble
  * copiedUpTo=2a        only if the data came from another ensemble
  * #reported.1=2:2a     the latest epoch and zxid that voter 1 has had. Earlier versions ignore lines with #
@@ -37,7 +37,7 @@ final class EnsembleFile {
     private static final String ID = "id=";
     private static final String EPOCH = "epoch=";
     private static final String CONFIRMED = "confirmed";
-    private static final String ALONE_SINCE = "aloneSince=";
+    private static final String ALONE_SINCE = "standaloneSince=";
     private static final String NAMED = "name=";
     private static final String COPIED_UP_TO = "copiedUpTo=";
     private static final String REPORTED = "#reported.";
@@ -61,9 +61,9 @@ final class EnsembleFile {
             return parse(dir.readText(file).lines().toList());
         } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
             throw new StorageException(
-                    "File " + file + " cannot be understood (" + e.getMessage()
-                            + "). Restore it from a backup, or remove"
-                            + " the whole data directory of this member so that it gets its data from the others.",
+                    "File " + file + " cannot be parsed (" + e.getMessage()
+                            + "). Restore it from a backup, or remove the whole data directory of this member so that"
+                            + " it resynchronizes from the others.",
                     e);
         }
     }
@@ -71,7 +71,7 @@ final class EnsembleFile {
     private static EnsembleRecord parse(List<String> lines) {
         long id = 0;
         long epoch = 0;
-        long aloneSince = EnsembleRecord.NOT_ALONE;
+        long standaloneSince = EnsembleRecord.NOT_ALONE;
         String name = "";
         long copiedUpTo = 0;
         SortedMap<Long, HistoryEnd> reported = new TreeMap<>();
@@ -85,7 +85,7 @@ final class EnsembleFile {
                 String value = line.substring(EPOCH.length());
                 epoch = value.equals(CONFIRMED) ? EnsembleId.CONFIRMED : Long.parseLong(value);
             } else if (line.startsWith(ALONE_SINCE)) {
-                aloneSince = Long.parseUnsignedLong(line.substring(ALONE_SINCE.length()), HEX);
+                standaloneSince = Long.parseUnsignedLong(line.substring(ALONE_SINCE.length()), HEX);
             } else if (line.startsWith(NAMED)) {
                 name = line.substring(NAMED.length());
             } else if (line.startsWith(COPIED_UP_TO)) {
@@ -103,7 +103,7 @@ final class EnsembleFile {
         }
         return new EnsembleRecord(
                 new EnsembleId(id, epoch),
-                aloneSince,
+                standaloneSince,
                 parseConfig(members),
                 parseConfig(proposed),
                 name,
@@ -122,7 +122,9 @@ final class EnsembleFile {
         EnsembleConfig pending = ensemble.pending();
         String text = ID + Long.toHexString(id.value()) + "\n" + EPOCH
                 + (id.isConfirmed() ? CONFIRMED : Long.toString(id.epoch())) + "\n"
-                + (ensemble.isAlone() ? ALONE_SINCE + Long.toHexString(ensemble.aloneSince()) + "\n" : "")
+                + (ensemble.hasStandaloneData()
+                        ? ALONE_SINCE + Long.toHexString(ensemble.standaloneSince()) + "\n"
+                        : "")
                 + (ensemble.name().isEmpty() ? "" : NAMED + ensemble.name() + "\n")
                 + (ensemble.copiedUpTo() == 0 ? "" : COPIED_UP_TO + Long.toHexString(ensemble.copiedUpTo()) + "\n")
                 + ensemble.reported().entrySet().stream()

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the two epochs that a member of an ensemble must never lose. Each file contains a decimal number. A file is
- * replaced as a whole, and the new one is durable before the method returns. Recovery uses this class first, and then
+ * replaced as a whole, and the new one is durable before the method returns. Used first by recovery, and afterwards by
  * the log thread.
  *
  * @protocol quorum-wire.md#1-persistent-epoch-state
@@ -49,10 +49,10 @@ final class EpochFiles {
         }
         String text = dir.readText(file).trim();
         if (!text.matches("\\d{1,10}")) {
-            throw new StorageException("File " + file + " should hold a number and holds '"
+            throw new StorageException("File " + file + " should contain a number but contains '"
                     + text.substring(0, Math.min(text.length(), 20))
-                    + "'. Restore it from a backup, or remove the whole"
-                    + " data directory of this member so that it gets its data from the others.");
+                    + "'. Restore it from a backup, or remove the whole data directory of this member so that"
+                    + " it resynchronizes from the others.");
         }
         return Long.valueOf(text);
     }

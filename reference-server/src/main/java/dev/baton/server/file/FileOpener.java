@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -13,10 +14,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.slf4j.LoggerFactory;
 
 /**
- * The only way of the storage to the file system. The default methods use real files. Tests replace some methods to
- * cause faults, and the simulator replaces all of them.
+ * The storage's only access to the file system. The default methods use real files. Tests override some of them to
+ * inject faults, and the simulator overrides all of them.
  */
 @FunctionalInterface
 public interface FileOpener {
@@ -70,7 +72,8 @@ public interface FileOpener {
         if (Files.isDirectory(dir)) {
             return;
         }
-        Path parent = Objects.requireNonNull(dir.toAbsolutePath().getParent(), "only a root has no parent");
+        Path parent = Objects.requireNonNull(
+                dir.toAbsolutePath().getParent(), "a directory that does not exist must have a parent");
         createDirectories(parent);
         if (isPosix(dir)) {
             Files.createDirectories(
@@ -78,16 +81,25 @@ public interface FileOpener {
         } else {
             Files.createDirectories(dir);
         }
-        // Without this sync, a power cut could take the directory with all its durable files.
+        // Without this sync, a power failure could lose the directory, along with all the synced files in it.
         if (Files.isReadable(parent)) {
             sync(parent);
         }
     }
 
-    /** Removes all rights to a new file except those of its owner. */
+    /**
+     * Restricts the permissions of an open file to its owner, or logs a warning if that is not permitted. The file may
+     * belong to a previous user of the volume, and some network file systems have fixed permissions.
+     */
     default void restrict(Path file) throws IOException {
-        if (isPosix(file)) {
+        if (!isPosix(file)) {
+            return;
+        }
+        try {
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        } catch (FileSystemException e) {
+            LoggerFactory.getLogger(FileOpener.class)
+                    .warn("cannot restrict a file to its owner, so it keeps its permissions cause={}", e.getMessage());
         }
     }
 

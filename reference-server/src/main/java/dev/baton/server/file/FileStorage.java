@@ -11,6 +11,7 @@ import dev.baton.server.storage.StorageListener;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.zab.StorageOp;
 import dev.baton.server.zab.identity.EnsembleRecord;
+import dev.baton.server.zab.log.Zxid;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -18,18 +19,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores the data of a server in files, with locks on the directories and three threads. The package description says
  * which thread writes which files.
  *
- * <p>One thread calls {@link #submit}.
+ * <p>Only one thread may call {@link #submit}.
  */
 public final class FileStorage implements Storage {
+    private static final Logger LOG = LoggerFactory.getLogger(FileStorage.class);
+
     private final DataDir dir;
     private final FileStorageOptions options;
     private final List<Closeable> locks = new ArrayList<>();
@@ -44,7 +50,7 @@ public final class FileStorage implements Storage {
     private StartTimes startTimes = StartTimes.NONE;
     private boolean closed;
 
-    /** Creates the storage. It does not use any file before {@link #recover()}. */
+    /** Creates the storage. No file is accessed before {@link #recover()}. */
     public FileStorage(FileStorageOptions options, StorageListener listener) {
         this(options, listener, FileOpener.REAL);
     }
@@ -54,7 +60,7 @@ public final class FileStorage implements Storage {
         this(options, listener, files, WorkerThread::new, System::nanoTime);
     }
 
-    /** Creates a storage with other threads and another monotonic clock, for the simulator. */
+    /** Creates a storage with custom workers and a custom monotonic clock, for the simulator. */
     public FileStorage(
             FileStorageOptions options,
             StorageListener listener,
@@ -83,8 +89,8 @@ public final class FileStorage implements Storage {
     }
 
     /**
-     * Runs tasks on the log thread, in the order of the log. Before a task changes the history, it waits for snapshots
-     * that are about to be published. So no snapshot of the old history appears afterwards.
+     * Runs tasks on the log thread, in log order. Before a task changes the history, it waits for snapshots that are
+     * about to be published, so that no snapshot of the old history can appear afterwards.
      */
     private final class LogThreadTasks implements LogThread.Tasks {
         private final HistoryRewriter change = new HistoryRewriter(dir, options);
@@ -106,8 +112,18 @@ public final class FileStorage implements Storage {
         }
 
         @Override
-        public DataTree installSnapshot(long zxid) throws IOException {
+        public DataTree installSnapshot(long zxid, boolean diverged) throws IOException {
             SnapshotThread.Received received = snapshots.takeReceived(zxid);
+            if (diverged) {
+                change.markDiverged();
+            }
+            NewHistory restored = received.restored();
+            if (restored != null) {
+                // Store the epochs first: after a crash, old data with a higher epoch is safe, but new data with a
+                // lower one is not.
+                epochs.set(Math.max(restored.epoch(), epochs.accepted(0)), restored.epoch());
+                ensemble.save(restored.ensemble().asStandalone(zxid));
+            }
             change.install(received.file(), zxid);
             return received.tree();
         }
@@ -141,7 +157,7 @@ public final class FileStorage implements Storage {
             RecoveredState recovered = recovery.run();
             startTimes = recovery.times();
             snapshots.refuse(recovery.refusedSnapshots());
-            log.start();
+            log.start(recovered.lastZxid());
             started = true;
             return recovered;
         } catch (IOException e) {
@@ -164,8 +180,8 @@ public final class FileStorage implements Storage {
     }
 
     /**
-     * Stores the identity of the ensemble to which the directory belongs. The caller calls this method after
-     * {@link #recover()} and before the first {@link #submit}. It blocks.
+     * Stores the identity of the ensemble to which the directory belongs. Call this blocking method after
+     * {@link #recover()} and before the first {@link #submit}.
      *
      * @throws IOException if the file cannot be written
      */
@@ -174,14 +190,21 @@ public final class FileStorage implements Storage {
     }
 
     /**
-     * Stores that a standalone server uses this directory from now on. No ensemble has its transactions, so an ensemble
-     * must not replace them later. The caller calls this method after {@link #recover()} and before the first
-     * {@link #submit}. It blocks.
+     * Records that a standalone server uses this directory from now on. No ensemble has its transactions, so an
+     * ensemble must not replace them later. Call this blocking method after {@link #recover()} and before the first
+     * {@link #submit}.
      *
      * @throws IOException if the file cannot be written
      */
     public void serveAlone(RecoveredState recovered) throws IOException {
-        EnsembleRecord alone = recovered.ensemble().servingAlone(recovered.lastZxid());
+        if (!Zxid.isStart(recovered.lastZxid()) && dir.logFiles().isEmpty()) {
+            LOG.warn(
+                    "there is no transaction log in {}: starting from the snapshot at {}. Any later changes are lost,"
+                            + " unless the server was shut down gracefully. Check dataLogDir",
+                    dir.logs(),
+                    Zxid.format(recovered.lastZxid()));
+        }
+        EnsembleRecord alone = recovered.ensemble().asStandalone(recovered.lastZxid());
         boolean wasMember =
                 recovered.currentEpoch() > 0 || recovered.ensemble().id().isKnown();
         if (wasMember && !alone.equals(recovered.ensemble())) {
@@ -210,10 +233,12 @@ public final class FileStorage implements Storage {
      * Begins to receive a complete, uncompressed snapshot file from an operator. The rules of {@link #receiveSnapshot}
      * apply.
      *
-     * @param zxid the zxid that the state will have
-     * @param checked receives on another thread whether the file is ready for its installation
+     * <p>The snapshot begins a {@link NewHistory}, and none of its sessions survives.
+     *
+     * @param zxid the last transaction of this server
+     * @param checked receives on another thread the zxid at which to install the file, or nothing if it is unusable
      */
-    public SnapshotReceiver receiveFile(long zxid, Consumer<Boolean> checked) {
+    public SnapshotReceiver receiveFile(long zxid, Consumer<OptionalLong> checked) {
         return snapshots.receiveFile(zxid, checked);
     }
 
@@ -258,7 +283,7 @@ public final class FileStorage implements Storage {
      * A snapshot on the disk.
      *
      * @param zxid the transaction at which it began
-     * @param wallMillis time at which it was complete
+     * @param wallMillis time at which it was completed
      */
     public record SnapshotFile(long zxid, long wallMillis) {}
 
@@ -281,35 +306,71 @@ public final class FileStorage implements Storage {
         return startTimes;
     }
 
-    /** Returns the times that the disk took to sync the transaction log. Any thread can call this method. */
+    /** Returns the fsync latencies of the transaction log. Thread-safe. */
     public ServerView.Summary logSyncTimes() {
         return log.syncTimes();
     }
 
-    /** Forgets the times that {@link #logSyncTimes()} summarizes. Any thread can call this method. */
+    /** Resets {@link #logSyncTimes()}. Thread-safe. */
     public void resetLogSyncTimes() {
         log.resetSyncTimes();
     }
 
-    /** Returns how many bytes of snapshots wait for the disk. The caller pauses its snapshot when there are many. */
+    /** Returns how many snapshot bytes are waiting to be written, so that the caller can apply backpressure. */
     public long snapshotBytesPending() {
         return snapshots.pendingBytes();
     }
 
     @Override
     public void close() {
-        end(false);
+        end(false, null);
     }
 
     /**
-     * Ends the storage as a crash does: it drops queued operations and leaves the files as they are. For tests of
-     * recovery.
+     * Closes the storage after a graceful shutdown. If the log has a directory of its own, this method first writes a
+     * snapshot, so that {@code dataDir} is complete without it. With one directory, a snapshot would protect nothing, and
+     * would make the next purge shorten the history that operators can go back to.
+     *
+     * @param committed a tree that contains only committed transactions, and that no longer changes
      */
-    public void kill() {
-        end(true);
+    public void close(DataTree committed) {
+        end(false, dir.isSplit() ? committed : null);
     }
 
-    private void end(boolean abandon) {
+    private void writeLastSnapshot(DataTree tree) {
+        long zxid = tree.lastZxid();
+        try {
+            boolean exists =
+                    dir.snapshotFiles().stream().anyMatch(file -> file.zxid() == zxid && snapshots.isUsable(file));
+            // A member applies transactions before its own disk has them, and a snapshot must not be ahead of the log.
+            if (!exists && !hasLogEntryAfter(zxid - 1)) {
+                return;
+            }
+            if (!exists) {
+                SnapshotWriter.write(dir, tree, zxid, options.compress());
+            }
+            // Keep the log marker if the log has entries after the snapshot. They are proposals that this member may
+            // have acknowledged but has not applied.
+            if (!hasLogEntryAfter(zxid)) {
+                new LogMarker(dir).clear();
+            }
+        } catch (IOException | StorageException e) {
+            LOG.warn("cannot write a snapshot at shutdown; the next start needs the log cause={}", e.toString());
+        }
+    }
+
+    private boolean hasLogEntryAfter(long zxid) throws IOException {
+        try (LogFiles entries = LogFiles.after(dir, zxid)) {
+            return entries.next() != null;
+        }
+    }
+
+    /** Simulates a crash, for recovery tests: drops queued operations and leaves the files as they are. */
+    public void kill() {
+        end(true, null);
+    }
+
+    private void end(boolean abandon, @Nullable DataTree lastSnapshot) {
         if (closed) {
             return;
         }
@@ -325,6 +386,9 @@ public final class FileStorage implements Storage {
             snapshots.close();
         }
         ahead.close();
+        if (started && lastSnapshot != null) {
+            writeLastSnapshot(lastSnapshot);
+        }
         try {
             allocator.close();
             for (Closeable lock : locks) {

@@ -8,11 +8,11 @@ import java.nio.file.Path;
  * @param dataDir directory of the snapshots; the files are in its subdirectory {@code version-2}
  * @param logDir directory of the log; it can be the same
  * @param forceSync whether the storage syncs appended entries before it reports them as durable
- * @param preallocBytes largest number of zeros with which the storage fills a log file in advance, 0 for none
+ * @param preallocBytes maximum number of bytes to preallocate for a log file, 0 for none
  * @param compress whether the storage compresses new snapshots with gzip
  * @param trustEmpty whether recovery replays logs without a snapshot onto an empty tree
  * @param autocreate whether empty directories are an empty database even without a file named {@code initialize}
- * @param slowSyncMillis the storage reports syncs of the log that take at least this time
+ * @param slowSyncMillis threshold for reporting a slow log sync
  * @param hashSeed seed for the hash tables of the tree, see {@link dev.baton.server.tree.DataTree#DataTree(long)}
  */
 public record FileStorageOptions(

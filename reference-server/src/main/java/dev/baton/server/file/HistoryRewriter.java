@@ -13,28 +13,29 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the stored history. It cuts off the end of the log, or replaces all files by a snapshot of another member.
- * After each step, recovery finds either the old or the new history. Recovery uses this class, and so does the log thread
- * while it has no file for new records. The {@link LogFileAllocator} can still remove zeros from the end of a file.
+ * Rewrites the stored history, either by truncating the log or by replacing all files with another member's snapshot.
+ * Both are crash-safe: the last column of each table says what recovery finds after a crash at that step. This class is
+ * used by recovery, and by the log thread while it has no log file open. The {@link LogFileAllocator} may still be
+ * trimming zeros from the end of a file.
  *
  * <table>
- * <caption>Cut after zxid Z</caption>
+ * <caption>Truncate after zxid Z</caption>
  * <tr><td>1</td><td>Find Z in the log. Rebuild the tree from the remaining files.</td>
  * <td>If that fails, no file has changed.</td></tr>
- * <tr><td>2</td><td>Move snapshots after Z away, sync the directory.</td>
+ * <tr><td>2</td><td>Move snapshots after Z aside, sync the directory.</td>
  * <td>Old history: an older snapshot and the whole log.</td></tr>
- * <tr><td>3</td><td>Move log files that begin after Z away, the last one first. Sync after each.</td>
+ * <tr><td>3</td><td>Move log files that begin after Z aside, newest first. Sync after each.</td>
  * <td>Old history with an earlier end and without a gap.</td></tr>
- * <tr><td>4</td><td>Copy the records after Z from the file that contains Z. Cut that file and sync it.</td>
+ * <tr><td>4</td><td>Copy the records after Z from the file that contains Z. Truncate that file and sync it.</td>
  * <td>New history.</td></tr>
  * </table>
  *
  * <table>
  * <caption>Install a received snapshot</caption>
- * <tr><td>1</td><td>Rename the complete, synced file to the name for installations. Sync the directory.</td>
+ * <tr><td>1</td><td>Rename the complete, synced file to its installation name. Sync the directory.</td>
  * <td>New history: from now on recovery completes the installation.</td></tr>
- * <tr><td>2</td><td>Move all log files away, sync.</td><td></td></tr>
- * <tr><td>3</td><td>Move all other snapshots away, sync.</td><td></td></tr>
+ * <tr><td>2</td><td>Move all log files aside, sync.</td><td></td></tr>
+ * <tr><td>3</td><td>Move all other snapshots aside, sync.</td><td></td></tr>
  * <tr><td>4</td><td>Rename the file to a snapshot, sync.</td><td></td></tr>
  * </table>
  */
@@ -52,13 +53,16 @@ final class HistoryRewriter {
     /**
      * Removes all transactions after {@code zxid}.
      *
-     * @return the tree at {@code zxid} if the caller wants it
+     * @return the tree at {@code zxid} if {@code rebuildTree} is set, otherwise null
      */
     @Nullable
     DataTree cut(long zxid, boolean rebuildTree) throws IOException {
+        // Do the read-only steps first, so that no file has changed if they fail.
         DataTree tree = rebuildTree ? Recovery.treeAt(dir, options, zxid) : null;
         Cut cut = find(zxid);
         ReplacedFiles replaced = new ReplacedFiles(dir, zxid);
+        // Move the snapshots aside before the logs. A snapshot after the zxid contains the removed transactions, and
+        // recovery would bring them back from it.
         boolean moved = false;
         for (DataDir.Numbered snapshot : dir.snapshotFiles()) {
             if (snapshot.zxid() > zxid) {
@@ -69,8 +73,13 @@ final class HistoryRewriter {
         if (moved) {
             files.sync(dir.snapshots());
         }
+        // The marker must never outlive the last log file, or recovery would report a lost log directory.
+        if (dir.logFiles().stream().allMatch(log -> log.zxid() > zxid)) {
+            new LogMarker(dir).clear();
+        }
         moveLogsAfter(zxid, replaced);
         if (cut != null) {
+            // Keep a copy of the removed records, so that an operator can still recover them.
             replaced.copyTail(cut.file(), cut.position(), cut.next());
             try (FileChannel channel = files.open(cut.file(), StandardOpenOption.WRITE)) {
                 BatchEnd.seal(channel, cut.position());
@@ -80,7 +89,9 @@ final class HistoryRewriter {
         return tree;
     }
 
-    /** Syncs after each file, because a disk may store the renames in another order. That would leave a gap. */
+    /**
+     * Moves the newest file first and syncs after each, because a disk may reorder renames, which would leave a gap.
+     */
     private void moveLogsAfter(long zxid, ReplacedFiles replaced) throws IOException {
         List<DataDir.Numbered> logs = new ArrayList<>(dir.logFiles());
         Collections.reverse(logs);
@@ -93,13 +104,16 @@ final class HistoryRewriter {
     }
 
     /**
-     * The place where a file must end.
+     * The position at which to truncate a file.
      *
      * @param next zxid of the first transaction to remove
      */
     private record Cut(Path file, long position, long next) {}
 
-    /** Returns where the last file that begins at or before the zxid must end, or null if it has no later transaction. */
+    /**
+     * Returns where to truncate the last file that begins at or before the zxid, or null if it has no later
+     * transaction.
+     */
     private @Nullable Cut find(long zxid) throws IOException {
         List<DataDir.Numbered> last = dir.logFilesFrom(zxid).stream()
                 .filter(file -> file.zxid() <= zxid)
@@ -109,23 +123,30 @@ final class HistoryRewriter {
                     ? null
                     : new Cut(log.position().file(), log.position().offset(), log.zxid());
         } catch (StorageException e) {
-            throw new StorageException("The log cannot be cut at " + Zxid.format(zxid) + ". " + e.getMessage(), e);
+            throw new StorageException(
+                    "The log cannot be truncated at " + Zxid.format(zxid) + ". " + e.getMessage(), e);
         }
     }
 
-    /** Replaces the whole history by a snapshot that was received and synced. */
+    /** Replaces the whole history with a snapshot that was received and synced. */
     void install(Path received, long zxid) throws IOException {
+        // This rename is the commit point: once it is durable, recovery completes the installation.
         files.rename(received, dir.installFile(zxid));
         finishInstall(zxid);
+    }
+
+    /** Makes the next installation keep the old files permanently, even if recovery has to complete it. */
+    void markDiverged() throws IOException {
+        dir.replaceText(dir.divergedMarker(), "");
     }
 
     /** Completes an interrupted installation. */
     void resume() throws IOException {
         List<DataDir.Numbered> begun = dir.installFiles();
         if (begun.size() > 1) {
-            throw new StorageException("There are several snapshots to be installed in " + dir.snapshots()
-                    + ", which no run leaves behind. Remove the whole data directory of this member so that it gets its"
-                    + " data from the others.");
+            throw new StorageException("There are several snapshots waiting to be installed in " + dir.snapshots()
+                    + ", which the server never leaves behind, even after a crash. Remove the whole data"
+                    + " directory of this member so that it resynchronizes from the others.");
         }
         if (!begun.isEmpty()) {
             finishInstall(begun.get(0).zxid());
@@ -133,17 +154,21 @@ final class HistoryRewriter {
     }
 
     private void finishInstall(long zxid) throws IOException {
-        // Recovery needs this sync too: the last process may have died directly after the rename.
+        // Make the rename durable before touching the old files. Recovery needs this sync too, since the previous
+        // process may have died right after the rename. Then clear the log marker, which must not outlive the logs.
         files.sync(dir.snapshots());
+        new LogMarker(dir).clear();
         List<DataDir.Numbered> logs = new ArrayList<>(dir.logFiles());
         Collections.reverse(logs);
-        ReplacedFiles replaced = new ReplacedFiles(dir, zxid);
+        boolean diverged = files.exists(dir.divergedMarker());
+        ReplacedFiles replaced = diverged ? ReplacedFiles.diverged(dir, zxid) : new ReplacedFiles(dir, zxid);
         for (DataDir.Numbered file : logs) {
             replaced.move(file.path());
         }
         files.sync(dir.logs());
         for (DataDir.Numbered snapshot : dir.snapshotFiles()) {
-            if (snapshot.zxid() == Zxid.NONE) {
+            // The initial, empty snapshot holds nothing that an operator could want to recover.
+            if (snapshot.zxid() == Zxid.NONE && !diverged) {
                 files.delete(snapshot.path());
             } else {
                 replaced.move(snapshot.path());
@@ -151,6 +176,8 @@ final class HistoryRewriter {
         }
         files.sync(dir.snapshots());
         replaced.sync();
+        files.delete(dir.divergedMarker());
+        // Rename last. Until then, the installation name tells recovery to repeat these steps.
         files.rename(dir.installFile(zxid), dir.snapshotFile(zxid, false));
         files.sync(dir.snapshots());
     }

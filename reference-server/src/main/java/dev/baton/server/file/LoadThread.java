@@ -8,20 +8,20 @@ import java.util.concurrent.CompletionException;
  * no file, and it starts only with the first batch. The caller adds the last batch itself, so small files need no thread.
  */
 final class LoadThread implements AutoCloseable {
-    /** The number of bytes of a file that make a batch. */
+    /** The batch size, in bytes of the file. */
     static final int BATCH_BYTES = 1 << 20;
 
-    /** The future receives each error, so none is left for the worker. */
+    /** Errors are reported through the future, so the worker's error handler has nothing to do. */
     private final Worker worker = new WorkerThread("baton-load", unused -> {});
 
     private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
 
-    /** Starts a batch. The caller has called {@link #await} since the last one. */
+    /** Starts a batch. The caller must have called {@link #await} since the previous one. */
     void start(Runnable batch) {
         running = CompletableFuture.runAsync(batch, worker::execute);
     }
 
-    /** Waits until the last batch is in the tree, and throws what it has thrown. */
+    /** Waits until the last batch has been applied, and rethrows its exception, if any. */
     void await() {
         try {
             running.join();

@@ -9,14 +9,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates log files, and fills them with zeros while the load is light. A sync into allocated blocks costs half as much
- * as a sync that lets the file grow. But the disk writes each block twice. So a file gets no zeros under heavy load,
- * when many writes share each sync.
+ * Creates log files, and preallocates them with zeros while the load is light. A sync into allocated blocks costs half
+ * as much as one that grows the file, but the disk writes each block twice. Files are therefore not preallocated under
+ * heavy load, when many writes share each sync.
  *
- * <p>A separate thread creates the next file while the previous one fills, so the log thread only renames it. The file
- * gets as many zeros as the light load has written so far. If no file is ready, the log thread creates a small one.
+ * <p>A background thread creates the next file while the current one fills, so the log thread only has to rename it.
+ * The preallocated size is the number of bytes written under light load so far. If no file is ready, the log thread
+ * creates a small one.
  *
- * <p>Only the log thread calls the methods, except {@link #close}.
+ * <p>All methods except {@link #close} are confined to the log thread.
  */
 final class LogFileAllocator implements AutoCloseable {
     private static final int FIRST_BYTES = 1 << 20;
@@ -24,16 +25,16 @@ final class LogFileAllocator implements AutoCloseable {
     /** The load is light if a sync covers at most this number of bytes on average. */
     private static final int LIGHT_BYTES_PER_SYNC_MAX = 8 << 10;
 
-    /** The allocator judges the load this many times while the smallest file fills. */
+    /** How many times the load is sampled while a file of the minimum size fills. */
     private static final int SAMPLES_PER_FILE = 4;
 
     /**
-     * The size of one write of zeros. Linux keeps a larger write in one unit of its cache, a folio. It would then count
-     * the whole folio as written for each sync that changes a part of it.
+     * The size of each write of zeros. Linux caches a larger write as one large folio, and would then count the whole
+     * folio as written for each sync that changes part of it.
      */
     private static final int PAGE_BYTES = 4096;
 
-    /** The time after a failure until the allocator creates a file in advance again. */
+    /** The delay before preallocation is retried after a failure. */
     static final long RETRY_NANOS = 10_000_000_000L;
 
     private final DataDir dir;
@@ -46,22 +47,21 @@ final class LogFileAllocator implements AutoCloseable {
     private boolean requested;
 
     /**
-     * Whether the last attempt to create a file failed. A full disk can get free space again, so the allocator tries
-     * again later.
+     * Whether the last attempt to create a file failed. It is retried later, since space may be freed on a full disk.
      */
     private volatile boolean failed;
 
     private volatile long failedNanos;
 
-    /** The bytes that the log has got under light load, since the last heavy load or snapshot. 0 under heavy load. */
+    /** The bytes logged under light load since the last heavy load or snapshot; 0 under heavy load. */
     private long lightBytes;
 
-    /** The bytes and the syncs since the allocator has judged the load. */
+    /** The bytes and syncs in the current load sample. */
     private long sampleBytes;
 
     private long sampleSyncs;
 
-    /** A file that waits for its final name. */
+    /** A preallocated file that has not been given its final name yet. */
     private record Spare(FileChannel channel, long size) {}
 
     /** A file for new records. The channel is positioned after the header. The file has zeros up to {@code size}. */
@@ -77,7 +77,7 @@ final class LogFileAllocator implements AutoCloseable {
         this.lightBytes = firstBytes;
     }
 
-    /** Returns a file whose name contains the zxid. The name is durable. */
+    /** Returns a new file named after the zxid. Its directory entry is durable. */
     Fresh begin(long zxid) throws IOException {
         Spare ready = spare;
         spare = null;
@@ -89,6 +89,7 @@ final class LogFileAllocator implements AutoCloseable {
         }
         opener.rename(tmp, dir.logFile(zxid));
         opener.sync(dir.logs());
+        new LogMarker(dir).set();
         ready.channel.position(LogFormat.HEADER_BYTES);
         return new Fresh(ready.channel, ready.size);
     }
@@ -104,7 +105,7 @@ final class LogFileAllocator implements AutoCloseable {
         }
     }
 
-    /** Starts to create the next file in the background, unless that is in progress or the load is heavy. */
+    /** Starts creating the next file in the background, unless that is already in progress or the load is heavy. */
     void prepareNext() {
         boolean again = failed && clock.getAsLong() - failedNanos >= RETRY_NANOS;
         if (requested && !again || preallocBytes == 0 || lightBytes == 0) {
@@ -130,7 +131,10 @@ final class LogFileAllocator implements AutoCloseable {
         return spare != null;
     }
 
-    /** Begins with small files again. Otherwise each snapshot would end a large file whose zeros are not used. */
+    /**
+     * Goes back to small files after a snapshot has rolled the log. Otherwise each snapshot would close a large file
+     * with most of its preallocated space unused.
+     */
     void rolled() {
         lightBytes = Math.min(lightBytes, firstBytes);
     }
@@ -144,7 +148,7 @@ final class LogFileAllocator implements AutoCloseable {
             try (channel) {
                 channel.truncate(end + BatchEnd.BYTES);
             } catch (IOException e) {
-                // The records are durable, and zeros after them do no harm.
+                // Trimming is optional: the records are already durable, and zeros after them do no harm.
                 return;
             }
         });
@@ -165,7 +169,8 @@ final class LogFileAllocator implements AutoCloseable {
             channel.force(true);
             return new Spare(channel, size);
         } catch (IOException | RuntimeException e) {
-            // On a full disk the zeros would take the space that the records need.
+            // Give up the partly preallocated file. On a full disk, its zeros would take the space that the records
+            // need.
             channel.close();
             opener.delete(path);
             throw e;
@@ -178,7 +183,7 @@ final class LogFileAllocator implements AutoCloseable {
         }
     }
 
-    /** Closes and deletes the prepared file after the thread has ended. */
+    /** Closes and deletes the preallocated file, after the background thread has stopped. */
     @Override
     public void close() throws IOException {
         Spare unused = spare;

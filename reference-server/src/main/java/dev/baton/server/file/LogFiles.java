@@ -14,17 +14,17 @@ import java.util.zip.Adler32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the entries after a zxid from the log files, with one record and a buffer in memory. The reader fails if
- * entries are missing or damaged. It passes over what a crash left at the end of a file.
+ * Reads the entries after a zxid from the log files, holding only one record and a buffer in memory. The reader fails
+ * if entries are missing or damaged, but skips a torn write that a crash left at the end of a file.
  *
- * <p>A server may write the log meanwhile, and remove the zeros at the end of a finished file.
+ * <p>A running server may concurrently append to the log and trim the zeros from the end of a finished file.
  *
  * @protocol storage.md#2-transaction-log-file
  */
 final class LogFiles implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 18;
 
-    /** A place in a log file. */
+    /** A position in a log file. */
     record Position(Path file, long offset) {}
 
     private final FileOpener opener;
@@ -38,19 +38,22 @@ final class LogFiles implements AutoCloseable {
     private boolean containsStart;
     private @Nullable Position torn;
 
-    /** The file of the last record. Its channel is null after its end. */
+    /** The file of the last record read. The channel is null once the end of the file is reached. */
     private Path file = Path.of("");
 
     private @Nullable FileChannel channel;
     private ByteBuffer buffer = ByteBuffer.allocate(0);
     private long size;
 
-    /** The beginning, the end and the zxid of the last good record in the file. */
+    /** The start offset, end offset and zxid of the last valid record in the file. */
     private long recordBegin;
 
     private long recordEnd;
     private long recordZxid;
     private boolean ofLearner;
+
+    /** The zxid that precedes the first one in the file, or 0 if the header does not record it. */
+    private long previousZxid;
 
     /** Creates a reader for the entries after a zxid in these files. */
     LogFiles(FileOpener opener, List<DataDir.Numbered> files, long after) {
@@ -60,7 +63,7 @@ final class LogFiles implements AutoCloseable {
         this.zxid = after;
     }
 
-    /** Sets whether Baton wrote these files as a member of an ensemble, see {@link LogTail#inspect}. */
+    /** Sets whether Baton wrote these files as an ensemble member; see {@link LogTail#inspect}. */
     void setOfLearner(boolean member) {
         ofLearner = member;
     }
@@ -84,6 +87,8 @@ final class LogFiles implements AutoCloseable {
      */
     byte @Nullable [] next() throws IOException {
         byte[] entry = nextRecord();
+        // The first file usually begins before the requested zxid. Skip only that prefix: an old zxid later in the log
+        // is an error, which the check below reports.
         while (entry != null && zxid == after && Long.compareUnsigned(recordZxid, after) <= 0) {
             containsStart |= recordZxid == after;
             entry = nextRecord();
@@ -91,10 +96,20 @@ final class LogFiles implements AutoCloseable {
         if (entry == null) {
             return null;
         }
+        // A torn write is harmless only if the next file continues without a gap, as after a crash and restart. With a
+        // gap, the unreadable bytes held transactions that may have been acknowledged.
         if (!follows(recordZxid, zxid)) {
             throw torn == null
                     ? missing(zxid, recordZxid, file)
-                    : damaged(torn, "the log goes on in " + file + " at " + Zxid.format(recordZxid));
+                    : damaged(torn, "the log continues in " + file + " at " + Zxid.format(recordZxid));
+        }
+        // A new epoch may follow any zxid, so the check above cannot see that the end of the old epoch is missing. The
+        // file header can. The start of an epoch is exempt: it can be the zxid of a snapshot, but is never logged.
+        if (recordBegin == LogFormat.HEADER_BYTES && previousZxid > zxid && !Zxid.isStart(previousZxid)) {
+            throw new StorageException("Transactions are missing: " + file + " continues after "
+                    + Zxid.format(previousZxid) + ", but the files before it end at " + Zxid.format(zxid)
+                    + ". A log file was removed or truncated. Restore the missing files, or use the files of"
+                    + " another member.");
         }
         torn = null;
         zxid = recordZxid;
@@ -102,8 +117,8 @@ final class LogFiles implements AutoCloseable {
     }
 
     /**
-     * Returns whether a log can have these zxids in a row. The counter can also overflow into the next epoch. Apache
-     * ZooKeeper allows this, and earlier versions of this server did too.
+     * Returns whether two zxids can be consecutive in a log. The counter can also overflow into the next epoch, which
+     * Apache ZooKeeper and earlier versions of this server allow.
      */
     static boolean follows(long next, long last) {
         return next == last + 1 || Zxid.follows(next, last);
@@ -119,13 +134,13 @@ final class LogFiles implements AutoCloseable {
         return new Position(file, recordBegin);
     }
 
-    /** Returns where the rest of an interrupted write begins, or null if none follows the last returned entry. */
+    /** Returns where a torn write begins, or null if none follows the last returned entry. */
     @Nullable
     Position torn() {
         return torn;
     }
 
-    /** Returns the entry in the next good record, whatever its zxid is. */
+    /** Returns the entry in the next valid record, regardless of its zxid. */
     private byte @Nullable [] nextRecord() throws IOException {
         while (channel != null || files.hasNext()) {
             FileChannel in = channel;
@@ -138,6 +153,7 @@ final class LogFiles implements AutoCloseable {
                 return entry;
             }
             LogTail.State tail = LogTail.inspect(in, recordEnd, recordZxid, ofLearner);
+            // A running server may have appended records since the read failed, which only looks like damage.
             endFile(tail == LogTail.State.DAMAGED && hasGrown(in) ? LogTail.State.CLEAN : tail);
         }
         return null;
@@ -152,22 +168,24 @@ final class LogFiles implements AutoCloseable {
         recordZxid = Zxid.NONE;
         buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, size)).limit(0);
         if (size < LogFormat.HEADER_BYTES) {
+            // A crash can leave a new file without a complete header.
             endFile(LogTail.inspect(in, recordEnd, recordZxid, ofLearner));
             return;
         }
         fill(in, LogFormat.HEADER_BYTES);
         int magic = buffer.getInt();
         int version = buffer.getInt();
-        buffer.getLong();
+        previousZxid = buffer.getLong();
         recordEnd = LogFormat.HEADER_BYTES;
         if (magic == 0 && version == 0) {
+            // The sector with the header never reached the disk. Whatever follows decides whether that is damage.
             endFile(LogTail.inspect(in, recordEnd, recordZxid, ofLearner));
         } else if (magic != LogFormat.MAGIC || version != LogFormat.VERSION) {
-            throw damaged(new Position(file, 0), "the file does not begin with the header of a log");
+            throw damaged(new Position(file, 0), "the file does not begin with a log header");
         }
     }
 
-    /** Closes the file, and fails if the bytes after its last good record are damaged. */
+    /** Closes the file, and fails if the bytes after its last valid record are damaged. */
     private void endFile(LogTail.State tail) throws IOException {
         Position end = new Position(file, recordEnd);
         if (tail == LogTail.State.DAMAGED) {
@@ -179,7 +197,7 @@ final class LogFiles implements AutoCloseable {
         close();
     }
 
-    /** Returns whether a good record follows now. Then a server has written later batches, which are not damage. */
+    /** Returns whether a valid record follows by now, which means that a running server has appended to the file. */
     private boolean hasGrown(FileChannel in) throws IOException {
         size = in.size();
         in.position(recordEnd);
@@ -187,7 +205,7 @@ final class LogFiles implements AutoCloseable {
         return readRecord(in) != null;
     }
 
-    /** Returns the entry in the next record of the file, or null if no good record follows. */
+    /** Returns the entry in the next record of the file, or null if no valid record follows. */
     private byte @Nullable [] readRecord(FileChannel in) throws IOException {
         long entryBytesMax = size - recordEnd - LogFormat.RECORD_OVERHEAD_BYTES;
         if (entryBytesMax < 0) {
@@ -197,6 +215,7 @@ final class LogFiles implements AutoCloseable {
             fill(in, LogFormat.RECORD_HEADER_BYTES);
             long checksum = buffer.getLong();
             int length = buffer.getInt();
+            // Check the length before allocating: in a torn or damaged record it can be anything.
             if (length < LogFormat.ENTRY_BYTES_MIN || length > entryBytesMax) {
                 return null;
             }
@@ -215,7 +234,7 @@ final class LogFiles implements AutoCloseable {
             recordZxid = LogFormat.zxidOf(entry);
             return entry;
         } catch (EOFException e) {
-            // The server has removed the zeros after the last record.
+            // A running server has trimmed the zeros after the last record since the size was read.
             return null;
         }
     }
@@ -230,22 +249,24 @@ final class LogFiles implements AutoCloseable {
     private void read(FileChannel in, ByteBuffer target, int upTo) throws IOException {
         while (target.position() < upTo) {
             if (in.read(target) < 0) {
-                throw new EOFException(file + " became shorter while it was read");
+                throw new EOFException(file + " was truncated while it was being read");
             }
         }
     }
 
     static StorageException missing(long last, long next, Path file) {
-        return new StorageException("Transactions are missing: after " + Zxid.format(last) + " comes "
-                + Zxid.format(next) + " in " + file + ". A log file was removed, or a snapshot newer than the last"
-                + " whole one is damaged. Restore the missing files, or use the files of another member.");
+        return new StorageException(
+                "Transactions are missing: after " + Zxid.format(last) + " comes " + Zxid.format(next) + " in " + file
+                        + ". A log file was removed, or a snapshot newer than the last intact one is damaged."
+                        + " Restore the missing files, or use the files of another member.");
     }
 
     private StorageException damaged(Position position, String why) {
         return new StorageException("Transaction log " + position.file() + " is damaged at byte " + position.offset()
                 + ", after transaction " + Zxid.format(zxid) + ": " + why
-                + ". What follows may have been acknowledged, so it is not dropped."
-                + " Restore the file from a backup, or the server from another member of the ensemble.");
+                + ". Later transactions may have been acknowledged, so the server does not discard them."
+                + " Restore the file from a backup, or resynchronize the server from another member of the"
+                + " ensemble.");
     }
 
     @Override
@@ -259,7 +280,7 @@ final class LogFiles implements AutoCloseable {
 
     /**
      * Opens the log for a learner, as {@link dev.baton.server.storage.Storage#read} describes. A new epoch can follow
-     * any zxid. So the cursor needs the entry or the snapshot at {@code after} to prove that a purge has left no gap.
+     * any zxid, so the cursor needs the entry or the snapshot at {@code after} to prove that a purge has left no gap.
      */
     static LogCursor cursor(DataDir dir, long after, long upTo) throws IOException {
         boolean snapshot = dir.snapshotFiles().stream().anyMatch(file -> file.zxid() == after);
@@ -274,6 +295,8 @@ final class LogFiles implements AutoCloseable {
                         throw new StorageException("The log in " + dir.logs() + " ends at " + Zxid.format(last)
                                 + " instead of " + Zxid.format(upTo) + ".");
                     }
+                    // The first entry jumps to a new epoch. Unless a snapshot or log entry exists at the requested
+                    // zxid, the end of the old epoch may have been purged, and the learner would silently miss it.
                     if (last == after && log.zxid > after + 1 && !snapshot && !log.containsStart) {
                         throw missing(after, log.zxid, log.file);
                     }

@@ -17,13 +17,20 @@ final class LogFormat {
     /** Length of the file header: magic number, version and database id. */
     static final int HEADER_BYTES = 16;
 
+    /**
+     * Position of the database id in the header, which Apache ZooKeeper leaves 0 and never uses. If a file begins with
+     * a new epoch, Baton stores the zxid of the preceding transaction there. The zxids alone cannot show that the end
+     * of an epoch is missing, because a new epoch may follow any counter.
+     */
+    static final int PREVIOUS_ZXID_OFFSET = 8;
+
     /** Length of the checksum and the length field in front of an entry. */
     static final int RECORD_HEADER_BYTES = 12;
 
     /** The byte after each entry. A record without it is not complete. */
     static final byte END_OF_RECORD = 'B';
 
-    /** Bytes of a record without its entry. */
+    /** The size of a record, excluding its entry. */
     static final int RECORD_OVERHEAD_BYTES = RECORD_HEADER_BYTES + 1;
 
     /** Length of the transaction header, with which every entry begins. */

@@ -6,53 +6,53 @@ import java.nio.channels.FileChannel;
 import java.util.zip.Adler32;
 
 /**
- * The state of a log file after its last good record. There is nothing, the rest of an interrupted write, or damage to
- * a record that the server may have acknowledged.
+ * Classifies what follows the last valid record of a log file: nothing, a torn write, or damage to a record that the
+ * server may have acknowledged.
  *
- * <p>After a crash the disk can have any subset of the sectors of the last batch. The other sectors keep their zeros if
- * the file was preallocated, or are missing. So a record that a crash has damaged lacks its end or a whole sector.
+ * <p>After a crash, any subset of the last batch's sectors may be on disk. The others still hold zeros if the file was
+ * preallocated, or are missing. A record torn by a crash therefore lacks its end or a whole sector.
  *
- * <p>The {@link BatchEnd} after the last batch says where that batch began, and how many sectors with zeros belong to
- * its data. Damage before the batch, or damage without a lost sector, is not the work of a crash. To cut the file there
- * would silently drop acknowledged transactions.
+ * <p>The {@link BatchEnd} mark after the last batch records where that batch began and how many all-zero sectors its
+ * data contains. A crash cannot explain damage before that batch, or damage without a lost sector. Truncating the file
+ * there would silently drop acknowledged transactions.
  *
- * <p>Files of Apache ZooKeeper lack this mark, and a crash can destroy it. Then two cases show later damage: a complete
- * record with a wrong checksum, and a good record after a bad one that lacks no sector.
+ * <p>Apache ZooKeeper's files lack the mark, and a crash can destroy it. Without it, two patterns indicate damage: a
+ * complete record with a wrong checksum, and a bad record that lacks no sector but is followed by a valid one.
  */
 final class LogTail {
     enum State {
-        /** There are only zeros. */
+        /** Nothing follows but zeros and, possibly, the end-of-batch mark. */
         CLEAN,
-        /** A crash explains the bytes. The server has acknowledged none of them. */
+        /** A write was interrupted by a crash. None of it was acknowledged. */
         TORN,
-        /** A crash does not explain the bytes. */
+        /** The bytes are corrupt in a way that a crash cannot explain. */
         DAMAGED
     }
 
     private static final int SECTOR_BYTES = BlankSectors.SECTOR_BYTES;
 
-    /** The checksum field begins with four zeros, so only a longer run of zeros proves a lost sector. */
+    /** The minimum run of zeros that proves a lost sector. A valid checksum field already begins with four zeros. */
     private static final int ZERO_RUN_MIN = 5;
 
     /**
-     * More bytes than one sync covers. A crash damages only bytes without a sync, so more bytes than this after a gap
-     * mean other damage.
+     * An upper bound on what one sync covers. A crash can only tear unsynced bytes, so more data than this after a gap
+     * means real damage.
      */
     private static final int BATCH_BYTES_MAX = 8 << 20;
 
-    /** Transactions with a greater distance in time were not in one batch, even on a slow disk. */
+    /** Transactions further apart in time than this were not in one batch, even on a slow disk. */
     private static final long BATCH_MILLIS_MAX = 60_000;
 
-    /** The largest number of bytes that an inspection reads. */
+    /** The maximum number of bytes that an inspection reads. */
     private static final int INSPECTED_BYTES_MAX = 128 << 20;
 
     private LogTail() {}
 
     /**
-     * Returns the state of the bytes from a position on, where the record with {@code lastZxid} ends.
+     * Classifies the bytes from {@code position}, where the record with {@code lastZxid} ends, to the end of the file.
      *
-     * @param ofLearner whether Baton wrote the file as a member. A learner that catches up writes transactions of many
-     *     minutes in one batch
+     * @param ofLearner whether Baton wrote the file as an ensemble member. A learner that is catching up writes many
+     *     minutes' worth of transactions in one batch
      */
     static State inspect(FileChannel channel, long position, long lastZxid, boolean ofLearner) throws IOException {
         long end = lastNonZero(channel, position, channel.size()) + 1;
@@ -63,12 +63,16 @@ final class LogTail {
         if (batchEndsHere && end == position + BatchEnd.BYTES) {
             return State.CLEAN;
         }
+        // If the last batch's mark survived, it is the last non-zero data in the file, and gives the most reliable
+        // answer.
         long lastBatchEnd = end - BatchEnd.BYTES;
         BatchEnd last = BatchEnd.read(channel, lastBatchEnd);
         boolean damaged;
         if (last != null) {
             damaged = isDamaged(channel, position, lastBatchEnd, last);
         } else {
+            // If the previous mark is still intact, the next batch lost its first sector and was never synced, so the
+            // rest is torn. With no mark at all, fall back to heuristics.
             damaged = !batchEndsHere
                     && new Inspection(bytes(channel, position, end), (int) (position % SECTOR_BYTES), lastZxid)
                             .isDamaged(ofLearner);
@@ -76,11 +80,12 @@ final class LogTail {
         return damaged ? State.DAMAGED : State.TORN;
     }
 
-    /** Returns whether the bad record was durable, or the last batch lacks no sector. */
+    /** Returns whether the bad record had been synced, or the last batch shows no sign of a lost sector. */
     private static boolean isDamaged(FileChannel channel, long position, long lastBatchEnd, BatchEnd last)
             throws IOException {
         long begin = lastBatchEnd - last.unsyncedBytes();
         if (position < begin) {
+            // The bad record precedes the last batch, so it had been synced and may have been acknowledged.
             return true;
         }
         return !(position == begin && lacksFirstSector(channel, position))
@@ -89,8 +94,8 @@ final class LogTail {
     }
 
     /**
-     * Returns whether the disk did not write the sector in which the batch begins. Then the zeros are still there with
-     * which the previous {@link BatchEnd} begins, but no checksum is zero.
+     * Returns whether the first sector of the batch was never written. It then still holds the leading zeros of the
+     * previous {@link BatchEnd}, whereas a record's checksum is never zero.
      */
     private static boolean lacksFirstSector(FileChannel channel, long begin) throws IOException {
         int length = (int) Math.min(LogFormat.RECORD_HEADER_BYTES, SECTOR_BYTES - begin % SECTOR_BYTES);
@@ -98,8 +103,8 @@ final class LogTail {
     }
 
     /**
-     * Returns whether the disk did not write the sector in which the batch ends. The mark can be complete nevertheless,
-     * if only its first zeros are in that sector. No record ends with a zero.
+     * Returns whether the last sector of the batch was never written. The mark can still look complete if only its
+     * leading zeros are in that sector, but a record never ends with a zero.
      */
     private static boolean lacksLastSector(FileChannel channel, long begin, long end) throws IOException {
         long sector = (end - 1) / SECTOR_BYTES * SECTOR_BYTES;
@@ -114,7 +119,7 @@ final class LogTail {
         }
         ByteBuffer tail = ByteBuffer.allocate((int) Math.max(0, length));
         while (tail.hasRemaining() && channel.read(tail, position + tail.position()) > 0) {
-            // until it is full
+            // read until the buffer is full
         }
         return tail.array();
     }
@@ -127,7 +132,7 @@ final class LogTail {
             long start = Math.max(from, end - chunk.capacity());
             chunk.clear().limit((int) (end - start));
             while (chunk.hasRemaining() && channel.read(chunk, start + chunk.position()) > 0) {
-                // until it is full
+                // read until the buffer is full
             }
             for (int i = chunk.position() - 1; i >= 0; i--) {
                 if (chunk.get(i) != 0) {
@@ -139,7 +144,7 @@ final class LogTail {
         return from - 1;
     }
 
-    /** Inspects the bytes after the last good record. */
+    /** Heuristics for a tail without a usable end-of-batch mark. */
     private static final class Inspection {
         private final byte[] tail;
         private final ByteBuffer view;
@@ -156,15 +161,18 @@ final class LogTail {
         boolean isDamaged(boolean ofLearner) {
             int follower = follower(0);
             if (follower >= 0) {
+                // A valid record follows the bad one. A crash explains that only if the bad one lost a sector and all
+                // later records could belong to the same unsynced batch.
                 boolean lost = hasHalfOfMark() || hasLostSector(follower) && !isZeroData(follower);
                 return !lost || !isOneBatch(follower, ofLearner);
             }
-            return isWhole() && !hasLostSector(tail.length) && !hasHalfOfMark();
+            // The bad record is the last one. If it is complete and lost no sector, a crash cannot explain it.
+            return isComplete() && !hasLostSector(tail.length) && !hasHalfOfMark();
         }
 
         /**
-         * Returns whether the previous {@link BatchEnd} lay in two sectors, and the disk has written only one of them.
-         * The other one has a part of the mark, so it does not consist of zeros.
+         * Returns whether the previous {@link BatchEnd} spanned two sectors, of which only one was overwritten. The
+         * lost sector still holds part of the mark, so it is not all zeros.
          */
         private boolean hasHalfOfMark() {
             int border = SECTOR_BYTES - sectorOffset;
@@ -196,7 +204,7 @@ final class LogTail {
             return view.getLong(at + LogFormat.RECORD_HEADER_BYTES + LogFormat.TIME_OFFSET);
         }
 
-        /** Returns the position of the next good record, or -1. */
+        /** Returns the position of the next valid record, or -1. */
         private int follower(int from) {
             for (int at = from; at + LogFormat.RECORD_OVERHEAD_BYTES + LogFormat.ENTRY_BYTES_MIN <= tail.length; at++) {
                 if (isRecord(at)) {
@@ -207,6 +215,7 @@ final class LogTail {
         }
 
         private boolean isRecord(int at) {
+            // The checksum is a 32-bit value in a 64-bit field, so this cheaply rules out most positions.
             if (view.getInt(at) != 0) {
                 return false;
             }
@@ -222,10 +231,10 @@ final class LogTail {
         }
 
         /**
-         * Returns whether the first record is complete. This method uses the length of the record, or the checksum if
-         * the length is wrong.
+         * Returns whether the first record is complete, judging by its length, or by its checksum if the length is
+         * invalid.
          */
-        private boolean isWhole() {
+        private boolean isComplete() {
             if (tail.length < LogFormat.RECORD_OVERHEAD_BYTES + LogFormat.ENTRY_BYTES_MIN) {
                 return false;
             }
@@ -239,9 +248,10 @@ final class LogTail {
         }
 
         /**
-         * Returns whether the zeros in the first record are probably its data. The record has its frame, and the zeros
-         * neither begin nor end at the border of a sector. Zeros of a number can adjoin a lost sector. So a place near
-         * the border counts too, if the file also lacks the end of its last record.
+         * Returns whether the zeros in the first record are probably its data rather than a lost sector: the record's
+         * framing is intact, and no long run of zeros begins or ends at a sector boundary. The zero bytes of a number
+         * can extend a lost sector's run, so being near a boundary counts too if both ends of the run are, or if the
+         * file also lacks the end of its last record.
          */
         private boolean isZeroData(int follower) {
             int length = view.getInt(Long.BYTES);
@@ -255,7 +265,9 @@ final class LogTail {
                     run++;
                 } else {
                     boolean atBorder = isBorderIn(at - slack, at) || isBorderIn(at - run, at - run + slack);
-                    if (run >= SECTOR_BYTES && atBorder) {
+                    boolean nearBorders =
+                            isBorderIn(at - Long.BYTES, at) && isBorderIn(at - run, at - run + Long.BYTES);
+                    if (run >= SECTOR_BYTES && (atBorder || nearBorders)) {
                         return false;
                     }
                     run = 0;
@@ -276,7 +288,7 @@ final class LogTail {
             return end == tail.length;
         }
 
-        /** Returns whether a sector has only zeros in its part of the first {@code limit} bytes. */
+        /** Returns whether some sector is all zeros, as far as it lies within the first {@code limit} bytes. */
         private boolean hasLostSector(int limit) {
             int start = 0;
             while (start < limit) {

@@ -14,15 +14,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the log on a separate thread. The thread writes all queued operations, syncs once, and reports the last token
- * as durable. Under load, one sync serves many requests. Without load, no request waits for a timer.
+ * Writes the log on a dedicated thread, with group commit: the thread writes all queued operations, syncs once, and
+ * reports the last token as durable. Under load, one sync serves many requests; when idle, no request waits for a
+ * timer.
  *
- * <p>After a failure the thread reports it once and ignores all later operations. An {@link Error} counts as a failure
- * too.
+ * <p>A failure, including an {@link Error}, is reported once, and all later operations are ignored.
  */
 final class LogThread implements AutoCloseable {
     /**
-     * The largest number of bytes for one sync. With a long queue, the first requests need not wait for the last ones.
+     * The number of bytes after which a batch is synced, so that the head of a long queue does not wait for its tail.
      */
     private static final int BATCH_BYTES_MAX = 4 << 20;
 
@@ -34,13 +34,13 @@ final class LogThread implements AutoCloseable {
     private final Tasks tasks;
     private final Path directory;
 
-    /** The thread reports syncs that take at least this time. */
+    /** The threshold for reporting a slow sync. */
     private final long slowSyncMillis;
 
     private final Worker worker;
     private final LongSupplier clock;
 
-    /** Whether the worker has a task that will look at the queue. */
+    /** Whether a task that will drain the queue has been submitted to the worker. */
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
     private final Runnable drain = this::drain;
@@ -48,32 +48,32 @@ final class LogThread implements AutoCloseable {
     private boolean failed;
     private long slowSyncCount;
 
-    /** The start of the work for the next sync. A disk can also stall in the operations before the sync. */
+    /** When the work for the next sync began. A disk can also stall in the writes that precede the sync. */
     private long begunNanos;
 
     private final SyncTimes syncTimes;
 
-    /** Operations that keep the order of the log but do not append to it. */
+    /** Operations that are ordered with the log but do not append to it. */
     interface Tasks {
         /** Makes both epochs durable. */
         void setEpochs(long accepted, long current) throws IOException;
 
-        /** Cuts the log while none of its files is open. Returns the tree if the caller wants it rebuilt. */
+        /** Truncates the log while no log file is open. Returns the rebuilt tree if requested. */
         @Nullable
         DataTree truncate(long zxid, boolean rebuildTree) throws IOException;
 
         void saveEnsemble(EnsembleRecord ensemble) throws IOException;
 
         /** Replaces the whole history while no log file is open. Returns the new tree. */
-        DataTree installSnapshot(long zxid) throws IOException;
+        DataTree installSnapshot(long zxid, boolean diverged) throws IOException;
 
-        /** Checks the free space of the disks if it is time for that. */
+        /** Checks the free disk space if a check is due. */
         void checkSpace();
 
-        /** Starts to delete old files and returns at once. */
+        /** Starts deleting old files in the background. */
         void purge(int snapshotsKept);
 
-        /** Starts an operation of a snapshot and returns at once. */
+        /** Hands a snapshot operation to the snapshot thread and returns immediately. */
         void snapshot(StorageOp op);
     }
 
@@ -96,7 +96,9 @@ final class LogThread implements AutoCloseable {
         this.syncTimes = new SyncTimes(clock.getAsLong());
     }
 
-    void start() {
+    /** @param lastZxid the end of the recovered history */
+    void start(long lastZxid) {
+        writer.continueAfter(lastZxid);
         worker.repeat(DiskSpace.INTERVAL_NANOS, tasks::checkSpace);
     }
 
@@ -113,8 +115,11 @@ final class LogThread implements AutoCloseable {
     }
 
     private void drain() {
+        // Clear the flag before polling. In the other order, an operation submitted in between would never be run.
         scheduled.set(false);
         for (StorageOp[] ops = queue.poll(); ops != null; ops = queue.poll()) {
+            // Never write after a failure: the operating system may have dropped unsynced data, so a later successful
+            // sync would report a log with a gap as durable.
             if (!failed && !abandoned) {
                 batch(ops);
                 tasks.checkSpace();
@@ -123,8 +128,8 @@ final class LogThread implements AutoCloseable {
     }
 
     /**
-     * Writes these operations and those in the queue, then syncs once. It syncs more often if there are many bytes or
-     * if the order requires it.
+     * Writes these operations and those in the queue, then syncs once. It syncs earlier if the batch grows too large or
+     * an operation depends on the preceding entries being durable.
      */
     private void batch(StorageOp[] first) {
         begunNanos = clock.getAsLong();
@@ -148,6 +153,7 @@ final class LogThread implements AutoCloseable {
     }
 
     private void complete(long token) throws IOException {
+        // A token may be reported only after the sync, since it lets the member acknowledge the entries.
         sync();
         if (token != StorageOp.NO_TOKEN && !abandoned) {
             listener.persisted(token);
@@ -167,12 +173,12 @@ final class LogThread implements AutoCloseable {
         }
     }
 
-    /** Returns the times that the disk took to sync the log. Any thread can call this method. */
+    /** Returns the fsync latencies of the log. Thread-safe. */
     ServerView.Summary syncTimes() {
         return syncTimes.view(clock.getAsLong());
     }
 
-    /** Forgets the times that {@link #syncTimes()} summarizes. */
+    /** Resets {@link #syncTimes()}. */
     void resetSyncTimes() {
         syncTimes.reset();
     }
@@ -186,20 +192,25 @@ final class LogThread implements AutoCloseable {
                 return append.entry().length;
             }
             case SET_EPOCHS -> {
-                // A durable epoch implies that the history before it is durable too (ZOOKEEPER-4643, 4646, 4785).
+                // Sync first. A durable epoch claims that the history before it is durable too, and a member that
+                // crashed in between could win an election without that history (ZOOKEEPER-4643, 4646, 4785).
                 sync();
                 StorageOp.SetEpochs epochs = (StorageOp.SetEpochs) op;
                 tasks.setEpochs(epochs.accepted(), epochs.current());
             }
             case SAVE_ENSEMBLE -> tasks.saveEnsemble(((StorageOp.SaveEnsemble) op).ensemble());
             case TRUNCATE -> {
+                // Sync and close the current file, which the truncation may shorten or move.
                 writer.roll();
                 StorageOp.Truncate cut = (StorageOp.Truncate) op;
+                writer.continueAfter(cut.zxid());
                 rebuilt(op.token(), tasks.truncate(cut.zxid(), cut.rebuildTree()));
             }
             case INSTALL_SNAPSHOT -> {
                 writer.roll();
-                rebuilt(op.token(), tasks.installSnapshot(((StorageOp.InstallSnapshot) op).zxid()));
+                StorageOp.InstallSnapshot install = (StorageOp.InstallSnapshot) op;
+                writer.continueAfter(install.zxid());
+                rebuilt(op.token(), tasks.installSnapshot(install.zxid(), install.diverged()));
             }
             case ROLL -> {
                 sync();
@@ -208,7 +219,8 @@ final class LogThread implements AutoCloseable {
             case PURGE -> tasks.purge(((StorageOp.Purge) op).snapshotsKept());
             case SNAPSHOT_BEGIN, SNAPSHOT_BYTES, SNAPSHOT_ABORT -> tasks.snapshot(op);
             case SNAPSHOT_COMMIT -> {
-                // A member applies transactions before its disk has them. So the snapshot could be newer than the log.
+                // A member applies transactions before they are on its disk, so without this sync the snapshot could be
+                // ahead of the log.
                 sync();
                 tasks.snapshot(op);
             }
@@ -217,7 +229,7 @@ final class LogThread implements AutoCloseable {
     }
 
     private void rebuilt(long token, @Nullable DataTree tree) {
-        // The time for building a tree says nothing about the disk.
+        // Restart the timer, so that rebuilding a tree is not reported as a slow sync.
         begunNanos = clock.getAsLong();
         if (tree != null && !abandoned) {
             listener.treeRebuilt(token, tree);
@@ -231,17 +243,17 @@ final class LogThread implements AutoCloseable {
         }
     }
 
-    /** Executes the queued operations and ends the thread. It waits for the disk without a limit. */
+    /** Executes the queued operations and stops the thread. It waits for the disk without a timeout. */
     @Override
     public void close() {
         worker.execute(this::end);
         try {
             worker.awaitQueued();
         } catch (IOException e) {
-            // The worker has reported its error, and has skipped the last task.
+            // The worker has already reported its error and skipped the final task, so close the file here.
             writer.abandon();
         }
-        // A closed worker would refuse the task for a later operation.
+        // Keep a later submit() from scheduling a task, which the closed worker would reject.
         scheduled.set(true);
         worker.close();
     }
@@ -258,7 +270,7 @@ final class LogThread implements AutoCloseable {
         writer.abandon();
     }
 
-    /** Ends the thread as a crash does: it drops queued operations and reports nothing more. */
+    /** Simulates a crash: drops the queued operations, stops the thread and reports nothing more. */
     void abandon() {
         abandoned = true;
         close();

@@ -1,5 +1,6 @@
 package dev.baton.server.file;
 
+import dev.baton.server.zab.log.Zxid;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -7,16 +8,16 @@ import java.util.zip.Adler32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes entries as records to the current log file. It collects records in a buffer and writes the buffer in large
- * parts. Nothing is durable before {@link #sync()}. Only the log thread uses this class.
+ * Writes entries as records to the current log file. Records are buffered and written in large chunks. Nothing is
+ * durable before {@link #sync()}. Confined to the log thread.
  *
- * <p>When the records have replaced all zeros of a file, the writer begins the next one. If the allocator has none
- * ready, the file grows instead.
+ * <p>When a file's preallocated space is used up, the writer rolls to the next one. If the allocator has none ready,
+ * the file grows instead.
  *
  * <p>A {@link BatchEnd} follows the last record.
  */
 final class LogWriter {
-    /** The buffer grows with the batches, up to the second size. */
+    /** The buffer starts at this size and grows with the batches, up to the maximum below. */
     private static final int BUFFER_BYTES_MIN = 1 << 14;
 
     private static final int BUFFER_BYTES_MAX = 1 << 20;
@@ -29,6 +30,7 @@ final class LogWriter {
     private long position;
     private long size;
     private long unsyncedBytes;
+    private long lastZxid;
 
     /** Position after the last byte that a sync has made durable. */
     private long durableUpTo;
@@ -38,6 +40,11 @@ final class LogWriter {
     LogWriter(LogFileAllocator allocator, boolean forceSync) {
         this.allocator = allocator;
         this.forceSync = forceSync;
+    }
+
+    /** Sets the end of the history, after it was recovered, truncated or replaced. */
+    void continueAfter(long zxid) {
+        lastZxid = zxid;
     }
 
     void append(long zxid, byte[] entry) throws IOException {
@@ -50,11 +57,21 @@ final class LogWriter {
             channel = fresh.channel();
             position = LogFormat.HEADER_BYTES;
             size = fresh.size();
+            if (zxid != lastZxid + 1 && lastZxid != Zxid.NONE) {
+                recordPreviousZxid();
+            }
             beginBatch();
         }
+        lastZxid = zxid;
         put(entry, bytes);
         position += bytes;
         unsyncedBytes += bytes;
+    }
+
+    /** Links a new file to the history before it. The first sync of the file makes this durable. */
+    private void recordPreviousZxid() throws IOException {
+        ByteBuffer previous = ByteBuffer.allocate(Long.BYTES).putLong(0, lastZxid);
+        LogFileAllocator.writeFully(current().position(LogFormat.PREVIOUS_ZXID_OFFSET), previous);
     }
 
     private void beginBatch() {
@@ -131,7 +148,7 @@ final class LogWriter {
         return true;
     }
 
-    /** Ends the file. The next entry begins another one. */
+    /** Finishes the current file. The next entry starts a new one. */
     void roll() throws IOException {
         if (channel != null) {
             finish();
@@ -151,7 +168,7 @@ final class LogWriter {
             try {
                 channel.close();
             } catch (IOException e) {
-                // nothing depends on it any more
+                // the file is being abandoned anyway
                 return;
             } finally {
                 channel = null;

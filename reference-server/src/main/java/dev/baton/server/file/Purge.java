@@ -7,7 +7,7 @@ import java.util.Set;
 
 /**
  * Deletes the files that recovery does not need. These are all snapshots except the newest usable ones, and the logs
- * that end before the oldest remaining snapshot. With the snapshots it deletes the replaced files of the same time.
+ * that end before the oldest remaining snapshot. Replaced files of the same age are deleted along with the snapshots.
  *
  * @protocol storage.md#8-purge
  */
@@ -25,7 +25,7 @@ final class Purge {
     long run(int snapshotsKept) throws IOException {
         List<DataDir.Numbered> snapshots = dir.snapshotFiles();
         List<DataDir.Numbered> usable = snapshots.stream()
-                .filter(file -> !refused.contains(file.path()) && SnapshotReader.looksWhole(dir.files(), file))
+                .filter(file -> !refused.contains(file.path()) && SnapshotReader.looksComplete(dir.files(), file))
                 .toList();
         if (usable.size() <= snapshotsKept) {
             return 0;

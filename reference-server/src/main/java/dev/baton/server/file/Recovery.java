@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recovers the data tree from the files. It loads the newest complete snapshot and replays every later transaction
- * without a gap. It cuts off what a crash left at the end of the last log. It fails if it would otherwise silently lose
- * an acknowledged transaction.
+ * Recovers the data tree from disk: loads the newest complete snapshot, replays all later transactions, which must have
+ * no gaps, and truncates a torn write at the end of the last log. Recovery fails rather than silently lose an
+ * acknowledged transaction.
  *
  * @protocol storage.md#6-fuzzy-snapshots-recovery
  */
@@ -55,15 +55,15 @@ final class Recovery {
     /** The last zxid to replay. If it is set, recovery does not change the files. */
     private long upTo = Long.MAX_VALUE;
 
-    /** Whether {@link #check} runs, which changes no file. */
+    /** Whether this is a dry run by {@link #check}, which must not change any file. */
     private boolean isCheck;
 
-    /** The newest snapshot that was complete once and cannot be read now. */
+    /** The newest snapshot that was once complete but is now unreadable. */
     private DataDir.@Nullable Numbered damagedSnapshot;
 
     private final Set<Path> refusedSnapshots = new HashSet<>();
 
-    /** The snapshot and the logs from which the tree comes. */
+    /** The snapshot and logs from which the tree was built. */
     private final Set<Path> used = new LinkedHashSet<>();
 
     private StartTimes times = StartTimes.NONE;
@@ -77,7 +77,7 @@ final class Recovery {
     }
 
     /**
-     * Builds the tree at a zxid without changing the files. No thread may write the log meanwhile.
+     * Builds the tree at a zxid without changing the files. The log must not be written concurrently.
      *
      * @throws StorageException if that zxid is not in the log, or no snapshot is old enough
      */
@@ -86,12 +86,12 @@ final class Recovery {
         recovery.upTo = zxid;
         if (!recovery.loadSnapshot()) {
             throw new StorageException(
-                    "There is no snapshot in " + dir.snapshots() + " from 0x" + Long.toHexString(zxid) + " or before.");
+                    "There is no snapshot in " + dir.snapshots() + " at 0x" + Long.toHexString(zxid) + " or earlier.");
         }
         recovery.replay();
         if (recovery.lastZxid != zxid) {
             throw new StorageException("The log in " + dir.logs() + " ends at 0x" + Long.toHexString(recovery.lastZxid)
-                    + " and cannot be cut at 0x" + Long.toHexString(zxid) + ".");
+                    + " and cannot be truncated at 0x" + Long.toHexString(zxid) + ".");
         }
         return recovery.tree;
     }
@@ -99,8 +99,10 @@ final class Recovery {
     RecoveredState run() throws IOException {
         long begun = System.nanoTime();
         dir.deleteLeftovers();
+        // Finish an interrupted snapshot installation first: until then, the files can be a partial old history.
         new HistoryRewriter(dir, options).resume();
         dir.refuseMixedUp();
+        new LogMarker(dir).requireLog();
         epochs.load();
         List<DataDir.Numbered> logs = dir.logFiles();
         if (!loadSnapshot()) {
@@ -108,27 +110,31 @@ final class Recovery {
         }
         long loaded = System.nanoTime();
         LogFiles.Position torn = replay();
+        // Validate before truncating, so that a recovery that fails leaves the log as it was.
         checkEnd(logs);
         if (torn != null) {
             cut(torn.file(), torn.offset());
         }
         long replayed = System.nanoTime();
         syncUsedFiles();
+        new LogMarker(dir).update();
         times = new StartTimes(
                 (System.nanoTime() - begun) / NANOS_PER_MILLI,
                 (loaded - begun) / NANOS_PER_MILLI,
                 (replayed - loaded) / NANOS_PER_MILLI,
                 logTxns);
+        // The operator's "initialize" file applies to one start only, and declares that there is no data to wait for.
         if (opener.delete(dir.initializeMarker())) {
             opener.delete(dir.awaitsDataMarker());
         }
         return result();
     }
 
-    /** Returns or throws the same as {@link #run}, but changes no file. A server may run on the directory. */
+    /** A dry run of {@link #run}, with the same result or exception. A server may be running on the directory. */
     RecoveredState check() throws IOException {
         isCheck = true;
         dir.refuseMixedUp();
+        new LogMarker(dir).requireLog();
         epochs.load();
         List<DataDir.Numbered> logs = dir.logFiles();
         if (!loadSnapshot()) {
@@ -140,14 +146,16 @@ final class Recovery {
     }
 
     private RecoveredState result() throws IOException {
+        // If an epoch file is missing, derive the epoch from the last zxid.
         long epochOfHistory = Zxid.epoch(lastZxid);
         long current = epochs.current(epochOfHistory);
         long accepted = epochs.accepted(Math.max(epochOfHistory, current));
+        // The accepted epoch is always written first, so not even a crash can leave it below the current one.
         if (accepted < current) {
             throw new StorageException("The epochs in " + dir.snapshots() + " contradict each other: acceptedEpoch is "
                     + accepted + " and currentEpoch is " + current
                     + ". One of the files is older than the other; restore both, or remove the whole data"
-                    + " directory of this member so that it gets its data from the others.");
+                    + " directory of this member so that it resynchronizes from the others.");
         }
         return new RecoveredState(
                 tree,
@@ -163,8 +171,8 @@ final class Recovery {
     }
 
     /**
-     * Makes durable what this member will say that it has. If the last process crashed before a sync, or if an operator
-     * has just copied the files, only the memory of the machine can have a part of them.
+     * Syncs the recovered files before this member tells others that it has their contents. If the previous process
+     * crashed before a sync, or an operator has just copied the files, some of the data may be only in the page cache.
      */
     private void syncUsedFiles() throws IOException {
         if (!options.forceSync()) {
@@ -197,10 +205,10 @@ final class Recovery {
     }
 
     /**
-     * Loads the newest complete snapshot and returns whether there is one. It fails if all snapshots are damaged.
+     * Loads the newest complete snapshot and returns whether there is one. Fails if all snapshots are damaged.
      *
-     * <p>A snapshot with a correct checksum and a wrong digest lacks some data. Recovery uses it only if the log does
-     * not contain all transactions between an older snapshot and this one.
+     * <p>A snapshot with a correct checksum but a wrong digest lacks some data. It is used only as a last resort, if
+     * its state cannot be rebuilt from an older snapshot and the log.
      */
     private boolean loadSnapshot() throws IOException {
         List<DataDir.Numbered> snapshots =
@@ -209,11 +217,14 @@ final class Recovery {
         List<String> refused = new ArrayList<>();
         DataDir.Numbered wrongDigest = null;
         for (DataDir.Numbered file : snapshots.subList(0, Math.min(SNAPSHOTS_TRIED_MAX, snapshots.size()))) {
-            if (!SnapshotReader.looksWhole(opener, file)) {
+            // Apache ZooKeeper leaves an incomplete file if it is interrupted, so that does not count as damage.
+            if (!SnapshotReader.looksComplete(opener, file)) {
                 refused.add(file.path().getFileName() + ": not whole");
                 continue;
             }
-            if (wrongDigest != null && !logLeads(file.zxid(), wrongDigest.zxid())) {
+            // An older snapshot is better only if the log reaches from it to the one with the wrong digest. Otherwise
+            // falling back would lose transactions.
+            if (wrongDigest != null && !logCovers(file.zxid(), wrongDigest.zxid())) {
                 break;
             }
             try {
@@ -236,6 +247,7 @@ final class Recovery {
             } catch (IOException | MalformedRecordException e) {
                 refused.add(file.path().getFileName() + ": " + e);
                 refusedSnapshots.add(file.path());
+                // Falling back is safe only if the log reaches this snapshot's zxid, which checkEnd verifies.
                 damagedSnapshot = damagedSnapshot == null ? file : damagedSnapshot;
             }
         }
@@ -243,6 +255,7 @@ final class Recovery {
             use(wrongDigest, snapshotReader.load(wrongDigest));
             return true;
         }
+        // Snapshots exist but none is usable. Starting with an empty tree would silently drop all data.
         if (!snapshots.isEmpty()) {
             throw new StorageException("None of the snapshots in " + dir.snapshots() + " can be read: " + refused
                     + ". Restore one from a backup or from another server of the ensemble.");
@@ -251,7 +264,7 @@ final class Recovery {
     }
 
     /** Returns whether the log has every transaction after {@code from} up to {@code to}. */
-    private boolean logLeads(long from, long to) throws IOException {
+    private boolean logCovers(long from, long to) throws IOException {
         try (LogFiles log = LogFiles.after(dir, from)) {
             while (Long.compareUnsigned(log.zxid(), to) < 0) {
                 if (log.next() == null) {
@@ -271,12 +284,14 @@ final class Recovery {
         snapshotZxid = file.zxid();
         lastZxid = file.zxid();
         history = ZxidRanges.startingAt(lastZxid);
+        // A fuzzy snapshot already contains effects of later transactions, so the digests in the log are comparable
+        // only after the zxid of the snapshot's own digest.
         if (loaded.digestZxid() != SnapshotReader.Loaded.NO_DIGEST) {
             digestsFrom = loaded.digestZxid();
         }
         if (!loaded.digestMatches()) {
             digestMismatches++;
-            LOG.warn("the recorded digest is not that of the snapshot file={}", file.path());
+            LOG.warn("the snapshot does not match its recorded digest file={}", file.path());
         }
     }
 
@@ -285,29 +300,39 @@ final class Recovery {
         digestsFrom = 0;
         long first = LogFiles.firstZxid(opener, logs);
         if (first != Zxid.NONE) {
+            // An empty database starts with a snapshot, so a log without one means that files have been lost, unless it
+            // comes from ZooKeeper before 3.5.
             if (!options.trustEmpty()) {
                 throw new StorageException(
                         "There are transaction logs in " + dir.logs() + " but no snapshot in " + dir.snapshots()
-                                + ". Without one it is unknown whether the logs are complete. Restore the snapshots,"
-                                + " or set snapshot.trust.empty=true once if the logs come from a server older than"
-                                + " 3.5.");
+                                + ". Without one it is unknown whether the logs are complete. Check dataDir and whether"
+                                + " its disk is mounted. If the snapshots are lost, move " + dir.logs()
+                                + " away on a member of a working ensemble, so that it resynchronizes from the others."
+                                + " Otherwise restore a backup. Set snapshot.trust.empty=true once only if the logs come"
+                                + " from a server older than 3.5.");
             }
             if (!Zxid.follows(first, lastZxid)) {
+                LOG.warn(
+                        "snapshot.trust.empty is set, but the log in {} begins at {}: all earlier changes are missing",
+                        dir.logs(),
+                        Zxid.format(first));
                 lastZxid = first - 1;
                 history = ZxidRanges.startingAt(lastZxid);
             }
             return;
         }
         if (epochs.current(0) > 0) {
-            // Members that began empty here could outvote those with the data, or cut their history.
-            throw new StorageException(
-                    "There is no snapshot in " + dir.snapshots() + ", but its file currentEpoch shows"
-                            + " that this member had data. Restore the missing files, or remove the whole data directory of"
-                            + " this member so that it gets its data from the others.");
+            // This member once had data. If such members started empty, they could outvote those that still have the
+            // data, or truncate their history.
+            throw new StorageException("There is no snapshot in " + dir.snapshots()
+                    + ", but its file currentEpoch shows that this member had data. Restore the missing files,"
+                    + " or remove the whole data directory of this member so that it resynchronizes from the others.");
         }
         if (isCheck) {
             return;
         }
+        // The disk may have been replaced. Record that before writing the empty snapshot, which would otherwise make
+        // the directory look like a valid empty database after a restart.
         if (!options.autocreate() && !opener.exists(dir.initializeMarker())) {
             opener.open(dir.awaitsDataMarker(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
                     .close();
@@ -321,12 +346,13 @@ final class Recovery {
         SnapshotWriter.write(dir, tree, tree.lastZxid(), options.compress());
     }
 
-    /** Replays the transactions after the snapshot. Returns where the rest of an interrupted write begins, or null. */
+    /** Replays the transactions after the snapshot. Returns where a torn write begins, or null if there is none. */
     private LogFiles.@Nullable Position replay() throws IOException {
         List<DataDir.Numbered> files = dir.logFilesFrom(lastZxid + 1);
         files.forEach(file -> used.add(file.path()));
         try (LogFiles log = new LogFiles(opener, files, lastZxid);
                 LoadThread thread = new LoadThread()) {
+            // Only Baton writes the ensemble file. If it exists, one batch in the log may span many minutes.
             log.setOfLearner(ensemble.load() != null);
             List<TxnEntry> batch = new ArrayList<>();
             long batchBegin = 0;
@@ -335,6 +361,7 @@ final class Recovery {
                 count(entry, log.zxid());
                 if (logBytes - batchBegin >= LoadThread.BATCH_BYTES) {
                     List<TxnEntry> full = batch;
+                    // Batches must be applied in order, and the tree is not thread-safe, so run one at a time.
                     thread.await();
                     thread.start(() -> full.forEach(this::apply));
                     batch = new ArrayList<>();
@@ -347,16 +374,18 @@ final class Recovery {
         }
     }
 
-    /** Fails if the files show that there were later transactions. */
+    /** Fails if the files show that transactions existed beyond the last one replayed. */
     private void checkEnd(List<DataDir.Numbered> logs) {
+        // The damaged snapshot's name proves that the history once went further than the log does now.
         if (damagedSnapshot != null && Long.compareUnsigned(damagedSnapshot.zxid(), lastZxid) > 0) {
-            throw new StorageException(
-                    "Snapshot " + damagedSnapshot.path() + " is damaged, and the log in " + dir.logs()
-                            + " ends before it, at 0x" + Long.toHexString(lastZxid)
-                            + ". Restore the snapshot or the log from a backup, or the server from another member of the"
-                            + " ensemble.");
+            throw new StorageException("Snapshot " + damagedSnapshot.path() + " is damaged, and the log in "
+                    + dir.logs() + " ends before it, at 0x" + Long.toHexString(lastZxid)
+                    + ". Restore the snapshot or the log from a backup, or resynchronize the server from"
+                    + " another member of the ensemble.");
         }
         DataDir.Numbered last = logs.isEmpty() ? null : logs.get(logs.size() - 1);
+        // The name of the last log file also proves that its zxid existed, even if the file holds no readable record.
+        // Only a file for the very next zxid is harmless: the server crashed before the first record reached it.
         if (last != null
                 && Long.compareUnsigned(last.zxid(), lastZxid) > 0
                 && !LogFiles.follows(last.zxid(), lastZxid)) {
@@ -371,42 +400,42 @@ final class Recovery {
         } catch (RuntimeException e) {
             throw new StorageException(
                     "Transaction 0x" + Long.toHexString(log.zxid()) + " in "
-                            + log.position().file()
-                            + " cannot be understood (" + e
+                            + log.position().file() + " cannot be parsed (" + e
                             + "). It may come from a newer version of the server.",
                     e);
         }
     }
 
-    /** Adds an entry to the summary of the log. */
+    /** Records an entry in the log statistics and the zxid ranges of the history. */
     private void count(byte[] entry, long zxid) {
         if (Zxid.isStart(zxid)) {
             // The counter has overflowed into the next epoch.
             history = ZxidRanges.startingAt(zxid);
         } else {
-            history.append(zxid);
+            history.append(zxid, entry.length);
         }
         lastZxid = zxid;
         logTxns++;
         logBytes += entry.length + LogFormat.RECORD_OVERHEAD_BYTES;
     }
 
-    /** Applies a transaction, and compares the digest. The {@link LoadThread} can call this method. */
+    /** Applies a transaction and verifies the digest. May run on the {@link LoadThread}. */
     private void apply(TxnEntry entry) {
         tree.apply(entry.header(), entry.txn(), TreeListener.NONE);
         if (entry.digest() != null
                 && entry.digest().version() == SnapshotFormat.DIGEST_VERSION
                 && Long.compareUnsigned(entry.zxid(), digestsFrom) > 0
                 && entry.digest().treeDigest() != tree.digest()) {
+            // Log only the first mismatch, since later digests usually differ as a consequence.
             if (digestMismatches++ == 0) {
-                LOG.warn("the tree differs from what the log says zxid=0x{}", Long.toHexString(entry.zxid()));
+                LOG.warn("the tree differs from the digest in the log zxid=0x{}", Long.toHexString(entry.zxid()));
             }
         }
     }
 
-    /** Removes the rest of an interrupted write. The server has acknowledged none of it. */
+    /** Truncates a torn write, none of which was acknowledged. */
     private void cut(Path file, long position) throws IOException {
-        LOG.warn("removing the unfinished end of a log file={} position={}", file, position);
+        LOG.warn("truncating an incomplete write at the end of a log file={} position={}", file, position);
         try (FileChannel channel = opener.open(file, StandardOpenOption.WRITE)) {
             BatchEnd.seal(channel, position);
         }

@@ -12,12 +12,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of a recovery that changes no file. The server would start with this state.
+ * The result of a recovery dry run: the state with which the server would start.
  *
  * @param refusedSnapshots snapshots that look complete, but which the server cannot use
  */
 public record RecoveryCheck(RecoveredState state, Set<Path> refusedSnapshots) {
-    /** Only reads. A missing directory is empty, as after the server has created it. */
+    /** Read-only file access. A missing directory appears empty, as it would be once the server has created it. */
     private static final class ReadOnly implements FileOpener {
         @Override
         public FileChannel open(Path path, OpenOption... options) {
@@ -35,9 +35,9 @@ public record RecoveryCheck(RecoveredState state, Set<Path> refusedSnapshots) {
     }
 
     /**
-     * Runs the recovery of the server without changing a file. A server may run on the directories.
+     * Runs recovery without changing any file. A server may be running on the directories.
      *
-     * @return null if a snapshot of the leader is about to replace the files
+     * @return null if a snapshot from the leader is about to replace the files
      * @throws StorageException if the server would refuse to start
      */
     public static @Nullable RecoveryCheck of(FileStorageOptions options) throws IOException {

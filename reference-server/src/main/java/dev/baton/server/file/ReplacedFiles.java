@@ -13,9 +13,13 @@ import java.util.TreeSet;
  * Keeps the files that a leader's history replaces, so that an operator can recover the transactions. They are in
  * directories {@code baton-replaced.<zxid>.<n>} below {@code version-2}, which servers do not read. The zxid is the one
  * at which the new history began. A purge removes such a directory together with the snapshots of the same age.
+ *
+ * <p>Files whose data differed from that of a quorum are in {@code baton-diverged.<zxid>.<n>} instead. No purge removes
+ * them, because the quorum may be the side that is wrong.
  */
 final class ReplacedFiles {
     private static final String PREFIX = "baton-replaced.";
+    private static final String DIVERGED_PREFIX = "baton-diverged.";
     private static final int HEX = 16;
 
     private final FileOpener files;
@@ -24,22 +28,26 @@ final class ReplacedFiles {
 
     /** @param zxid zxid at which the new history begins */
     ReplacedFiles(DataDir dir, long zxid) throws IOException {
+        this(dir, PREFIX + Long.toHexString(zxid) + ".");
+    }
+
+    private ReplacedFiles(DataDir dir, String stem) {
         this.files = dir.files();
         int number = 1;
-        while (exists(dir, zxid, number)) {
+        while (exists(dir, stem + number)) {
             number++;
         }
-        this.name = nameOf(zxid, number);
+        this.name = stem + number;
     }
 
-    private static boolean exists(DataDir dir, long zxid, int number) {
-        String name = nameOf(zxid, number);
+    /** Returns a directory for files that must never be deleted. */
+    static ReplacedFiles diverged(DataDir dir, long zxid) {
+        return new ReplacedFiles(dir, DIVERGED_PREFIX + Long.toHexString(zxid) + ".");
+    }
+
+    private static boolean exists(DataDir dir, String name) {
         return dir.files().exists(dir.snapshots().resolve(name))
                 || dir.files().exists(dir.logs().resolve(name));
-    }
-
-    private static String nameOf(long zxid, int number) {
-        return PREFIX + Long.toHexString(zxid) + "." + number;
     }
 
     /** Moves a file into this directory. The caller syncs the directory from which the file came. */
@@ -48,8 +56,8 @@ final class ReplacedFiles {
     }
 
     /**
-     * Copies the records after a position of a log file into a separate log file. Meanwhile, the {@link
-     * LogFileAllocator} can remove the zeros at the end of the file.
+     * Copies the records after a position of a log file into a separate log file. The source may shrink during the
+     * copy, because the {@link LogFileAllocator} trims its trailing zeros.
      */
     void copyTail(Path log, long position, long firstZxid) throws IOException {
         Path copy = target(log.resolveSibling("log." + Long.toHexString(firstZxid)));
@@ -100,6 +108,7 @@ final class ReplacedFiles {
         List<String> names = new ArrayList<>();
         for (Path parent : new TreeSet<>(List.of(dir.snapshots(), dir.logs()))) {
             dir.list(parent, PREFIX).forEach(entry -> names.add(entry.toString()));
+            dir.list(parent, DIVERGED_PREFIX).forEach(entry -> names.add(entry.toString()));
         }
         return names;
     }

@@ -18,7 +18,7 @@ import java.util.zip.Adler32;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads complete snapshots. It can also check without reading the whole file whether a snapshot may be complete. */
+/** Reads complete snapshots, and offers a quick completeness check that does not read the whole file. */
 final class SnapshotReader {
     private static final int BUFFER_BYTES = 1 << 18;
     private static final int PART_BYTES = 1 << 16;
@@ -29,7 +29,7 @@ final class SnapshotReader {
 
     private static final int HEADER_BYTES = 16;
 
-    /** More bytes than the checksums, the digest and the last zxid after the body need. */
+    /** An upper bound on the size of the checksums, digest and last zxid that follow the body. */
     private static final int TRAILER_BYTES_MAX = 1 << 10;
 
     private final FileOpener files;
@@ -58,8 +58,8 @@ final class SnapshotReader {
     }
 
     /**
-     * Loads an uncompressed file that may be damaged on purpose. No record in it can be longer than the file, so wrong
-     * lengths do not exhaust the memory.
+     * Loads an uncompressed file that may be maliciously crafted. No record in it can be longer than the file, so
+     * forged lengths cannot exhaust the heap.
      *
      * @throws IOException if the file cannot be read
      * @throws MalformedRecordException if the snapshot is not complete
@@ -85,7 +85,7 @@ final class SnapshotReader {
     }
 
     /**
-     * Reads the header and the body, and adds them to the checksum. Returns the bytes after the end of the parser.
+     * Reads the header and the body, and adds them to the checksum. Returns the bytes that the parser did not consume.
      *
      * @param afterBatch runs after each {@link LoadThread#BATCH_BYTES}
      */
@@ -94,7 +94,7 @@ final class SnapshotReader {
         byte[] header = in.readNBytes(HEADER_BYTES);
         WireReader fields = new WireReader(header);
         if (fields.readInt() != SnapshotFormat.MAGIC || fields.readInt() != SnapshotFormat.VERSION) {
-            throw new MalformedRecordException("no snapshot header");
+            throw new MalformedRecordException("missing snapshot header");
         }
         adler.update(header);
         byte[] part = new byte[PART_BYTES];
@@ -110,7 +110,7 @@ final class SnapshotReader {
                 afterBatch.run();
             }
         }
-        throw new MalformedRecordException("a snapshot ends within a record, at byte " + position);
+        throw new MalformedRecordException("the snapshot is truncated in the middle of a record, at byte " + position);
     }
 
     private static InputStream open(FileOpener files, DataDir.Numbered file) throws IOException {
@@ -139,7 +139,7 @@ final class SnapshotReader {
     }
 
     /**
-     * Reads one znode without loading the others. The method stops at the znode, so it finds no damage after it.
+     * Reads one znode without loading the others. The method stops at the znode, so it does not detect damage after it.
      *
      * @return null if the snapshot does not contain the znode
      * @throws IOException if the file cannot be read
@@ -159,7 +159,7 @@ final class SnapshotReader {
         private final WireReader in;
         private final Adler32 adler;
 
-        /** The checksum contains the bytes before this index. */
+        /** The checksum covers the bytes before this index. */
         private int summed;
 
         Trailer(byte[] bytes, Adler32 adler) {
@@ -170,7 +170,7 @@ final class SnapshotReader {
 
         Loaded check(DataTree tree) {
             checkSeal();
-            // Apache ZooKeeper leaves out the digest, the last zxid or both, if its operator wants that.
+            // Depending on its configuration, Apache ZooKeeper omits the digest, the last zxid or both.
             boolean hasDigest = in.remaining() != 0 && in.remaining() != SnapshotFormat.LAST_ZXID_BYTES;
             Loaded loaded = hasDigest ? checkDigest(tree) : new Loaded(tree, Loaded.NO_DIGEST, true);
             if (in.remaining() != 0) {
@@ -205,7 +205,7 @@ final class SnapshotReader {
     }
 
     /** Returns whether the file may be a complete snapshot. This method reads only the first or the last bytes. */
-    static boolean looksWhole(FileOpener files, DataDir.Numbered file) {
+    static boolean looksComplete(FileOpener files, DataDir.Numbered file) {
         try (FileChannel channel = files.read(file.path())) {
             long size = channel.size();
             return switch (suffix(file)) {

@@ -6,7 +6,9 @@ import dev.baton.server.tree.DataTree;
 import dev.baton.server.zab.StorageOp;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -27,13 +29,13 @@ final class SnapshotThread implements AutoCloseable {
     private final Worker worker;
     private final AtomicLong pendingBytes = new AtomicLong();
 
-    /** The unfinished snapshot of this server, or null. Only the snapshot thread uses this field and the next one. */
+    /** This server's snapshot in progress, or null. This field and the next are confined to the snapshot thread. */
     private @Nullable SnapshotWriter own;
 
     private long ownZxid;
 
     /**
-     * The complete received snapshot that waits for its installation. The snapshot thread writes this field. The log
+     * The complete received snapshot that is waiting to be installed. The snapshot thread writes this field. The log
      * thread takes the value while the snapshot thread is idle.
      */
     private volatile @Nullable Received received;
@@ -50,7 +52,7 @@ final class SnapshotThread implements AutoCloseable {
         this.worker = workers.create("baton-snapshot", listener::failed);
     }
 
-    /** Returns the number of bytes of snapshots that the storage has accepted and this thread has not written yet. */
+    /** Returns the number of snapshot bytes that have been accepted but not yet written. */
     long pendingBytes() {
         return pendingBytes.get();
     }
@@ -62,7 +64,7 @@ final class SnapshotThread implements AutoCloseable {
         }
     }
 
-    /** Queues an operation of this server's snapshot. */
+    /** Queues an operation on this server's own snapshot. */
     void execute(StorageOp op) {
         worker.execute(() -> run(op));
     }
@@ -70,6 +72,11 @@ final class SnapshotThread implements AutoCloseable {
     /** Sets the snapshots that recovery could not use. A purge does not count them among those that it keeps. */
     void refuse(Set<Path> damaged) {
         refused = damaged;
+    }
+
+    /** Returns whether recovery could start from a snapshot, as far as is known without loading it. */
+    boolean isUsable(DataDir.Numbered snapshot) {
+        return !refused.contains(snapshot.path()) && SnapshotReader.looksComplete(dir.files(), snapshot);
     }
 
     void purge(int snapshotsKept) {
@@ -85,7 +92,7 @@ final class SnapshotThread implements AutoCloseable {
         });
     }
 
-    /** Begins to receive a snapshot. An earlier reception that is not finished counts as aborted. */
+    /** Starts receiving a snapshot, aborting any earlier transfer that has not finished. */
     SnapshotReceiver receive(long zxid) {
         return receive(new Receiver(zxid, null));
     }
@@ -93,9 +100,9 @@ final class SnapshotThread implements AutoCloseable {
     /**
      * Begins to receive a complete snapshot file from an operator, as {@link #receive} does.
      *
-     * @param checked receives on this thread whether the server can load the file
+     * @param checked receives on this thread the zxid of the restored state, or nothing if the file cannot be loaded
      */
-    SnapshotReceiver receiveFile(long zxid, Consumer<Boolean> checked) {
+    SnapshotReceiver receiveFile(long zxid, Consumer<OptionalLong> checked) {
         return receive(new Receiver(zxid, checked));
     }
 
@@ -104,15 +111,15 @@ final class SnapshotThread implements AutoCloseable {
         return receiver;
     }
 
-    /** Waits until this thread has finished all tasks that are queued now. The log thread calls this method. */
+    /** Waits until all currently queued tasks have finished. Called on the log thread. */
     void awaitQueued() throws IOException {
         worker.awaitQueued();
     }
 
     /**
-     * Returns the last received snapshot and forgets it. The log thread calls this method.
+     * Removes and returns the last received snapshot. Called on the log thread.
      *
-     * @throws IOException if there is no snapshot with this zxid, which is a defect
+     * @throws IOException if there is no snapshot with this zxid, which indicates a bug
      */
     Received takeReceived(long zxid) throws IOException {
         awaitQueued();
@@ -124,32 +131,41 @@ final class SnapshotThread implements AutoCloseable {
         return taken;
     }
 
-    /** Finishes the queued tasks, then ends the thread. */
+    /** Finishes the queued tasks, then stops the thread. */
     @Override
     public void close() {
         worker.close();
     }
 
-    /** Ends the thread. It publishes no further file. */
+    /** Stops the thread without publishing any more files. */
     void abandon() {
         abandoned = true;
         worker.close();
     }
 
-    /** A complete snapshot from another member, synced under a temporary name. */
-    record Received(Path file, DataTree tree, long zxid) {}
+    /**
+     * A complete snapshot, synced under a temporary name.
+     *
+     * @param restored the history that an operator's snapshot begins; null for a snapshot from another member
+     */
+    record Received(
+            Path file, DataTree tree, long zxid, @Nullable NewHistory restored) {}
 
     /** Receives one snapshot. The public methods run on the event loop, the others on the snapshot thread. */
     private final class Receiver implements SnapshotReceiver {
         private final long zxid;
 
         /** Receives the result for a whole file from an operator. Null for a snapshot from another member. */
-        private final @Nullable Consumer<Boolean> operator;
+        private final @Nullable Consumer<OptionalLong> operator;
 
         private @Nullable SnapshotWriter writer;
 
-        Receiver(long zxid, @Nullable Consumer<Boolean> operator) {
+        /** The zxid of the state to install. An operator's snapshot gets a new one when it is complete. */
+        private long installedZxid;
+
+        Receiver(long zxid, @Nullable Consumer<OptionalLong> operator) {
             this.zxid = zxid;
+            this.installedZxid = zxid;
             this.operator = operator;
         }
 
@@ -175,7 +191,7 @@ final class SnapshotThread implements AutoCloseable {
                 if (operator == null) {
                     listener.snapshotReceived(this, ok);
                 } else {
-                    operator.accept(ok);
+                    operator.accept(ok ? OptionalLong.of(installedZxid) : OptionalLong.empty());
                 }
             });
         }
@@ -218,13 +234,29 @@ final class SnapshotThread implements AutoCloseable {
                 DataDir.Numbered numbered = new DataDir.Numbered(file, zxid);
                 SnapshotReader reader = new SnapshotReader(dir.files(), options.hashSeed());
                 DataTree tree = (operator == null ? reader.load(numbered) : reader.loadUntrusted(numbered)).tree();
+                received = operator == null ? new Received(file, tree, zxid, null) : beginNewHistory(whole, tree);
                 writer = null;
-                received = new Received(file, tree, zxid);
                 return true;
             } catch (IOException | RuntimeException e) {
                 failed(e);
                 return false;
             }
+        }
+
+        /**
+         * Rewrites an uploaded snapshot without its sessions, and with a zxid that is higher than both this server's
+         * last zxid and those in the upload.
+         */
+        private Received beginNewHistory(SnapshotWriter uploaded, DataTree tree) throws IOException {
+            NewHistory history = NewHistory.after(Math.max(zxid, tree.highestZnodeZxid()), Instant.now());
+            installedZxid = history.zxid();
+            tree.closeAllSessions(installedZxid);
+            uploaded.abort();
+            SnapshotWriter rewritten = SnapshotWriter.receive(dir, installedZxid);
+            writer = rewritten;
+            rewritten.writeBody(tree);
+            rewritten.seal();
+            return new Received(dir.receivedFile(installedZxid), tree, installedZxid, history);
         }
 
         private void failed(Exception cause) {
@@ -241,7 +273,7 @@ final class SnapshotThread implements AutoCloseable {
             writer = null;
             if (unfinished != null) {
                 discard(unfinished);
-            } else if (received != null && received.zxid() == zxid) {
+            } else if (received != null && received.zxid() == installedZxid) {
                 forgetReceived();
             }
         }
@@ -268,8 +300,8 @@ final class SnapshotThread implements AutoCloseable {
     }
 
     /**
-     * Executes an operation of this server's snapshot. After a failure, this thread ignores the other bytes of the
-     * snapshot, and reports the failure at its end.
+     * Executes an operation on this server's own snapshot. After a failure, the remaining bytes are ignored, and the
+     * failure is reported when the snapshot is committed or aborted.
      */
     private void run(StorageOp op) {
         boolean published = false;

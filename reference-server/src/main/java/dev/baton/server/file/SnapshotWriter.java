@@ -53,7 +53,7 @@ final class SnapshotWriter {
     }
 
     /**
-     * Creates a writer for a snapshot that another member sends. The file gets no digest: a snapshot from Apache
+     * Creates a writer for a snapshot received from another member. The file gets no digest: a snapshot from Apache
      * ZooKeeper can contain transactions after its zxid.
      */
     static SnapshotWriter receive(DataDir dir, long zxid) throws IOException {
@@ -82,18 +82,28 @@ final class SnapshotWriter {
         }
     }
 
-    /** Writes a whole tree that does not change meanwhile. */
+    /** Writes a whole tree, which must not be modified concurrently. */
     static void write(DataDir dir, DataTree tree, long zxid, boolean compress) throws IOException {
         SnapshotWriter writer = begin(dir, zxid, compress);
+        try {
+            writer.writeBody(tree);
+            writer.commit(zxid, tree.digest());
+        } catch (IOException e) {
+            writer.abort();
+            throw e;
+        }
+    }
+
+    /** Writes the body for a tree, which must not be modified concurrently. */
+    void writeBody(DataTree tree) throws IOException {
         TreeSnapshotter cursor = tree.beginSnapshot();
         WireWriter body = new WireWriter();
         boolean more = true;
         while (more) {
             body.clear();
             more = cursor.emitSlice(SLICE_ZNODES, body);
-            writer.write(body);
+            write(body);
         }
-        writer.commit(zxid, cursor.digest());
     }
 
     private void header() throws IOException {

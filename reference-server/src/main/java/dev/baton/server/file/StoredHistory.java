@@ -11,15 +11,16 @@ import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireReader;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the snapshots and logs of a data directory without changing a file. A server of Baton or Apache ZooKeeper may
- * run on the directory meanwhile. The history ends with the last complete record, whose transaction may not be committed
- * yet.
+ * Reads the snapshots and logs of a data directory without changing any file. A Baton or Apache ZooKeeper server may be
+ * running on the directory. The history ends with the last complete record, whose transaction may not be committed yet.
  */
 public final class StoredHistory {
     private final DataDir dir;
@@ -42,7 +43,7 @@ public final class StoredHistory {
         this.dir = dir;
     }
 
-    /** Returns the history in a data directory, which contains {@code version-2}. The directories can be equal. */
+    /** Returns the history in a data directory, which contains {@code version-2}. The directories may be the same. */
     public static StoredHistory in(Path dataDir, Path logDir) {
         return in(dataDir, logDir, FileOpener.REAL);
     }
@@ -61,28 +62,34 @@ public final class StoredHistory {
     public static StoredHistory in(Path dataDir, FileOpener files) throws IOException {
         DataDir dir = new DataDir(dataDir, dataDir, files);
         List<DataDir.Numbered> snapshots = dir.snapshotFiles();
-        // No log belongs to the snapshot that create() makes.
+        String logDir = new LogMarker(dir).missingLogDir();
+        if (logDir != null) {
+            throw new StorageException("There is no transaction log in " + dir.logs()
+                    + ". Also specify the member's dataLogDir, which was " + logDir + ". If the log is lost, specify "
+                    + dataDir + " in its place to use the last snapshot without the later changes.");
+        }
+        // A directory that create() has just written has a snapshot at the start of an epoch and needs no log yet.
         long newest = snapshots.isEmpty() ? Zxid.NONE : snapshots.get(0).zxid();
         boolean created = newest != Zxid.NONE && Zxid.isStart(newest);
         if (!snapshots.isEmpty() && !created && dir.logFiles().isEmpty()) {
             throw new StorageException("There is no transaction log in " + dir.logs()
-                    + ". Name the dataLogDir of the member, too. If it has none, name " + dataDir + " again.");
+                    + ". Also specify the member's dataLogDir. If it has none, specify " + dataDir + " in its place.");
         }
         return new StoredHistory(dir);
     }
 
-    /** Returns the complete snapshots, the oldest one first. */
+    /** Returns the complete snapshots, oldest first. */
     public List<Snapshot> snapshots() throws IOException {
         List<Snapshot> whole = new ArrayList<>();
         for (DataDir.Numbered file : dir.snapshotFiles()) {
-            if (SnapshotReader.looksWhole(dir.files(), file)) {
+            if (SnapshotReader.looksComplete(dir.files(), file)) {
                 whole.add(0, new Snapshot(file.path(), file.zxid()));
             }
         }
         return whole;
     }
 
-    /** Returns the log files that can have transactions after a zxid, in their order. */
+    /** Returns the log files that may contain transactions after a zxid, in order. */
     public List<Path> logFilesAfter(long zxid) throws IOException {
         return dir.logFilesFrom(zxid + 1).stream().map(DataDir.Numbered::path).toList();
     }
@@ -111,21 +118,38 @@ public final class StoredHistory {
     }
 
     /**
-     * Passes encoded entries to the visitor in their order, until it returns false. The first ones can be older than the
+     * Passes encoded entries to the visitor in order, until it returns false. The first ones can be older than the
      * snapshot, because the method begins at the start of a file.
      *
      * @param snapshotZxid snapshot that the entries continue
      * @throws StorageException if the log is damaged, or transactions after the snapshot are missing
      */
     public void forEachEntry(long snapshotZxid, Predicate<byte[]> visitor) throws IOException {
+        // The log must reach every later snapshot. This is the only way to detect a lost log file if no other one
+        // follows, or if the next one begins a new epoch.
+        Deque<Long> later = new ArrayDeque<>();
+        snapshots().stream()
+                .map(Snapshot::zxid)
+                .filter(zxid -> zxid > snapshotZxid && !Zxid.isStart(zxid))
+                .distinct()
+                .forEach(later::add);
         List<DataDir.Numbered> files = dir.logFilesFrom(snapshotZxid + 1);
         long first = LogFiles.firstZxid(dir.files(), files);
         boolean older = first != Zxid.NONE && Long.compareUnsigned(first, snapshotZxid) <= 0;
         try (LogFiles log = new LogFiles(dir.files(), files, older ? first - 1 : snapshotZxid)) {
-            byte[] entry = log.next();
-            while (entry != null && visitor.test(entry)) {
-                entry = log.next();
+            for (byte[] entry = log.next(); entry != null; entry = log.next()) {
+                if (!later.isEmpty() && later.element() == log.zxid()) {
+                    later.remove();
+                }
+                if (!visitor.test(entry)) {
+                    return;
+                }
             }
+        }
+        if (!later.isEmpty()) {
+            throw new StorageException(
+                    "Transactions are missing: the log in " + dir.logs() + " does not cover the range from "
+                            + Zxid.format(snapshotZxid) + " to the snapshot at " + Zxid.format(later.element()) + ".");
         }
     }
 
@@ -143,12 +167,12 @@ public final class StoredHistory {
             try {
                 SnapshotReader.Loaded loaded = new SnapshotReader(dir.files(), DataTree.DEFAULT_HASH_SEED)
                         .load(new DataDir.Numbered(snapshot.file(), snapshot.zxid()));
-                // A snapshot of Apache's server can contain transactions after the zxid in its name.
+                // A snapshot from Apache ZooKeeper can contain transactions after the zxid in its name.
                 if (loaded.digestZxid() <= zxid && loaded.digestMatches()) {
                     return replay(loaded, snapshot.zxid(), zxid);
                 }
             } catch (MalformedRecordException e) {
-                // An older snapshot and the log lead to the same state.
+                // Try an older snapshot, which leads to the same state together with the log.
                 continue;
             }
         }
@@ -165,7 +189,7 @@ public final class StoredHistory {
                 byte[] entry = log.next();
                 if (entry == null || Long.compareUnsigned(log.zxid(), zxid) > 0) {
                     throw new StorageException("There is no transaction " + Zxid.format(zxid) + " in " + dir.logs()
-                            + ". The last one before is " + Zxid.format(last) + ".");
+                            + ". The closest earlier one is " + Zxid.format(last) + ".");
                 }
                 TxnEntry decoded = TxnEntry.decode(new WireReader(entry));
                 tree.apply(decoded.header(), decoded.txn(), TreeListener.NONE);
@@ -205,21 +229,20 @@ public final class StoredHistory {
     }
 
     /**
-     * Creates a data directory that contains one state.
+     * Creates a data directory that begins a new history with the persistent znodes of a tree.
      *
-     * @param dataDir the new directory
-     * @param epoch epoch that the new history continues. Its first transaction gets a higher zxid than all of this epoch
-     *     and the earlier ones
+     * @param tree the source, from which sessions and ephemeral znodes are removed
      */
-    public static void create(Path dataDir, DataTree tree, long epoch, EnsembleRecord ensemble) throws IOException {
-        DataDir dir = new DataDir(dataDir, dataDir, FileOpener.REAL);
+    public static void create(Path dataDir, DataTree tree, NewHistory history, FileOpener files) throws IOException {
+        DataDir dir = new DataDir(dataDir, dataDir, files);
         if (dir.files().exists(dir.snapshots())) {
-            throw new StorageException(dir.snapshots() + " exists. Choose another directory, or remove it.");
+            throw new StorageException(dir.snapshots() + " already exists. Choose another directory, or remove it.");
         }
+        tree.closeAllSessions(history.zxid());
         dir.create();
-        new EpochFiles(dir).set(epoch, epoch);
-        new EnsembleFile(dir).save(ensemble);
-        long zxid = Zxid.of(epoch, 0);
-        SnapshotWriter.write(dir, tree, zxid, false);
+        // The snapshot comes last, so that a server refuses to start on a directory that is incomplete.
+        new EpochFiles(dir).set(history.epoch(), history.epoch());
+        new EnsembleFile(dir).save(history.ensemble());
+        SnapshotWriter.write(dir, tree, history.zxid(), false);
     }
 }

@@ -5,16 +5,16 @@ import dev.baton.server.statemachine.ServerView;
 import java.time.Duration;
 
 /**
- * Summarizes the times that a disk takes to sync the log, in milliseconds. Number, sum and extremes are those since the
- * start of the server. The percentiles are those of the last one to two minutes. So they show a disk that has become slow
- * after months, and one that is fast again. Thread-safe.
+ * Summarizes the log's fsync latencies in milliseconds. Count, sum, minimum and maximum cover the time since startup.
+ * The percentiles cover only the last one to two minutes, so they show when a disk becomes slow after months of uptime,
+ * and when it recovers. Thread-safe.
  */
 final class SyncTimes {
     static final Duration INTERVAL = Duration.ofMinutes(1);
 
     private DurationSummary all = new DurationSummary();
 
-    /** The times of the present interval and of the one before. */
+    /** The latencies of the current interval and of the previous one. */
     private DurationSummary recent = new DurationSummary();
 
     private DurationSummary present = new DurationSummary();
@@ -56,7 +56,7 @@ final class SyncTimes {
                 last.p999());
     }
 
-    /** Forgets all times. */
+    /** Resets all statistics. */
     synchronized void reset() {
         all = new DurationSummary();
         recent = new DurationSummary();

@@ -3,7 +3,7 @@ package dev.baton.server.file;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** Runs tasks of the storage in order. The server uses a {@link WorkerThread}; the simulator uses virtual time. */
+/** Runs storage tasks in order. The server uses a {@link WorkerThread}; the simulator uses virtual time. */
 public interface Worker extends AutoCloseable {
     /** Creates workers. */
     @FunctionalInterface
@@ -25,7 +25,7 @@ public interface Worker extends AutoCloseable {
      */
     void awaitQueued() throws IOException;
 
-    /** Runs the queued tasks, then ends the worker. */
+    /** Runs the queued tasks, then stops the worker. */
     @Override
     void close();
 }

@@ -9,10 +9,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Runs file tasks in order on one daemon thread. The thread exists while there are tasks, and a little longer.
+ * Runs file tasks in order on one daemon thread. The thread exists only while there are tasks, plus a short idle time.
  *
- * <p>After a task has failed with an unhandled error, the thread runs no further task. A later task could publish a
- * file that lacks the result of the failed one.
+ * <p>After a task has failed with an unhandled error, the thread runs no further tasks, because a later one could
+ * publish a file that lacks the result of the failed one.
  */
 final class WorkerThread implements Worker {
     private static final long KEEP_SECONDS = 30;
@@ -63,10 +63,10 @@ final class WorkerThread implements Worker {
         try {
             CompletableFuture.runAsync(() -> {}, executor).join();
         } catch (RejectedExecutionException e) {
-            throw new IOException("the thread does not answer", e);
+            throw new IOException("the worker thread is no longer accepting tasks", e);
         }
         if (failed) {
-            throw new IOException("the thread has met an error");
+            throw new IOException("the worker thread has failed");
         }
     }
 

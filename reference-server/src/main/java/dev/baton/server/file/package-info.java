@@ -1,18 +1,18 @@
 /**
  * Stores the transaction log and the snapshots in files, and recovers the data tree from them. This package implements
- * the interfaces of {@code dev.baton.server.storage} with ZooKeeper's file formats. So Baton and Apache ZooKeeper can
+ * the interfaces of {@code dev.baton.server.storage} with ZooKeeper's file formats, so Baton and Apache ZooKeeper can
  * each start with the files of the other.
  *
- * <p>Each file has one thread that writes it:
+ * <p>Each file is written by a single thread:
  *
  * <ul>
  *   <li>The <em>log thread</em> writes the log files.
  *   <li>The <em>snapshot thread</em> writes snapshots and deletes the files that a purge removes.
- *   <li>The <em>ahead thread</em> fills the next log file with zeros under light load, which makes syncs faster.
+ *   <li>The <em>ahead thread</em> preallocates the next log file under light load, which makes syncs faster.
  * </ul>
  *
  * <p>A file becomes visible only by a rename, and the rename counts only after a sync of the directory. A failed write
- * or sync ends the storage. The storage does not try again, because the operating system may have dropped the data.
+ * or sync is fatal to the storage and is not retried, because the operating system may have dropped the data.
  *
  * @see dev.baton.server.storage.Storage
  */

@@ -5,17 +5,17 @@ import java.nio.channels.FileChannel;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
-/** The places at which a test can disturb one server. The methods of this class do nothing; a test overrides them. */
+/** Hooks through which a test can inject faults into one server. They do nothing unless overridden. */
 public class FaultHooks {
-    /** The hooks of a server that no test disturbs. */
+    /** Hooks that inject no faults. */
     public static final FaultHooks NONE = new FaultHooks();
 
-    /** Carries the hooks to the start of a server, because the public API must not show this type. */
+    /** Passes the hooks to a starting server, because the public API must not expose this type. */
     private static final ThreadLocal<FaultHooks> CURRENT = new ThreadLocal<>();
 
     protected FaultHooks() {}
 
-    /** Runs code that starts a server on this thread. That server uses these hooks until it ends. */
+    /** Runs code that starts a server on this thread. That server uses these hooks until it stops. */
     public final <T> T install(Supplier<T> start) {
         CURRENT.set(this);
         try {
@@ -42,6 +42,6 @@ public class FaultHooks {
     /** Receives the event loop of a server that has loaded its data and accepts no connections yet. */
     public void onStart(Executor eventLoop) {}
 
-    /** Reports that the server ends, or that its start has failed. The hooks must then block none of its threads. */
+    /** Called when the server stops or fails to start. From then on, the hooks must not block any of its threads. */
     public void onEnd() {}
 }

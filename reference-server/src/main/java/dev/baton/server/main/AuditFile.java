@@ -11,7 +11,7 @@ import ch.qos.logback.core.util.FileSize;
 import dev.baton.server.driver.AuditLog;
 import org.slf4j.LoggerFactory;
 
-/** A separate file for the audit log, which logback renames when it is large. */
+/** A separate file for the audit log, which Logback rolls over by size. */
 final class AuditFile {
     private static final int FILES_KEPT = 10;
     private static final long FILE_BYTES = 10L << 20;
@@ -21,7 +21,7 @@ final class AuditFile {
     /**
      * Sends the audit log to a file.
      *
-     * @param plain whether the lines have their own time, so that nothing precedes them
+     * @param plain whether the lines carry their own timestamp and need no prefix
      * @return whether the file can be written
      */
     static boolean open(String file, boolean plain) {

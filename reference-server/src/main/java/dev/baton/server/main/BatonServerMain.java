@@ -28,10 +28,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Starts a server from the command line and waits until it ends. SIGTERM and SIGINT stop it in order, and clients
- * resume their sessions after a restart.
+ * Starts a server from the command line and waits until it stops. SIGTERM and SIGINT trigger a graceful shutdown, and
+ * clients resume their sessions after a restart.
  *
- * <p>The exit code is 1 if the server fails, and 2 if the command line or the configuration is wrong. It is 4 if the
+ * <p>The exit code is 1 if the server fails, and 2 if the command line or the configuration is invalid. It is 4 if the
  * server cannot use its data. After a signal the JVM returns the code of the signal, 143 or 130.
  */
 @Command(
@@ -42,13 +42,13 @@ import picocli.CommandLine.Spec;
         description = {
             "A coordination server for the ZooKeeper protocol.",
             "Without a configuration file it uses port 2181 and the data directory ./data.",
-            "System properties override options of the file, for example -Dzookeeper.tickTime=2000."
+            "System properties override options in the file, for example -Dzookeeper.tickTime=2000."
         },
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
             "1:the server failed",
-            "2:wrong command line or configuration",
-            "3:the JVM had no memory left",
+            "2:invalid command line or configuration",
+            "3:the JVM ran out of memory",
             "4:the server cannot use its data",
             "143:stopped by SIGTERM"
         })
@@ -59,10 +59,13 @@ public final class BatonServerMain implements Callable<Integer> {
     private static final int FAILED = 1;
     private static final int WRONG_USE = 2;
 
-    /** The JVM itself ends with 3 when it has no memory left. A restart helps then, but not with damaged data. */
+    /**
+     * The exit code for unusable data. It differs from 3, which the JVM uses when it runs out of memory, because a
+     * restart helps in that case but not with damaged data.
+     */
     private static final int BAD_DATA = 4;
 
-    /** Time limit for closing the server after a signal. */
+    /** The timeout for a graceful shutdown after a signal. */
     private static final long STOP_MILLIS_MAX = 10_000;
 
     @Parameters(arity = "0..1", paramLabel = "CONFIG", description = "Configuration file in the format of zoo.cfg.")
@@ -77,10 +80,15 @@ public final class BatonServerMain implements Callable<Integer> {
     @Option(
             names = ENVIRONMENT,
             description = {
-                "Read the settings from the variables of the ZooKeeper image",
+                "Read the settings from the ZooKeeper image's variables",
                 "(ZOO_TICK_TIME, ZOO_SERVERS, ...), as the container does."
             })
     private boolean environment;
+
+    @Option(
+            names = "--write-config",
+            description = "Write zoo.cfg and myid from those variables if they are missing, and exit.")
+    private boolean writeConfig;
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -101,7 +109,7 @@ public final class BatonServerMain implements Callable<Integer> {
         try {
             System.exit(run(args));
         } catch (RuntimeException | Error e) {
-            // Other threads can continue after this one has failed. Then the process would not end.
+            // Halt explicitly, since other threads could otherwise keep the process alive.
             try {
                 // The logger can be the cause of the failure, or not be configured yet.
                 e.printStackTrace();
@@ -114,7 +122,7 @@ public final class BatonServerMain implements Callable<Integer> {
     /** Runs a command line and returns the exit code. */
     static int run(String... args) {
         BatonServerMain command = new BatonServerMain();
-        // Without picocli an empty server starts in three quarters of the time.
+        // Skipping picocli cuts the startup time of an empty server by a quarter.
         if (args.length == 1 && isPlain(args[0])) {
             command.config = Path.of(args[0]);
             return command.call();
@@ -138,6 +146,12 @@ public final class BatonServerMain implements Callable<Integer> {
     public Integer call() {
         LoadedConfig loaded;
         try {
+            if (writeConfig) {
+                // Write the configuration files without loading them, because the caller may still add settings to
+                // them.
+                ContainerEnvironment.prepare().warnings().forEach(err()::println);
+                return OK;
+            }
             loaded = load();
         } catch (InvalidOptionException e) {
             err().println(e.getMessage());
@@ -207,20 +221,20 @@ public final class BatonServerMain implements Callable<Integer> {
         return OK;
     }
 
-    /** Lets systemd start a server with a full disk again. It works as soon as the disk has space. */
+    /** Chooses an exit code that lets systemd restart the server after a full disk, which is a transient problem. */
     static int exitCodeOf(StorageException failure) {
         return DiskFault.isFull(failure.getCause()) ? FAILED : BAD_DATA;
     }
 
     /**
-     * Returns after {@code onEnd} has received the reason why the server has ended. If this method returned earlier, the
-     * process of a failed server could end with 0.
+     * Blocks until {@code onEnd} has received the reason why the server stopped. If this method returned earlier, a
+     * failed server could exit with 0.
      */
     static void awaitEnd(BatonServer server, Consumer<String> onEnd) {
         server.terminated().thenAccept(onEnd).join();
     }
 
-    /** Closes the server, but does not wait for a disk or a thread that does not answer. */
+    /** Closes the server, but does not wait indefinitely for an unresponsive disk or thread. */
     private static void stop(Thread closing) {
         closing.start();
         try {
@@ -229,13 +243,13 @@ public final class BatonServerMain implements Callable<Integer> {
             Thread.currentThread().interrupt();
         }
         if (closing.isAlive()) {
-            LOG.warn("the server does not close, the process ends without that waitedMillis={}", STOP_MILLIS_MAX);
+            LOG.warn("the server did not shut down in time, exiting anyway waitedMillis={}", STOP_MILLIS_MAX);
         }
     }
 
     /**
-     * Ends the process of a server that has ended by itself. The memory may be used up, so this method runs on the
-     * thread that detected the failure and depends on no other thread. It runs no shutdown hooks. All acknowledged
+     * Exits the process after the server has terminated on its own. The JVM may be out of memory, so this method runs
+     * on the thread that detected the failure, depends on no other thread, and skips shutdown hooks. All acknowledged
      * writes are on disk.
      */
     private static void endProcess(String reason) {

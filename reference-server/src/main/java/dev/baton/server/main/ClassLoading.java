@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class ClassLoading {
     static final String OPTION = "--load-classes";
 
-    /** The start of the real server waits for this process. */
+    /** The timeout for the training run, which the real server's startup waits for. */
     private static final int SECONDS_MAX = 30;
 
     private static final int MILLIS_MAX = 5_000;
@@ -42,7 +42,7 @@ final class ClassLoading {
         ServerOptions options = ConfigLoader.load(configuration(), true).options();
         LoggerFactory.getLogger(ClassLoading.class).info(StartLine.of(options, null));
         try (BatonServer server = BatonServer.start(options)) {
-            // A member refuses clients until it leads.
+            // A member rejects clients until it has become the leader.
             while (!succeeds(server, "ls /")) {
                 LockSupport.parkNanos(PAUSE_NANOS);
             }

@@ -5,7 +5,7 @@ import java.security.NoSuchAlgorithmException;
 import javax.crypto.Mac;
 
 /**
- * Loads classes on another core while the server reads its data. This saves a third of the start time of an empty
+ * Loads classes on another core while the server reads its data. This saves a third of the startup time of an empty
  * server.
  */
 final class ClassPreloader {
@@ -14,8 +14,8 @@ final class ClassPreloader {
     private ClassPreloader() {}
 
     /**
-     * Starts loading and returns at once. Errors have no effect here: the server meets them again when it needs the
-     * class, and reports them.
+     * Starts loading and returns immediately. Errors are ignored here: they recur, and are reported, when the server
+     * needs the class.
      */
     static void begin() {
         Thread thread = new Thread(ClassPreloader::run, "baton-preload");

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Configures the logging of the runnable jars: level INFO, to standard output. {@code -Dlogback.configurationFile=...}
- * replaces this configuration. A relative path begins at the working directory, or at the folder of the archive.
+ * replaces this configuration. A relative path is resolved against the working directory or the distribution directory.
  *
- * <p>A configuration in XML would add a fifth to the start time of an empty server. Logback finds this class through a
+ * <p>An XML configuration would add 20% to the startup time of an empty server. Logback finds this class through a
  * service file in the runnable jars. The library jars lack that file, so applications configure their logging
  * themselves.
  */
@@ -51,7 +51,7 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
         root.setLevel(Level.INFO);
         root.addAppender(console);
         if (file != null) {
-            // Logback itself would write each line to standard output, also those of level DEBUG.
+            // Logback's own fallback would write everything to standard output, including DEBUG lines.
             root.warn("the logging configuration does not exist, so the log goes to standard output file={}", file);
         }
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;

@@ -4,12 +4,18 @@ import dev.baton.server.config.ConfigLoader;
 import dev.baton.server.config.ContainerEnvironment;
 import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOptions;
+import dev.baton.server.start.TlsStores;
+import dev.baton.wire.certificate.KeyFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the health of the server in its container. It exits with 0 if the server serves clients, and prints its mode,
@@ -22,6 +28,9 @@ import java.nio.file.Path;
  *   <li>a server whose whitelist lacks {@code srvr}, if it answers.
  *   <li>a server that only has a TLS port, if it accepts a connection, because the check has no certificate.
  * </ul>
+ *
+ * <p>With {@code --tls} after the file name, the check asks a server that only has a TLS port. It takes its key and the
+ * trusted certificates from the system properties of Apache ZooKeeper's client.
  */
 public final class HealthProbe {
     private static final int MILLIS_MAX = 2_000;
@@ -32,7 +41,8 @@ public final class HealthProbe {
 
     public static void main(String[] args) {
         Path config = args.length > 0 ? Path.of(args[0]) : ContainerEnvironment.configFile();
-        Health health = check(config);
+        boolean tls = args.length > 1 && args[1].equals("--tls");
+        Health health = check(config, tls ? () -> ConfigLoader.load(null, false).options() : null, System.out::println);
         System.out.println(health.text());
         if (!health.serves()) {
             System.exit(1);
@@ -46,21 +56,49 @@ public final class HealthProbe {
      */
     record Health(boolean serves, String text) {}
 
-    /** Asks the server that a configuration file describes. */
-    static Health check(Path config) {
+    /**
+     * Queries the server that a configuration file describes.
+     *
+     * @param client supplies the options that name the stores for TLS, or null if there are none
+     * @param progress receives the line that names the port, which scripts for Apache ZooKeeper parse
+     */
+    static Health check(Path config, @Nullable Supplier<ServerOptions> client, Consumer<String> progress) {
         try {
             ServerOptions options = ConfigLoader.load(config, false).options();
-            if (!options.hasPlainPort()) {
-                connect(address(
-                                options.get(SecurityOptions.SECURE_CLIENT_PORT_ADDRESS),
-                                options.get(SecurityOptions.SECURE_CLIENT_PORT)))
-                        .close();
-                return new Health(true, UNKNOWN_MODE);
+            boolean secure = !options.hasPlainPort();
+            InetSocketAddress address = secure
+                    ? address(
+                            options.get(SecurityOptions.SECURE_CLIENT_PORT_ADDRESS),
+                            options.get(SecurityOptions.SECURE_CLIENT_PORT))
+                    : address(options.clientHost(), options.clientPort());
+            progress.accept("Client port found: " + address.getPort() + ". Client address: " + address.getHostString()
+                    + ". Client SSL: " + secure + ".");
+            try (Socket socket = connect(address)) {
+                if (!secure) {
+                    return judge(ask(socket));
+                }
+                if (client == null) {
+                    return new Health(true, UNKNOWN_MODE);
+                }
+                try (Socket encrypted = encrypt(socket, address, client.get())) {
+                    return judge(ask(encrypted));
+                }
             }
-            return judge(ask(address(options.clientHost(), options.clientPort())));
-        } catch (IOException | RuntimeException e) {
-            return new Health(false, "the server does not answer: " + e.getMessage());
+        } catch (IOException | GeneralSecurityException | RuntimeException e) {
+            return new Health(false, "the server is not responding: " + e.getMessage());
         }
+    }
+
+    /**
+     * Starts TLS on a socket. The host name is not verified, because certificates rarely contain the loopback address.
+     */
+    private static Socket encrypt(Socket socket, InetSocketAddress address, ServerOptions client)
+            throws IOException, GeneralSecurityException {
+        return KeyFiles.clientContext(
+                        TlsStores.keyStores(client).get(SecurityOptions.KEY_STORE.key()),
+                        TlsStores.trustStores(client).get(SecurityOptions.TRUST_STORE.key()))
+                .getSocketFactory()
+                .createSocket(socket, address.getHostString(), address.getPort(), true);
     }
 
     private static Health judge(String answer) {
@@ -72,7 +110,7 @@ public final class HealthProbe {
                 .map(line -> new Health(true, line))
                 .findFirst()
                 .orElseGet(() ->
-                        new Health(false, "the server does not serve clients; it answered '" + answer.strip() + "'"));
+                        new Health(false, "the server is not serving clients; it answered '" + answer.strip() + "'"));
     }
 
     private static InetSocketAddress address(String host, int port) {
@@ -82,12 +120,10 @@ public final class HealthProbe {
         return everywhere ? new InetSocketAddress(InetAddress.getLoopbackAddress(), port) : configured;
     }
 
-    private static String ask(InetSocketAddress address) throws IOException {
-        try (Socket socket = connect(address)) {
-            socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-            socket.getOutputStream().flush();
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-        }
+    private static String ask(Socket socket) throws IOException {
+        socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
+        socket.getOutputStream().flush();
+        return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
     }
 
     private static Socket connect(InetSocketAddress address) throws IOException {

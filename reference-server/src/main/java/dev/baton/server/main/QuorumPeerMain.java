@@ -1,8 +1,8 @@
 package dev.baton.server.main;
 
 /**
- * Starts the server for scripts that name the main class of Apache ZooKeeper. In the runnable jar, this class has that
- * name.
+ * Starts the server from scripts that invoke Apache ZooKeeper's main class. In the runnable jar, this class has the
+ * same fully qualified name as that one.
  */
 final class QuorumPeerMain {
     private QuorumPeerMain() {}

@@ -68,14 +68,14 @@ public final class ShellCommand {
             ShellCommand shell = new ShellCommand(connection, out);
             return command.isEmpty() ? shell.runInput(err) : shell.run(command, err);
         } catch (IOException | IllegalArgumentException e) {
-            err.println("No server answers at " + servers + ": " + e.getMessage());
+            err.println("Cannot reach a server at " + servers + ": " + e.getMessage());
             return 1;
         }
     }
 
     /** Connects to the first server that answers. */
     private static ShellConnection connect(String servers, int timeoutMillis) throws IOException {
-        IOException last = new IOException("there is no address");
+        IOException last = new IOException("no address was given");
         for (String server : servers.split(",", -1)) {
             int colon = server.lastIndexOf(':');
             String host = colon < 0 ? server : server.substring(0, colon);

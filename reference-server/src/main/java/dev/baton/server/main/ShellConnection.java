@@ -83,7 +83,7 @@ final class ShellConnection implements AutoCloseable {
         return frame;
     }
 
-    /** Ends the session. */
+    /** Closes the session. */
     @Override
     public void close() throws IOException {
         try (socket) {

@@ -27,7 +27,7 @@ final class StartLine {
                 + " dataDir=" + options.dataDir().toAbsolutePath()
                 + (options.get(OptionTable.DATA_LOG_DIR).isEmpty() ? "" : " dataLogDir=" + options.dataLogDir())
                 + " config=" + (config == null ? "none" : config.toAbsolutePath())
-                + " transport=" + Transport.best(options.get(OptionTable.IO_URING));
+                + " transport=" + Transport.best();
     }
 
     /** Returns the commit from which the build made this jar, or "unknown". */

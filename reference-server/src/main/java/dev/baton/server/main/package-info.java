@@ -1,4 +1,4 @@
-/** The command line of the server and the health check of its container. Only this package ends the process. */
+/** The command line of the server and the health check of its container. Only this package exits the process. */
 @NullMarked
 package dev.baton.server.main;
 

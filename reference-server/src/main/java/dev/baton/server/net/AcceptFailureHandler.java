@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles connections that the operating system cannot hand over, usually because the process has no file descriptor
- * left. It reports that once, and tries again each second. New connections wait meanwhile.
+ * Handles accept failures, which usually mean that the process is out of file descriptors. The failure is reported
+ * once, and accepting is retried every second. New connections wait in the meantime.
  */
 final class AcceptFailureHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(AcceptFailureHandler.class);
@@ -33,7 +33,7 @@ final class AcceptFailureHandler extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object accepted) {
         if (failing) {
             failing = false;
-            LOG.info("connections are accepted again port={}", port);
+            LOG.info("accepting connections again port={}", port);
         }
         ctx.fireChannelRead(accepted);
     }
@@ -48,9 +48,9 @@ final class AcceptFailureHandler extends ChannelInboundHandlerAdapter {
             failing = true;
             String text = String.valueOf(cause.getMessage());
             LOG.warn(
-                    "connections are not accepted port={} cause={}",
+                    "cannot accept connections port={} cause={}",
                     port,
-                    text.contains("Too many open files") ? "the file descriptors are used up (ulimit -n)" : text);
+                    text.contains("Too many open files") ? "out of file descriptors (ulimit -n)" : text);
         }
         ctx.channel().config().setAutoRead(false);
         ctx.executor().schedule(() -> ctx.channel().config().setAutoRead(true), RETRY_SECONDS, TimeUnit.SECONDS);

@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
  * Keeps file descriptors free for the storage and for other members. If connections took the last ones, the server
  * could not open its next log file and would stop. Not thread-safe.
  *
- * <p>To count the descriptors, the operating system lists all of them. So this class counts again only after it has
- * admitted half of the free ones. While none is free, it counts at most ten times a second.
+ * <p>Counting descriptors requires listing all of them, so this class recounts only after it has handed out half of the
+ * free ones. While none is free, it counts at most ten times per second.
  */
 public final class DescriptorBudget {
     /** Descriptors that clients leave free for the storage, the members and a burst of accepted connections. */
@@ -49,7 +49,7 @@ public final class DescriptorBudget {
                 : Long.MAX_VALUE;
     }
 
-    /** Returns whether a connection that was just accepted may stay. */
+    /** Returns whether a connection that was just accepted may be kept. */
     public boolean admits() {
         if (admittedUnseen > 0) {
             admittedUnseen--;
@@ -62,9 +62,9 @@ public final class DescriptorBudget {
         countedNanos = now;
         long left = free.getAsLong() - reserved;
         if (left < 0 && !refusing) {
-            LOG.warn("connections are refused, the file descriptors are used up (ulimit -n) reserved={}", reserved);
+            LOG.warn("refusing connections, out of file descriptors (ulimit -n) reserved={}", reserved);
         } else if (left >= 0 && refusing) {
-            LOG.info("connections are accepted again, there are file descriptors");
+            LOG.info("accepting connections again, file descriptors are available");
         }
         refusing = left < 0;
         admittedUnseen = Math.max(0, left / 2);

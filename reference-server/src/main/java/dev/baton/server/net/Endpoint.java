@@ -6,8 +6,8 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 
 /**
- * An address to bind or to connect to, as the configuration contains it. The server looks up the host name each time,
- * because its address can change.
+ * An address to bind or to connect to, as given in the configuration. The host name is resolved on each use, because
+ * its address can change.
  *
  * @param host a name or an address, IPv6 without brackets; empty for all addresses of this machine
  * @param port port, or 0 for any free one
@@ -19,7 +19,7 @@ public record Endpoint(String host, int port) {
         host = host.equals(ALL_ADDRESSES) ? "" : host;
     }
 
-    /** Returns whether the endpoint means all addresses of this machine. */
+    /** Returns whether this is the wildcard address. */
     public boolean isEverywhere() {
         return host.isEmpty();
     }

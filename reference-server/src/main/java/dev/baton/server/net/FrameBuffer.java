@@ -4,9 +4,9 @@ import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 
 /**
- * Collects the bytes of a connection until they make complete frames. Usually a read brings only complete frames. Then
- * the bytes pass through the event loop's shared array, and nothing stays here. Otherwise this buffer keeps the rest in
- * its own array, which grows with the received bytes.
+ * Collects the bytes of a connection until they make complete frames. Usually a read contains only complete frames,
+ * which pass through the event loop's shared array without being retained. Otherwise this buffer keeps the rest in its
+ * own array, which grows with the received bytes.
  */
 public final class FrameBuffer {
     private static final byte[] NONE = new byte[0];
@@ -21,10 +21,19 @@ public final class FrameBuffer {
     private int end;
 
     /**
-     * Takes all bytes of a read. Together with the bytes that were kept before, they are the window until
+     * Consumes all bytes of a read. Together with any retained bytes, they form the readable window until
      * {@link #keepRest()}.
      */
     public void accept(ByteBuf read, SharedArray shared) {
+        accept(read, shared, Integer.MAX_VALUE);
+    }
+
+    /**
+     * Like {@link #accept(ByteBuf, SharedArray)}, for when the size of the incomplete frame is known.
+     *
+     * @param expectedBytes the size beyond which the array grows only as far as necessary
+     */
+    public void accept(ByteBuf read, SharedArray shared, int expectedBytes) {
         int length = read.readableBytes();
         if (keptLength == 0) {
             window = shared.atLeast(length);
@@ -32,7 +41,8 @@ public final class FrameBuffer {
             end = length;
         } else {
             if (kept.length - keptLength < length) {
-                kept = Arrays.copyOf(kept, Math.max(keptLength + length, 2 * keptLength));
+                kept = Arrays.copyOf(
+                        kept, Math.max(keptLength + length, (int) Math.min(expectedBytes, 2L * keptLength)));
             }
             read.readBytes(kept, keptLength, length);
             window = kept;
@@ -69,13 +79,17 @@ public final class FrameBuffer {
         start += bytes;
     }
 
-    /** Keeps the unread bytes for the next read and ends the window. */
+    /** Retains the unread bytes for the next read and invalidates the window. */
     public void keepRest() {
         int rest = end - start;
         if (rest == 0) {
             kept = NONE;
-        } else if (window == kept && kept.length <= KEPT_BYTES_SLACK_MAX + 4 * rest) {
-            System.arraycopy(kept, start, kept, 0, rest);
+        } else if (window == kept && kept.length <= KEPT_BYTES_SLACK_MAX + 4L * rest) {
+            // Skip the copy if the bytes are already at the front. Otherwise every read of a large frame would copy all
+            // of its earlier bytes again.
+            if (start > 0) {
+                System.arraycopy(kept, start, kept, 0, rest);
+            }
         } else {
             kept = Arrays.copyOfRange(window, start, end);
         }
@@ -91,7 +105,13 @@ public final class FrameBuffer {
         keepRest();
     }
 
-    /** An array that all connections of an event loop use one after the other. */
+    /** Drops the bytes that were kept for the next read. The window, if there is one, stays valid. */
+    public void release() {
+        kept = NONE;
+        keptLength = 0;
+    }
+
+    /** A scratch array shared by all connections of an event loop. */
     public static final class SharedArray {
         private byte[] array = new byte[1 << 16];
 

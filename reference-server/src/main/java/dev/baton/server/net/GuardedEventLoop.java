@@ -16,18 +16,18 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event loop that reports errors of its tasks and of itself. Netty only logs such an error and continues. Then the
- * server could lose a timer or a completion and still seem to work. Before it sleeps, the loop polls its sockets as long
- * as its {@link SpinPolicy} says.
+ * An event loop that reports errors in its tasks and in itself. Netty only logs such errors and continues, so the
+ * server could lose a timer or a completion and still appear to work. Before it sleeps, the loop polls its sockets for
+ * as long as its {@link SpinPolicy} allows.
  */
-final class GuardedEventLoop extends SingleThreadIoEventLoop implements ServerEventLoop.DefectListener {
+final class GuardedEventLoop extends SingleThreadIoEventLoop implements ServerEventLoop.InternalErrorListener {
     private final SpinPolicy spin;
     private final Consumer<Throwable> onError;
     private final ChannelGroup channels = new DefaultChannelGroup(this);
     private boolean polling;
     private LongPredicate expectsTask = nowNanos -> false;
 
-    /** One object is enough, because the loop runs each task before it takes the next one. */
+    /** The wrapper that reports a task's errors. It can be reused, because the loop runs one task at a time. */
     private final GuardedTask guarded = new GuardedTask();
 
     GuardedEventLoop(
@@ -68,7 +68,7 @@ final class GuardedEventLoop extends SingleThreadIoEventLoop implements ServerEv
         return guarded;
     }
 
-    /** Lets the loop also poll while a condition holds for the present time. The loop itself calls this method. */
+    /** Makes the loop also poll while a condition on the current time holds. Must be called on the loop. */
     void pollWhile(LongPredicate condition) {
         expectsTask = condition;
     }
@@ -79,7 +79,7 @@ final class GuardedEventLoop extends SingleThreadIoEventLoop implements ServerEv
         boolean expecting = expectsTask.test(nowNanos);
         polling = !hasTasks() && (expecting || spin.polls(nowNanos));
         if (polling && expecting) {
-            // The thread that will bring the task may wait for this core.
+            // Yield while polling, because the thread that will submit the expected task may be waiting for this core.
             Thread.yield();
         }
         int handled = super.runIo();
@@ -90,7 +90,7 @@ final class GuardedEventLoop extends SingleThreadIoEventLoop implements ServerEv
         return handled;
     }
 
-    /** Pretends to have tasks during a poll, because no transport sleeps while tasks wait. */
+    /** Also returns true while the loop is polling, which keeps Netty's transport from blocking on its sockets. */
     @Override
     protected boolean hasTasks() {
         return polling || super.hasTasks();
@@ -114,15 +114,15 @@ final class GuardedEventLoop extends SingleThreadIoEventLoop implements ServerEv
     }
 
     /**
-     * Closes all channels, and only then begins to end. With io_uring, a close takes several turns of the loop. Netty
-     * does not wait for them, so a socket could keep its port for the life of the process.
+     * Closes all channels before the shutdown begins. Netty's own shutdown can leave a socket open, which would then
+     * keep its port for the life of the process.
      */
     @Override
     public Future<?> shutdownGracefully(long quietPeriod, long timeout, TimeUnit unit) {
         try {
             execute(() -> closeChannelsAnd(() -> super.shutdownGracefully(quietPeriod, timeout, unit)));
         } catch (RejectedExecutionException ended) {
-            // The loop has ended already.
+            // The loop has already terminated.
         }
         return terminationFuture();
     }
@@ -138,10 +138,10 @@ final class GuardedEventLoop extends SingleThreadIoEventLoop implements ServerEv
     }
 
     /**
-     * Ends the server after an {@link Error}, because an error never concerns only one connection. Ignores exceptions.
+     * Terminates the server after an {@link Error}, which is never confined to one connection. Exceptions are ignored.
      */
     @Override
-    public void onDefect(Throwable cause) {
+    public void onInternalError(Throwable cause) {
         if (cause instanceof Error) {
             onError.accept(cause);
         }

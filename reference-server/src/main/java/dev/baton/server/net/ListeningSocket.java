@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A listening socket whose address can change while the server runs. Accepted connections stay when the socket moves.
- * Only the event loop uses this class, except for methods that say otherwise.
+ * A listening socket whose address can change while the server runs. Accepted connections stay open when the socket
+ * moves. Confined to the event loop unless noted otherwise.
  *
  * <p>The socket does one step at a time: it releases an address, looks up a name, or binds an address. After each step
- * it compares its address with the latest wanted one. So it skips addresses that were wanted only for a short time.
+ * it compares its address with the latest requested one, so it skips addresses that have been superseded.
  */
 public final class ListeningSocket {
     private static final Logger LOG = LoggerFactory.getLogger(ListeningSocket.class);
@@ -42,7 +42,7 @@ public final class ListeningSocket {
     private @Nullable NameLookup names;
     private @Nullable Future<?> retry;
 
-    /** Whether {@link #bind} has succeeded. The socket does not move before. */
+    /** Whether {@link #bind} has succeeded. The socket does not move until then. */
     private boolean started;
 
     private boolean busy;
@@ -65,7 +65,7 @@ public final class ListeningSocket {
     }
 
     /**
-     * Binds the address. The thread that starts the server calls this method, which looks up the name and can block. If
+     * Binds the address. Called on the thread that starts the server, since resolving the name can block. If
      * {@link #move} was called before, the socket moves as soon as it listens.
      *
      * @return completes with the actual address when the socket listens. It fails with an {@link IOException} if the
@@ -148,8 +148,8 @@ public final class ListeningSocket {
     }
 
     /**
-     * Moves the socket to another address. If it cannot bind the address, it tries again every second and looks up the
-     * name each time. Meanwhile it accepts no connections.
+     * Moves the socket to another address. If it cannot bind the address, it retries every second and resolves the name
+     * each time. Meanwhile it accepts no connections.
      */
     public void move(Endpoint where, NameLookup lookup) {
         if (closed || where.equals(wanted)) {
@@ -166,13 +166,13 @@ public final class ListeningSocket {
         pursue();
     }
 
-    /** Does the same as {@link #move} for a socket that {@link #bind} has not bound. */
+    /** Like {@link #move}, for a socket that has not been bound by {@link #bind}. */
     public void listenAt(Endpoint where, NameLookup lookup) {
         started = true;
         move(where, lookup);
     }
 
-    /** Begins the next step towards the wanted address, unless a step is in progress. */
+    /** Takes the next step towards the requested address, unless one is in progress. */
     private void pursue() {
         Endpoint where = wanted;
         NameLookup lookup = names;
@@ -197,7 +197,7 @@ public final class ListeningSocket {
         if (closed || !where.equals(wanted)) {
             next();
         } else if (found == null) {
-            tryLater(where, "the name means nothing");
+            tryLater(where, "the host name cannot be resolved");
         } else {
             bootstrap.bind(found).addListener((ChannelFuture made) -> {
                 if (!made.isSuccess()) {
@@ -219,7 +219,7 @@ public final class ListeningSocket {
         }
         if (!warned) {
             warned = true;
-            LOG.warn("cannot listen at the new address, trying on port={} address={} cause={}", name, where, why);
+            LOG.warn("cannot listen at the new address, will retry port={} address={} cause={}", name, where, why);
         }
         retry = eventLoop
                 .executor()

@@ -18,13 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks up host names without blocking the event loop. It looks up a name each time, because an orchestrator can change
- * the address.
+ * Resolves host names without blocking the event loop. A name is resolved on every use, because an orchestrator can
+ * change its address.
  *
- * <p>A resolver that does not answer delays no connection to a known host. After a short time, the caller gets the last
- * address of the name. The caller also gets it if no name server works. If the resolver answers that the name has no
- * address, the caller gets none: another member can have the last address now. Callers that ask for one name at the same
- * time share one lookup.
+ * <p>An unresponsive resolver does not hold up connections to known hosts: after a short wait, or if no name server is
+ * reachable, the caller gets the last known address. But if the resolver answers that the name has no address, the
+ * caller gets none, since the last address may now belong to another member. Concurrent requests for the same name
+ * share one lookup.
  */
 public final class NameLookup {
     private static final Logger LOG = LoggerFactory.getLogger(NameLookup.class);
@@ -32,7 +32,7 @@ public final class NameLookup {
     /** A healthy resolver answers much sooner, and an election must not wait for a broken one. */
     private static final long ANSWER_MILLIS_MAX = 250;
 
-    /** The texts of glibc and musl for EAI_AGAIN: no name server works. Java has no other sign of this failure. */
+    /** The glibc and musl messages for EAI_AGAIN (no name server is reachable), which Java exposes in no other way. */
     private static final List<String> TEMPORARY = List.of("Temporary failure in name resolution", "Try again");
 
     /** Returns the address of a name. */
@@ -46,7 +46,7 @@ public final class NameLookup {
     private final Map<String, List<Caller>> lookups = new HashMap<>();
     private final Map<String, InetAddress> lastAddresses = new HashMap<>();
 
-    /** The names for which no name server worked at the last lookup. */
+    /** The names whose last lookup reached no name server. */
     private final Set<String> undecided = new HashSet<>();
 
     /** A caller that waits for an address. */
@@ -73,10 +73,7 @@ public final class NameLookup {
         }
     }
 
-    /**
-     * @param blocking runs blocking tasks, each on a thread that no other task needs; it can drop them after the server
-     *     has ended
-     */
+    /** @param blocking runs blocking tasks, each on its own thread; it may drop them after the server has stopped */
     public NameLookup(ServerEventLoop eventLoop, Executor blocking) {
         this(eventLoop, blocking, InetAddress::getByName);
     }
@@ -89,7 +86,7 @@ public final class NameLookup {
     }
 
     /**
-     * Looks up the address of an endpoint. The caller is on the event loop. If the endpoint contains no name, the
+     * Looks up the address of an endpoint. Must be called on the event loop. If the endpoint contains no name, the
      * consumer runs before this method returns.
      *
      * @param found receives the address once, on the event loop, or null if the name has no address
@@ -127,7 +124,7 @@ public final class NameLookup {
     private void answerFromMemory(String host, Caller caller) {
         InetAddress last = lastAddresses.get(host);
         if (last != null && caller.isWaiting()) {
-            LOG.warn("the resolver does not answer, using the last address host={} address={}", host, last);
+            LOG.warn("the resolver is not responding, using the last known address host={} address={}", host, last);
             caller.answer(last);
         }
     }
@@ -142,16 +139,19 @@ public final class NameLookup {
                 answerAll(host, address);
             });
         } catch (UnknownHostException e) {
-            LOG.debug("a host name has no address host={}", host, e);
+            LOG.debug("cannot resolve a host name host={}", host, e);
             eventLoop.executor().execute(() -> answerAll(host, isUndecided(host, e) ? lastAddresses.get(host) : null));
         }
     }
 
-    /** Returns whether a name can still have its last address, because no name server has answered. */
+    /**
+     * Returns whether a lookup failed only because no name server answered, so the last known address may still be
+     * valid.
+     */
     private boolean isUndecided(String host, UnknownHostException failure) {
         String text = String.valueOf(failure.getMessage());
         if (text.equals(host)) {
-            // Java repeats the last failure for ten seconds, without its reason.
+            // Java caches the last failure for ten seconds and rethrows it without the reason.
             return undecided.contains(host);
         }
         if (TEMPORARY.stream().noneMatch(text::endsWith)) {
@@ -160,7 +160,9 @@ public final class NameLookup {
         }
         if (undecided.add(host)) {
             LOG.warn(
-                    "no name server answers, using the last address host={} address={}", host, lastAddresses.get(host));
+                    "no name server is responding, using the last known address host={} address={}",
+                    host,
+                    lastAddresses.get(host));
         }
         return true;
     }

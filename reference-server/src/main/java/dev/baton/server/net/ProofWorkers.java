@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes and checks proofs of identity on separate threads, because SASL mechanisms and authentication providers can
- * block. The threads exist only while they have work.
+ * Creates and verifies credentials on worker threads, because SASL mechanisms and authentication providers can block.
+ * The threads exist only while they have work.
  */
 public final class ProofWorkers {
     private static final Logger LOG = LoggerFactory.getLogger(ProofWorkers.class);
@@ -24,16 +24,16 @@ public final class ProofWorkers {
     private final ThreadPoolExecutor workers;
 
     public ProofWorkers(ThreadFactory threads) {
-        // Each connection has one check at a time, so the limit for connections bounds this queue.
+        // Each connection has one check at a time, so the connection limit bounds this queue.
         workers = new ThreadPoolExecutor(
                 THREADS_MAX, THREADS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
         workers.allowCoreThreadTimeOut(true);
     }
 
     /**
-     * Makes a check and passes its result to the consumer on the event loop.
+     * Runs a check and passes its result to the consumer on the event loop.
      *
-     * @param wanted returns whether the connection still waits when the check has its turn; any thread can call it
+     * @param wanted returns whether the connection is still waiting when the check is about to run; must be thread-safe
      */
     public <T> void check(Executor eventLoop, BooleanSupplier wanted, Supplier<T> check, Consumer<T> done) {
         try {
@@ -44,7 +44,7 @@ public final class ProofWorkers {
                 }
             });
         } catch (RejectedExecutionException e) {
-            LOG.debug("no check of a proof, the server ends");
+            LOG.debug("skipping an authentication check because the server is shutting down");
         }
     }
 
@@ -52,7 +52,7 @@ public final class ProofWorkers {
         try {
             eventLoop.execute(result);
         } catch (RejectedExecutionException e) {
-            LOG.debug("no connection waits for a check, the server has ended");
+            LOG.debug("dropping an authentication result because the server has shut down");
         }
     }
 

@@ -8,25 +8,25 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which refused connections get a log line. A host that keeps trying, for example a health check, gets one line
- * for each reason in ten minutes. Of several hosts with one reason, each second one host gets its line. Not thread-safe.
+ * Rate-limits log lines about refused connections. A host that keeps retrying, such as a health check, is logged once
+ * per reason every ten minutes. Across all hosts, each reason is logged at most once per second. Not thread-safe.
  */
 public final class RefusalLogLimiter {
     private static final long HOST_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final long REASON_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int HOSTS_MAX = 256;
 
-    /** When each reason had its last line. */
+    /** When each reason was last logged. */
     private final Map<Enum<?>, Long> reasonNanos = new HashMap<>();
 
-    /** When each host had its last line, the latest at the end. */
+    /** When each host was last logged, most recent last. */
     private final Map<Refusal, Long> hostNanos = new LinkedHashMap<>();
 
     private record Refusal(Enum<?> reason, Object host) {}
 
-    /** Returns whether a refusal gets a line, and counts it as written. */
+    /** Returns whether a refusal should be logged, and if so, records it as logged. */
     public boolean tryPass(Enum<?> reason, Object peer, long nowNanos) {
-        // Each connection has another port.
+        // Ignore the port, which differs for each connection.
         Object host = peer instanceof InetSocketAddress address ? address.getAddress() : peer;
         Refusal refusal = new Refusal(reason, host);
         if (isRecent(hostNanos.get(refusal), nowNanos, HOST_NANOS)

@@ -20,18 +20,15 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An event loop with its thread. The main one runs the state machine and serves the sockets of clients and members;
  * another one serves HTTP for operators.
  */
 public final class ServerEventLoop implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ServerEventLoop.class);
     private static final long SHUTDOWN_SECONDS_MAX = 10;
 
-    /** A little more time than a client on the same machine needs from a reply to its next request. */
+    /** Slightly longer than a client on the same machine takes between a reply and its next request. */
     private static final long SPIN_NANOS = 50_000;
 
     private final Consumer<Throwable> onError;
@@ -39,11 +36,12 @@ public final class ServerEventLoop implements AutoCloseable {
     private final EventLoop loop;
     private final ChannelFactory<? extends ServerChannel> serverChannels;
     private final ChannelFactory<? extends SocketChannel> socketChannels;
+    private final ClosedPorts closedPorts;
 
     /**
      * Creates an event loop from its parts. A simulation passes a loop that it runs itself, and its own channels.
      *
-     * @param onError receives errors of threads for blocking work; the server must stop then
+     * @param onError receives errors from worker threads, after which the server must stop
      * @param group a group with one event loop
      * @param serverChannels creates listening sockets
      * @param socketChannels creates outgoing connections
@@ -53,7 +51,17 @@ public final class ServerEventLoop implements AutoCloseable {
             EventLoopGroup group,
             ChannelFactory<? extends ServerChannel> serverChannels,
             ChannelFactory<? extends SocketChannel> socketChannels) {
+        this(onError, group, serverChannels, socketChannels, new ClosedPorts());
+    }
+
+    private ServerEventLoop(
+            Consumer<Throwable> onError,
+            EventLoopGroup group,
+            ChannelFactory<? extends ServerChannel> serverChannels,
+            ChannelFactory<? extends SocketChannel> socketChannels,
+            ClosedPorts closedPorts) {
         this.onError = onError;
+        this.closedPorts = closedPorts;
         this.group = group;
         this.loop = group.next();
         this.serverChannels = serverChannels;
@@ -61,39 +69,31 @@ public final class ServerEventLoop implements AutoCloseable {
     }
 
     /**
-     * Creates the main event loop. If the kernel has no locked memory left for io_uring, the loop uses the next transport.
+     * Creates the main event loop.
      *
-     * @param onError receives, on the event loop, exceptions that a task throws and errors of handlers; the server must
-     *     stop then
+     * @param onError receives, on the event loop, exceptions from tasks and errors from handlers, after which the
+     *     server must stop
      * @param hooks receive each channel that the event loop creates
      */
-    public static ServerEventLoop create(Consumer<Throwable> onError, Transport transport, FaultHooks hooks) {
-        // With a single core, the client needs the core for its next request, so the thread sleeps at once.
+    public static ServerEventLoop create(Consumer<Throwable> onError, FaultHooks hooks) {
+        // With a single core, the client needs the core for its next request, so the thread sleeps immediately.
         long spinNanos = Runtime.getRuntime().availableProcessors() > 1 ? SPIN_NANOS : 0;
-        try {
-            return create("baton-node", transport, spinNanos, onError, hooks);
-        } catch (IllegalStateException e) {
-            if (transport != Transport.IO_URING) {
-                throw e;
-            }
-            Transport next = Transport.best(false);
-            LOG.info("io_uring is not available (ulimit -l) transport={} cause={}", next, String.valueOf(e.getCause()));
-            return create(onError, next, hooks);
-        }
+        return create("baton-node", spinNanos, onError, hooks);
     }
 
-    /** Creates the main event loop with the best transport and without hooks. */
+    /** Creates the main event loop without hooks. */
     public static ServerEventLoop create(Consumer<Throwable> onError) {
-        return create(onError, Transport.best(true), FaultHooks.NONE);
+        return create(onError, FaultHooks.NONE);
     }
 
-    /** Creates an event loop for rare work. It needs no io_uring, and sleeps as soon as it has no work. */
+    /** Creates an event loop for rare work. It sleeps as soon as it has no work. */
     public static ServerEventLoop createIdle(String threadName, Consumer<Throwable> onError) {
-        return create(threadName, Transport.best(false), 0, onError, FaultHooks.NONE);
+        return create(threadName, 0, onError, FaultHooks.NONE);
     }
 
     private static ServerEventLoop create(
-            String threadName, Transport transport, long spinNanos, Consumer<Throwable> onError, FaultHooks hooks) {
+            String threadName, long spinNanos, Consumer<Throwable> onError, FaultHooks hooks) {
+        Transport transport = Transport.best();
         EventLoopGroup group =
                 new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(threadName, true), transport.handlers()) {
                     @Override
@@ -101,8 +101,13 @@ public final class ServerEventLoop implements AutoCloseable {
                         return new GuardedEventLoop(this, executor, factory, new SpinPolicy(spinNanos), onError);
                     }
                 };
+        ClosedPorts closedPorts = new ClosedPorts();
         return new ServerEventLoop(
-                onError, group, hooked(transport::newServerChannel, hooks), hooked(transport::newSocketChannel, hooks));
+                onError,
+                group,
+                hooked(() -> closedPorts.track(transport.newServerChannel()), hooks),
+                hooked(transport::newSocketChannel, hooks),
+                closedPorts);
     }
 
     private static <C extends Channel> ChannelFactory<C> hooked(ChannelFactory<C> factory, FaultHooks hooks) {
@@ -115,27 +120,26 @@ public final class ServerEventLoop implements AutoCloseable {
 
     /** Loads the classes that {@link #create} needs. Another thread can do this early. */
     public static void preload() {
-        // The options are not known yet, and they can forbid io_uring.
-        Transport.best(false);
+        Transport.best();
         ByteBufAllocator.DEFAULT.ioBuffer().release();
     }
 
-    /** An event loop that receives the defects of its handlers. */
-    public interface DefectListener {
+    /** An event loop that is notified of internal errors in its handlers. */
+    public interface InternalErrorListener {
         /** Receives an exception or error that a handler did not expect. The handler closes its connection. */
-        void onDefect(Throwable cause);
+        void onInternalError(Throwable cause);
     }
 
     /** Reports an exception or error that a handler did not expect to its event loop. */
     public static void report(ChannelHandlerContext ctx, Throwable cause) {
-        if (ctx.channel().eventLoop() instanceof DefectListener listener) {
-            listener.onDefect(cause);
+        if (ctx.channel().eventLoop() instanceof InternalErrorListener listener) {
+            listener.onInternalError(cause);
         }
     }
 
     /**
-     * Keeps the thread awake while another thread is about to give it a task, unless there is only one core. The event
-     * loop calls this method.
+     * Keeps the thread awake while another thread is about to give it a task, unless there is only one core. Must be
+     * called on the event loop.
      *
      * @param expectsTask receives the time of the monotonic clock
      */
@@ -145,14 +149,19 @@ public final class ServerEventLoop implements AutoCloseable {
         }
     }
 
+    /** Returns the time of the monotonic clock that the event loop's timers use. */
+    public long nanoTime() {
+        return loop.ticker().nanoTime();
+    }
+
     /** Returns the thread of the event loop, for tasks without sockets. */
     public ScheduledExecutorService executor() {
         return loop;
     }
 
     /**
-     * Returns a factory of threads for blocking work. If an error ends such a thread, the server ends too. After the end
-     * of the event loop a thread can finish its work, and the event loop rejects the result. That is no error.
+     * Returns a factory of threads for blocking work. An uncaught error in such a thread terminates the server. A
+     * thread may finish its work after the event loop has shut down; the resulting rejection is not an error.
      */
     public ThreadFactory workerThreads(String name) {
         return work -> {
@@ -188,14 +197,15 @@ public final class ServerEventLoop implements AutoCloseable {
     }
 
     /**
-     * Closes all sockets and ends the thread after the queued tasks. This method waits for that, unless the event loop
-     * itself calls it.
+     * Closes all sockets and stops the thread after the queued tasks. Unless called on the event loop, waits for that and
+     * for the release of the ports.
      */
     @Override
     public void close() {
         group.shutdownGracefully(0, SHUTDOWN_SECONDS_MAX, TimeUnit.SECONDS);
         if (!loop.inEventLoop()) {
             group.terminationFuture().awaitUninterruptibly(2 * SHUTDOWN_SECONDS_MAX, TimeUnit.SECONDS);
+            closedPorts.awaitRelease();
         }
     }
 }

@@ -1,13 +1,19 @@
 package dev.baton.server.net;
 
 /**
- * Decides whether an event loop polls its sockets again or sleeps. To sleep and wake up takes longer than a busy client
- * needs for its next request. If the polls often find nothing, the loop sleeps at once and only rarely polls again. So
- * the thread of a quiet server sleeps.
+ * Decides whether an event loop polls its sockets again or sleeps. Sleeping and waking up takes longer than a busy
+ * client needs for its next request. The loop polls only while about four in five recent attempts have found work.
+ * Otherwise it sleeps immediately, apart from a rare attempt that shows whether polling pays off again.
  */
 final class SpinPolicy {
     private static final int SCORE_MAX = 16;
-    private static final int HIT = 2;
+
+    /**
+     * The score penalty for polling without finding work. It outweighs several successes, because the pings of many
+     * idle sessions often arrive close together by chance.
+     */
+    private static final int MISS = 4;
+
     private static final int PROBE_EVERY = 64;
 
     private final long spinNanos;
@@ -21,7 +27,7 @@ final class SpinPolicy {
         this.spinNanos = spinNanos;
     }
 
-    /** Returns whether the next check of the sockets must return at once. Otherwise the loop may sleep in it. */
+    /** Returns whether the next poll of the sockets must be non-blocking. Otherwise the loop may sleep in it. */
     boolean polls(long nowNanos) {
         if (pollCount == 0) {
             if (score == 0 && sleepsSinceMiss < PROBE_EVERY) {
@@ -36,17 +42,17 @@ final class SpinPolicy {
         }
         pollCount = 0;
         sleepsSinceMiss = 0;
-        score = Math.max(0, score - 1);
+        score = Math.max(0, score - MISS);
         return false;
     }
 
     /**
-     * Notes that the last check has found work. The first poll proves nothing, since the loop would not have slept then.
-     * With io_uring, it finds the completions of the loop's own writes.
+     * Records that the loop has found work. Work found by the first poll does not raise the score, because the loop
+     * would have found it without spinning.
      */
     void foundWork() {
         if (pollCount > 1) {
-            score = Math.min(SCORE_MAX, score + HIT);
+            score = Math.min(SCORE_MAX, score + 1);
         }
         pollCount = 0;
     }

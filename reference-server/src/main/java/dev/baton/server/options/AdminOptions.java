@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The options for operators: HTTP and metrics, with the names of Apache ZooKeeper.
- * {@link OptionTable#rows()} includes them.
+ * The options for the admin HTTP server and metrics, named as in Apache ZooKeeper. {@link OptionTable#rows()} includes
+ * them.
  */
 public final class AdminOptions {
     private static final List<ServerOption<?>> ROWS = new ArrayList<>();
@@ -15,73 +15,91 @@ public final class AdminOptions {
             "admin.enableServer",
             OptionType.flags().withReplacement((parsed, standard) -> true),
             true,
-            "Whether the server answers operators over HTTP: commands, health checks and metrics. An embedded"
-                    + " server does so only if this option is set.");
+            "Whether to run the admin HTTP server, which serves commands, health checks and metrics."
+                    + " An embedded server runs it only if this option is set explicitly.");
     public static final ServerOption<String> HOST = row(
             "admin.serverAddress",
             OptionType.texts(ADDRESS),
             "127.0.0.1",
-            "Address for HTTP. Apache ZooKeeper uses all addresses by default.");
+            "Address of the admin HTTP server. If this option is not set, a server with a"
+                    + " configuration file also serves ruok and the health checks on all other addresses."
+                    + " Apache ZooKeeper serves everything on all addresses by default.");
     public static final ServerOption<Integer> PORT = row(
             "admin.serverPort",
             OptionType.propertyInts(0, 65_535, ""),
             8080,
-            "TCP port for HTTP. With 0 the server takes a free port. If the port is in use, the server logs a"
-                    + " warning and works without HTTP.");
+            "TCP port of the admin HTTP server. 0 picks a free port. If the port is in use, the"
+                    + " server logs a warning and runs without HTTP.");
+    public static final ServerOption<List<String>> ALLOWED_HOSTS = row(
+            "admin.allowedHosts",
+            OptionType.hostNames(),
+            List.of(),
+            "Additional host names under which operators reach the HTTP port, such as those of a Kubernetes Service or"
+                    + " an Ingress. IP addresses, localhost and the names of the members are always accepted. Other"
+                    + " names are rejected to prevent DNS rebinding.");
     public static final ServerOption<String> COMMAND_PATH = row(
             "admin.commandURL",
             OptionType.texts("a path that begins with a slash"),
             "/commands",
-            "Path of the commands. The path of a command follows, for example /commands/monitor.");
+            "URL prefix of the admin commands. The command name follows it, for example /commands/monitor.");
     public static final ServerOption<Boolean> FORCE_HTTPS = row(
             "admin.forceHttps",
             OptionType.propertyFlags(),
             false,
-            "Whether the port for HTTP accepts only TLS. The key and the trusted certificates are those of"
+            "Whether the admin port accepts only TLS. The key and the trusted certificates come from"
                     + " ssl.quorum.keyStore and ssl.quorum.trustStore.");
     public static final ServerOption<Boolean> PORT_UNIFICATION = row(
             "admin.portUnification",
             OptionType.propertyFlags(),
             false,
-            "Whether the port for HTTP accepts both connections with TLS and connections without it.");
+            "Whether the admin port accepts both TLS and plaintext connections.");
     public static final ServerOption<Boolean> NEED_CLIENT_AUTH = row(
             "admin.needClientAuth",
             OptionType.propertyFlags(),
             false,
-            "Whether operators with TLS must present a trusted certificate. Its subject is their x509 identity.");
+            "Whether operators who connect over TLS must present a trusted certificate. Its subject"
+                    + " is their x509 identity.");
     public static final ServerOption<Boolean> SNAPSHOT_ENABLED = row(
             "admin.snapshot.enabled",
             OptionType.propertyFlags(),
             true,
-            "Whether operators can download a snapshot with the command snapshot.");
+            "Whether operators can download a snapshot with the snapshot command.");
     public static final ServerOption<Boolean> RESTORE_ENABLED = row(
             "admin.restore.enabled",
             OptionType.propertyFlags(),
             true,
-            "Whether operators can replace the data of a standalone server with the command restore.");
+            "Whether operators can replace the data of a standalone server with the restore command.");
     public static final ServerOption<Integer> RATE_INTERVAL = row(
             "admin.rateLimiterIntervalInMS",
             OptionType.propertyInts(0, Integer.MAX_VALUE, "milliseconds"),
             300_000,
-            "The server executes snapshot and restore at most once in this time. 0 means no limit.");
+            "Minimum interval between two runs of the snapshot command, or of the restore command. 0"
+                    + " means no limit.");
     public static final ServerOption<String> BACKUP_DIR = row(
             "admin.backupDir",
             OptionType.texts("the path of a directory, or empty"),
             "",
-            "Directory in which 'baton backup save' writes backups on this machine. The command backups and the web"
-                    + " console list them. The server never changes them.");
+            "Directory in which 'baton backup save' writes backups on this machine. The backups"
+                    + " command and the web console list them. The server never changes them.");
+    public static final ServerOption<String> DISPLAY_NAME = row(
+            "admin.displayName",
+            OptionType.texts("any text, or empty"),
+            "",
+            "Name of the ensemble in the header of the web console. If it is empty, the console shows ensembleName,"
+                    + " ensembleAuthName or the members' hosts.");
     public static final ServerOption<String> METRICS_PROVIDER = row(
             "metricsProvider.className",
             OptionType.texts("the class name that Apache ZooKeeper needs, or empty"),
             "",
-            "If the name contains Prometheus, the server has another port that serves only /metrics and /health.");
+            "If the name contains Prometheus, the server opens an additional port that serves only"
+                    + " /metrics and /health.");
     public static final ServerOption<String> METRICS_HOST =
-            row("metricsProvider.httpHost", OptionType.texts(ADDRESS), "", "Address of the port for metrics.");
+            row("metricsProvider.httpHost", OptionType.texts(ADDRESS), "", "Address of the metrics port.");
     public static final ServerOption<Integer> METRICS_PORT = row(
             "metricsProvider.httpPort",
             OptionType.propertyInts(0, 65_535, ""),
             7000,
-            "TCP port for metrics, if metricsProvider.className asks for it. With 0 the server takes a free port.");
+            "TCP port for metrics, if metricsProvider.className enables it. 0 picks a free port.");
 
     private AdminOptions() {}
 

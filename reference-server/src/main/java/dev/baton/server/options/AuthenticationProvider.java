@@ -4,9 +4,9 @@ import java.net.InetAddress;
 import java.util.Set;
 
 /**
- * Checks the credentials of one authentication scheme. Put the class into the class path of the server and name it in
- * the option {@code authProvider.N}, where N is any text. The class needs a public constructor without parameters. All
- * members of an ensemble need the same providers, because the leader checks access control lists.
+ * Checks the credentials of one authentication scheme. Put the class on the server's class path and name it in the
+ * option {@code authProvider.N}, where N is any suffix. The class needs a public no-argument constructor. All members
+ * of an ensemble need the same providers, because the leader checks access control lists.
  *
  * <pre>{@code
  * public final class TokenProvider implements AuthenticationProvider {
@@ -21,22 +21,22 @@ import java.util.Set;
  * }
  * }</pre>
  *
- * <p>A client sends {@code addAuth("token", credentials)}, and an access control list then contains for example {@code
- * token:team-red:cdrwa}.
+ * <p>A client sends {@code addAuth("token", credentials)}, and an access control list then contains an entry such as
+ * {@code token:team-red:cdrwa}.
  */
 public interface AuthenticationProvider {
-    /** Returns the name of the scheme. The server calls this method once, at its start. */
+    /** Returns the name of the scheme. The server calls this method once, at startup. */
     String scheme();
 
     /**
-     * Checks the credentials of a client. The server calls this method on several threads at once, but never on the
-     * thread that serves other clients. The client's later requests wait for the result. If it takes longer than the
-     * option {@code handshakeTimeout} says, the server closes the connection.
+     * Checks the credentials of a client. The server calls this method concurrently from several threads, but never on
+     * the thread that serves other clients. The client's later requests wait for the result. If it takes longer than
+     * the {@code handshakeTimeout} option allows, the server closes the connection.
      *
      * @param client address of the client
-     * @param credentials what the client has sent, perhaps nothing; do not write it to a log
-     * @return the ids that the client has proved, for access control lists; an empty set refuses the client. If this
-     *     method throws an exception, the server also refuses the client, and logs the exception.
+     * @param credentials the bytes that the client sent, possibly empty; do not log them
+     * @return the authenticated IDs of the client, for access control lists; an empty set rejects the client. If this
+     *     method throws an exception, the server also rejects the client and logs the exception.
      */
     Set<String> authenticate(InetAddress client, byte[] credentials);
 }

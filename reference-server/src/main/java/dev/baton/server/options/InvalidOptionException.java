@@ -1,8 +1,8 @@
 package dev.baton.server.options;
 
 /**
- * An option has a value that is not allowed, or that contradicts another option. The message names the key, the value
- * and the allowed values.
+ * Thrown when an option has an invalid value or conflicts with another option. The message names the key, the value and
+ * the allowed values.
  */
 public final class InvalidOptionException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;

@@ -1,5 +1,6 @@
 package dev.baton.server.options;
 
+import dev.baton.server.statemachine.ServerLimits;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * The options of the server. Those for clients' TLS and authentication are in {@link SecurityOptions} and
  * {@link AuthOptions}. Those for members are in {@link PeerOptions}, and those for HTTP and metrics in
  * {@link AdminOptions}. The names, units and defaults are those of {@code zoo.cfg} in Apache ZooKeeper.
- * {@link ServerOption#description()} explains each
- * option and names other defaults. The documentation and {@code --print-config} use this table.
+ * {@link ServerOption#description()} explains each option and notes where the default differs. The documentation and
+ * {@code --print-config} use this table.
  */
 public final class OptionTable {
     private static final List<ServerOption<?>> ROWS = new ArrayList<>();
@@ -23,18 +24,15 @@ public final class OptionTable {
             "dataDir",
             OptionType.paths(),
             Path.of("data"),
-            "Directory for snapshots, and for the transaction log unless dataLogDir is set. The server"
-                    + " creates a missing directory.");
+            "Directory for snapshots, and for the transaction log unless dataLogDir is set. The"
+                    + " server creates the directory if it is missing.");
     public static final ServerOption<String> DATA_LOG_DIR = row(
             "dataLogDir",
-            OptionType.texts("the path of a directory, or empty for the same as dataDir"),
+            OptionType.texts("the path of a directory, or empty to use dataDir"),
             "",
-            "Directory for the transaction log. A separate disk gives the most constant write latency.");
-    public static final ServerOption<Integer> CLIENT_PORT = row(
-            "clientPort",
-            OptionType.exactInts(0, 65_535, ""),
-            2181,
-            "TCP port for clients. With 0 the server takes a free port.");
+            "Directory for the transaction log. A separate disk gives the most consistent write latency.");
+    public static final ServerOption<Integer> CLIENT_PORT =
+            row("clientPort", OptionType.exactInts(0, 65_535, ""), 2181, "TCP port for clients. 0 picks a free port.");
     public static final ServerOption<String> CLIENT_PORT_ADDRESS = row(
             "clientPortAddress",
             OptionType.texts("a host name or address, or empty for all addresses"),
@@ -46,13 +44,6 @@ public final class OptionTable {
             -1,
             "Number of connections that the operating system queues before the server accepts them. With -1"
                     + " the operating system decides.");
-    public static final ServerOption<Boolean> IO_URING = property(
-            "ioUring",
-            "baton.ioUring",
-            OptionType.flags(),
-            true,
-            "Whether the server uses io_uring for its sockets where Linux allows that. Otherwise it uses epoll, or NIO"
-                    + " on other systems.");
 
     // Time
 
@@ -60,8 +51,7 @@ public final class OptionTable {
             "tickTime",
             OptionType.exactInts(1, MILLIS_PER_DAY, "milliseconds"),
             3000,
-            "Length of a tick, the unit of the other time limits. The server expires sessions at multiples"
-                    + " of it.");
+            "Length of a tick, the unit of the other timeouts. Sessions expire on tick boundaries.");
     public static final ServerOption<Integer> MIN_SESSION_TIMEOUT = row(
             "minSessionTimeout",
             sessionTimeouts(1),
@@ -76,21 +66,22 @@ public final class OptionTable {
             "initLimit",
             OptionType.ints(1, 100_000, "ticks"),
             10,
-            "Ensembles: time in which a member must find the leader and load its history.");
+            "Ensembles: how long a member may take to find the leader, and how long it may go"
+                    + " without progress while it synchronizes.");
     public static final ServerOption<Integer> SYNC_LIMIT = row(
             "syncLimit",
             OptionType.ints(1, 100_000, "ticks"),
             5,
-            "Ensembles: longest silence between the leader and another member, and longest delay of an"
-                    + " acknowledgement.");
+            "Ensembles: how long the leader and another member may go without hearing from each"
+                    + " other, and how long an acknowledgement may take.");
 
     public static final ServerOption<Integer> SILENCE_LIMIT = row(
             "silenceLimit",
             OptionType.exactInts(0, 100_000, "ticks"),
             0,
-            "Ensembles: longest silence between the leader and another member, if it must be shorter than"
-                    + " syncLimit. syncLimit then limits only the delay of acknowledgements. A value of 1 does not"
-                    + " tolerate a lost ping. 0 means syncLimit.");
+            "Ensembles: how long the leader and another member may go without hearing from each"
+                    + " other, if that must be shorter than syncLimit. syncLimit then limits only the delay of"
+                    + " acknowledgements. A value of 1 does not tolerate a lost ping. 0 means syncLimit.");
 
     // Ensembles
 
@@ -98,13 +89,13 @@ public final class OptionTable {
             "electionAlg",
             OptionType.exactInts(3, 3, ""),
             3,
-            "Ensembles: algorithm of the leader election. Only 3 exists.");
+            "Ensembles: leader election algorithm. Only 3 is supported.");
     public static final ServerOption<String> PEER_TYPE = row(
             "peerType",
             OptionType.oneOfIgnoringCase("participant", "observer"),
             "participant",
-            "Ensembles: role of this member. If its server entry says something else, the entry applies and"
-                    + " the server logs a warning.");
+            "Ensembles: role of this member. If its server entry specifies a different role, the"
+                    + " entry takes precedence and the server logs a warning.");
     public static final ServerOption<Boolean> STANDALONE_ENABLED = row(
             "standaloneEnabled",
             OptionType.flags(),
@@ -120,29 +111,45 @@ public final class OptionTable {
             "reconfigEnabled",
             OptionType.flags(),
             false,
-            "Ensembles: whether the reconfig operation can change the members while they run. All members"
-                    + " need the same value.");
+            "Ensembles: whether the reconfig operation can change the membership at run time. All"
+                    + " members need the same value.");
+    public static final ServerOption<String> MEMBERSHIP_OWNER = property(
+            "membershipOwner",
+            "baton.membershipOwner",
+            OptionType.oneOf("", "helm"),
+            "",
+            "Ensembles: the Helm chart sets this to helm. The member then refuses"
+                    + " reconfigEnabled=true, and server entries that do not keep a majority of both the old"
+                    + " and the new voters. A new ensemble starts only when all voters are running.");
+    public static final ServerOption<Boolean> MOVE_LEADER_ON_STOP = property(
+            "moveLeaderOnStop",
+            "baton.moveLeaderOnStop",
+            OptionType.flags(),
+            false,
+            "Ensembles: whether a leader hands over its leadership before a graceful shutdown, which avoids an election."
+                    + " It waits at most 3 seconds for the new leader.");
     public static final ServerOption<String> ENSEMBLE_NAME = property(
             "ensembleName",
             "baton.ensembleName",
-            OptionType.texts("any text without line ends, the same on all members, or empty"),
+            OptionType.texts("any text without line breaks, the same on all members, or empty"),
             "",
-            "Ensembles: gives a copy of the data directory of another ensemble a new identity. The server entries then count"
-                    + " instead of the members in the data. All members of the copy need the same name. A standalone server"
-                    + " needs it to start with the data of a member.");
+            "Ensembles: gives a copy of the data directory of another ensemble a new identity. The"
+                    + " server entries then override the membership stored in the data. All members of the"
+                    + " copy need the same name. A standalone server needs it to start with the data of a member.");
     public static final ServerOption<Boolean> FORCE_MEMBERS = property(
             "forceMembers",
             "baton.forceMembers",
             OptionType.flags(),
             false,
-            "Ensembles: whether the server entries of this member count at once, without a quorum of the former members."
-                    + " Use it only if members are permanently lost. Data that only they have is lost. Meanwhile,"
-                    + " reconfigEnabled has no effect.");
+            "Ensembles: whether this member's server entries take effect immediately, without a"
+                    + " quorum of the previous members, and whether members that have lost data count in an"
+                    + " election. Use it only if members are permanently lost. Data that only they have is"
+                    + " lost. While it is set, reconfigEnabled has no effect.");
     public static final ServerOption<Integer> CONNECT_TO_LEADER_LIMIT = row(
             "connectToLearnerMasterLimit",
             OptionType.ints(0, 100_000, "ticks"),
             0,
-            "Ensembles: time in which a member must connect to the leader. 0 means initLimit.");
+            "Ensembles: timeout for connecting to the leader. 0 means initLimit.");
     public static final ServerOption<Integer> CONNECT_TIMEOUT = row(
             "cnxTimeout",
             OptionType.ints(1, MILLIS_PER_DAY, "milliseconds"),
@@ -152,58 +159,67 @@ public final class OptionTable {
             "tcpKeepAlive",
             OptionType.propertyFlags(),
             false,
-            "Ensembles: whether the operating system sends packets on idle election connections, so that firewalls do"
-                    + " not forget them. In any case, members replace a forgotten connection in the next election.");
+            "Ensembles: whether to enable TCP keepalive on election connections, so that firewalls"
+                    + " do not drop them while they are idle. Either way, members replace a dropped connection"
+                    + " in the next election.");
     public static final ServerOption<Integer> ELECTION_PORT_BIND_RETRY = row(
             "electionPortBindRetry",
             withDefaultBelow(0, OptionType.propertyInts(0, 100_000, "attempts")),
             3,
-            "Ensembles: number of attempts to bind the ports for other members at the start, one per second."
-                    + " 0 means no limit.");
+            "Ensembles: number of attempts to bind the quorum and election ports at startup, one per"
+                    + " second. 0 means no limit.");
     public static final ServerOption<Boolean> QUORUM_LISTEN_ON_ALL_IPS = row(
             "quorumListenOnAllIPs",
             OptionType.flags(),
             false,
-            "Ensembles: whether the ports for other members accept connections on all addresses. Otherwise"
-                    + " they use the address of the server entry.");
+            "Ensembles: whether the quorum and election ports accept connections on all addresses."
+                    + " Otherwise they use the address of the server entry.");
     public static final ServerOption<Boolean> MULTI_ADDRESS = row(
             "multiAddress.enabled",
             OptionType.flags(),
             false,
-            "Ensembles: whether a server entry may have several addresses, one for each network. Connections"
-                    + " between members then move if a network fails. Set it on all members.");
+            "Ensembles: whether a server entry may have several addresses, one for each network."
+                    + " Connections between members then fail over if a network fails. Set it on all members.");
     public static final ServerOption<Boolean> LEADER_SERVES = row(
             "leaderServes",
             OptionType.yesOrNo(true),
             true,
-            "Ensembles: whether this member accepts clients while it leads. With no, they connect to the other"
-                    + " members. Commands of operators still work.");
+            "Ensembles: whether this member accepts clients while it is the leader. If set to no,"
+                    + " clients connect to the other members. Admin commands still work.");
     public static final ServerOption<Integer> OBSERVER_MASTER_PORT = row(
             "observerMasterPort",
             OptionType.exactInts(0, 65_535, ""),
             0,
-            "Ensembles: port at which a follower serves observers. An observer with this option connects to this"
-                    + " port of a follower, and not to the leader. 0 means none.");
+            "Ensembles: port on which a follower serves observers. An observer with this option"
+                    + " connects to this port of a follower instead of the leader. 0 means none.");
     public static final ServerOption<Boolean> LOCAL_SESSIONS = row(
             "localSessionsEnabled",
             OptionType.flags(),
             false,
-            "Ensembles: whether only the client's own member knows a new session. This saves two"
-                    + " transactions for each session. All members need the same value.");
+            "Ensembles: whether a new session is local, that is, known only to the member that the"
+                    + " client is connected to. This saves two transactions per session. All members need the"
+                    + " same value.");
     public static final ServerOption<Boolean> LOCAL_SESSIONS_UPGRADING = row(
             "localSessionsUpgradingEnabled",
             OptionType.flags(),
             false,
             "Ensembles: whether a local session becomes a global session when its client creates an"
-                    + " ephemeral znode. Otherwise the server rejects this request.");
+                    + " ephemeral znode. Otherwise the server rejects the request.");
     public static final ServerOption<String> SESSION_SECRET = property(
             "sessionSecret",
             "baton.sessionSecret",
             OptionType.secrets(16, " that is the same on all members"),
             "",
-            "Ensembles of Baton servers only: secret from which the members derive session passwords. It"
-                    + " also makes elections faster: they end as soon as all reachable members agree. If it is empty,"
-                    + " the members use the formula of Apache ZooKeeper, which every client can calculate.");
+            "Ensembles of Baton servers only: secret from which the members derive session"
+                    + " passwords. It also makes elections faster: they finish as soon as all reachable"
+                    + " members agree. If it is empty, the members use Apache ZooKeeper's formula, which any"
+                    + " client can compute.");
+    public static final ServerOption<String> SESSION_SECRET_PATH = property(
+            "sessionSecretPath",
+            "baton.sessionSecretPath",
+            OptionType.texts("the path of a file, or empty"),
+            "",
+            "File that contains the session secret. It overrides sessionSecret. The server reads it" + " at startup.");
 
     // Limits
 
@@ -211,62 +227,86 @@ public final class OptionTable {
             "maxClientCnxns",
             OptionType.ints(0, 1_000_000, "connections"),
             60,
-            "Largest number of connections from one address. 0 means no limit.");
+            "Maximum number of connections from one address. 0 means no limit.");
     public static final ServerOption<Integer> MAX_CNXNS = row(
             "maxCnxns",
             OptionType.propertyInts(0, 10_000_000, "connections"),
             0,
-            "Largest number of connections in total. 0 means no limit.");
+            "Maximum number of connections in total. 0 means no limit.");
     public static final ServerOption<Integer> FRAME_BYTES_MAX = property(
             "jute.maxbuffer",
             "jute.maxbuffer",
             OptionType.propertyInts(1024, 64 << 20, "bytes"),
             0xFFFFF,
-            "Size of the largest request. Clients have the same limit for replies and need the same value.");
+            "Maximum size of a request. Clients have the same limit for replies and need the same value.");
     public static final ServerOption<Integer> GLOBAL_OUTSTANDING_LIMIT = row(
             "globalOutstandingLimit",
             OptionType.propertyInts(1, 1_000_000, "requests"),
             1000,
-            "Number of unanswered requests of one connection at which the server stops reading from it.");
+            "Number of outstanding requests on one connection at which the server stops reading from it.");
     public static final ServerOption<Integer> HANDSHAKE_TIMEOUT = property(
             "handshakeTimeout",
             "baton.handshakeTimeout",
             OptionType.exactInts(100, MILLIS_PER_DAY, "milliseconds"),
             10_000,
-            "Time in which a client must send its session request after it has connected. After that the"
+            "How long a client may take to send its session request after connecting, before the"
                     + " server closes the connection.");
 
     // Data tree
 
+    public static final ServerOption<Integer> TREE_HEAP_PERCENT = property(
+            "treeHeapPercent",
+            "baton.treeHeapPercent",
+            OptionType.exactInts(1, 100, "percent"),
+            ServerLimits.TREE_HEAP_PERCENT,
+            "Share of the heap that znodes may use. Beyond it, the leader refuses writes that add"
+                    + " data. Above the default, a member may run out of memory when it loads a snapshot from"
+                    + " the leader.");
     public static final ServerOption<Boolean> EXTENDED_TYPES = row(
             "extendedTypesEnabled",
             OptionType.propertyFlags(),
             true,
-            "Whether clients can create znodes with a time to live. Apache ZooKeeper has false as the" + " default.");
+            "Whether clients can create znodes with a time to live. In Apache ZooKeeper the default" + " is false.");
     public static final ServerOption<Boolean> ENFORCE_QUOTA = row(
             "enforceQuota",
             OptionType.propertyFlags(),
             false,
-            "Whether the server enforces quotas. It rejects writes above a hard quota and logs a warning"
-                    + " above a soft quota. With false it only counts.");
+            "Whether the server enforces quotas. It rejects writes above a hard quota and logs a"
+                    + " warning above a soft quota. If false, it only tracks usage.");
     public static final ServerOption<Boolean> READ_ONLY_MODE = property(
             "readonlymode.enabled",
             "readonlymode.enabled",
             OptionType.propertyFlags(),
             false,
-            "Whether a member without a leader serves reads to clients that accept it. The data can be old.");
+            "Whether a member without a leader serves reads to clients that allow read-only mode."
+                    + " The data may be stale.");
     public static final ServerOption<Boolean> SKIP_ACL = row(
             "skipACL", OptionType.yesOrNo(false), false, "Whether the server skips all access checks. This is unsafe.");
     public static final ServerOption<Boolean> DIGEST_ENABLED = row(
             "DigestAuthenticationProvider.enabled",
             OptionType.propertyFlags(),
             true,
-            "Whether clients and operators can authenticate with the scheme digest, also as the super user.");
+            "Whether clients and operators can authenticate with the digest scheme, including as the" + " super user.");
     public static final ServerOption<String> SUPER_DIGEST = row(
             "DigestAuthenticationProvider.superDigest",
             OptionType.passwords("user:base64-digest, or empty for no super user"),
             "",
-            "Digest of the super user. A client that authenticates with it passes all access checks. The command baton digest prints it.");
+            "Digest of the super user. A client that authenticates with it bypasses all ACL checks."
+                    + " The 'baton digest' command prints it.");
+    public static final ServerOption<String> SUPER_PASSWORD_PATH = row(
+            "DigestAuthenticationProvider.superPasswordPath",
+            OptionType.texts("the path of a file, or empty"),
+            "",
+            "File that contains the password of the super user, whose name is then super. It"
+                    + " overrides DigestAuthenticationProvider.superDigest. The server reads it at startup.");
+    public static final ServerOption<Boolean> PROTECT_ROOT = property(
+            "protectRoot",
+            "baton.protectRoot",
+            OptionType.flags(),
+            false,
+            "Whether each new leader, or a standalone server at startup, removes the ADMIN permission of world:anyone"
+                    + " from the root znode before it accepts writes. Clients can still create and delete top-level"
+                    + " znodes, but cannot make themselves administrators. Define a super user first.");
     public static final ServerOption<String> DIGEST_ALGORITHM = row(
             "DigestAuthenticationProvider.digestAlg",
             OptionType.digestAlgorithms(),
@@ -277,13 +317,14 @@ public final class OptionTable {
             "znode.container.checkIntervalMs",
             withDefaultBelow(1L, OptionType.propertyLongs(1, MILLIS_PER_DAY, "milliseconds")),
             60_000L,
-            "Interval at which the server looks for empty container znodes and for expired znodes.");
+            "Interval at which the server deletes empty container znodes and expired znodes.");
     public static final ServerOption<Integer> CONTAINER_MAX_PER_MINUTE = property(
             "znode.container.maxPerMinute",
             "znode.container.maxPerMinute",
-            withDefaultBelow(1, OptionType.propertyInts(1, 10_000_000, "znodes")),
-            10_000,
-            "Largest number of container znodes and expired znodes that the server deletes in one minute.");
+            withDefaultBelow(0, OptionType.propertyInts(0, 10_000_000, "znodes")),
+            0,
+            "Maximum number of container znodes and expired znodes that the server deletes in one"
+                    + " minute. 0 means no limit.");
     public static final ServerOption<Long> CONTAINER_MAX_NEVER_USED = property(
             "znode.container.maxNeverUsedIntervalMs",
             "znode.container.maxNeverUsedIntervalMs",
@@ -297,37 +338,37 @@ public final class OptionTable {
             "forceSync",
             OptionType.yesOrNo(true),
             true,
-            "Whether the server syncs each write to the disk before it replies. With no, a crash of the"
-                    + " machine loses acknowledged writes.");
+            "Whether the server syncs each write to disk before it replies. If set to no, a machine"
+                    + " crash can lose acknowledged writes.");
     public static final ServerOption<Long> SLOW_SYNC = property(
             "fsync.warningthresholdms",
             "fsync.warningthresholdms",
             OptionType.propertyLongs(0, MILLIS_PER_DAY, "milliseconds"),
             1_000L,
-            "The server logs a warning if the disk takes at least this time to sync the transaction log.");
+            "The server logs a warning if the disk takes at least this long to sync the transaction log.");
     public static final ServerOption<Integer> PRE_ALLOC_SIZE = row(
             "preAllocSize",
             OptionType.propertyInts(0, KIB_PER_GIB, "KiB"),
             65_536,
-            "Largest number of KiB that the server fills with zeros ahead of the end of a log file. With 0,"
+            "Maximum number of KiB that the server preallocates at the end of a log file. With 0,"
                     + " and under heavy load, the file grows with each write.");
     public static final ServerOption<Integer> SNAP_COUNT = row(
             "snapCount",
             OptionType.propertyInts(2, Integer.MAX_VALUE, "transactions"),
             Integer.MAX_VALUE,
-            "Largest number of transactions between two snapshots. Below this limit, the sizes of the log and of the"
-                    + " data tree decide when the server takes a snapshot.");
+            "Maximum number of transactions between two snapshots. Below this limit, the sizes of"
+                    + " the log and of the data tree decide when the server takes a snapshot.");
     public static final ServerOption<Long> SNAP_SIZE_LIMIT = row(
             "snapSizeLimitInKb",
             OptionType.propertyLongs(0, Long.MAX_VALUE / 1024, "KiB"),
             0L,
-            "Largest size of the transaction log between two snapshots. 0 means no limit.");
+            "Maximum size of the transaction log between two snapshots. 0 means no limit.");
     public static final ServerOption<String> SNAPSHOT_COMPRESSION = row(
             "snapshot.compression.method",
             OptionType.oneOfIgnoringCase("", "gz")
                     .withReplacement((parsed, standard) -> "snappy".equalsIgnoreCase(parsed) ? "gz" : standard),
             "",
-            "Compression of new snapshots. The server reads gz and snappy snapshots with any value.");
+            "Compression of new snapshots. The server reads gz and snappy snapshots regardless of" + " this setting.");
     public static final ServerOption<Boolean> SNAPSHOT_TRUST_EMPTY = row(
             "snapshot.trust.empty",
             OptionType.propertyFlags(),
@@ -338,15 +379,15 @@ public final class OptionTable {
             "datadir.autocreate",
             OptionType.propertyFlags(),
             true,
-            "Whether the server creates missing data directories. With false it does not start without them, for"
-                    + " example if a disk is not mounted.");
+            "Whether the server creates missing data directories. If false, it does not start"
+                    + " without them, for example if a disk is not mounted.");
     public static final ServerOption<Boolean> DB_AUTOCREATE = row(
             "db.autocreate",
             OptionType.propertyFlags(),
             true,
-            "Whether an empty directory counts as an empty database. With false it does so only if it contains a"
-                    + " file with the name initialize. Otherwise a member of an ensemble does not vote until it has the"
-                    + " data of the others, and a standalone server does not start.");
+            "Whether an empty directory counts as an empty database. If false, it does so only if it"
+                    + " contains a file named initialize. Otherwise a member of an ensemble waits for data"
+                    + " from the others, and a standalone server does not start.");
     public static final ServerOption<Integer> PURGE_RETAIN_COUNT = row(
             "autopurge.snapRetainCount",
             OptionType.ints(3, Integer.MAX_VALUE, "snapshots"),
@@ -356,7 +397,8 @@ public final class OptionTable {
             "autopurge.purgeInterval",
             OptionType.ints(0, 100_000, "hours"),
             0,
-            "Interval between two purges of old snapshots and logs. The first is at the start. 0 means no purge.");
+            "Interval between two purges of old snapshots and logs. The first purge runs at startup."
+                    + " 0 disables purging.");
 
     // Administration
 
@@ -370,39 +412,39 @@ public final class OptionTable {
             "audit.enable",
             OptionType.propertyFlags(),
             false,
-            "Whether the server writes an audit log, with the form of Apache ZooKeeper: writes and failed"
-                    + " authentications of clients, ends of sessions, commands of operators, start and stop. The logger"
-                    + " is dev.baton.server.audit.");
+            "Whether the server writes an audit log in Apache ZooKeeper's format. It records client"
+                    + " writes, failed authentications, closed and expired sessions, admin commands, startup"
+                    + " and shutdown. The logger is dev.baton.server.audit.");
     public static final ServerOption<String> AUDIT_FORMAT = row(
             "audit.format",
             OptionType.oneOfIgnoringCase("text", "json"),
             "text",
-            "Form of the audit log: text as in Apache ZooKeeper, or one JSON object for each line.");
+            "Format of the audit log: text as in Apache ZooKeeper, or one JSON object per line.");
     public static final ServerOption<String> AUDIT_FILE = row(
             "audit.file",
             OptionType.texts("the path of a file, or empty"),
             "",
-            "File for the audit log. The server renames it at 10 MiB and keeps 10 earlier files. If it is empty, the"
-                    + " lines are in the log of the server. An embedded server ignores this option.");
+            "File for the audit log. The server rotates it at 10 MiB and keeps 10 earlier files. If"
+                    + " it is empty, audit records go to the server log. An embedded server ignores this option.");
 
     private OptionTable() {}
 
     /**
      * Accepts -1 for the default, and positive numbers.
      *
-     * @param replacement what zero and smaller numbers become, or null if they stop the start
+     * @param replacement what zero and smaller numbers become, or null if they fail startup
      */
     private static OptionType<Integer> sessionTimeouts(@Nullable Integer replacement) {
         return new OptionType<>(
                 Integer::valueOf,
                 String::valueOf,
                 v -> v == -1 || v >= 1 && v <= MILLIS_PER_DAY,
-                "a whole number of milliseconds from 1 to " + MILLIS_PER_DAY + ", or -1",
+                "an integer of milliseconds from 1 to " + MILLIS_PER_DAY + ", or -1",
                 (parsed, standard) ->
                         parsed == null ? null : parsed > 0 ? Integer.valueOf(MILLIS_PER_DAY) : replacement);
     }
 
-    /** Replaces values below the range by the default instead of the nearest value, which would have another meaning. */
+    /** Replaces values below the range with the default, since clamping them would change their meaning. */
     private static <T extends Comparable<T>> OptionType<T> withDefaultBelow(T min, OptionType<T> type) {
         return type.withReplacement((parsed, standard) -> parsed == null || parsed.compareTo(min) < 0
                 ? standard

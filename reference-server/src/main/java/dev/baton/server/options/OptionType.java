@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads, prints and checks the values of an option.
  *
- * <p>Existing configurations of Apache ZooKeeper must work. So a type also says which value the server uses instead of
- * one that is not allowed. Only a text that Apache ZooKeeper refuses too, or that would break a promise, has no
- * replacement and stops the start.
+ * <p>Existing Apache ZooKeeper configurations must keep working, so a type also defines the value to use in place of an
+ * invalid one. Startup fails only for values that Apache ZooKeeper rejects too, or whose replacement would break a
+ * guarantee.
  *
- * @param parser reads a value; throws {@link IllegalArgumentException} if the text has another type
+ * @param parser reads a value; throws {@link IllegalArgumentException} if the text cannot be parsed
  * @param printer returns the text of a value
  * @param accepted returns whether a value is in the allowed range
  * @param allowed description of the allowed values with their unit
@@ -36,9 +36,9 @@ record OptionType<T>(
     /** Chooses the value that the server uses instead of one that is not allowed. */
     interface Replacement<T> {
         /**
-         * Returns the value to use, or null to stop the start.
+         * Returns the value to use, or null to fail startup.
          *
-         * @param parsed the value outside of the allowed range, or null if the text has another type
+         * @param parsed the value outside of the allowed range, or null if the text cannot be parsed
          * @param standard the default of the option
          */
         @Nullable
@@ -66,7 +66,7 @@ record OptionType<T>(
         return accepted.test(value);
     }
 
-    // The JVM links each lambda expression when a start first uses it. So types share the common ones.
+    // Types share the common lambdas, because linking each one on first use adds to the startup time.
 
     private static <T> Function<T, String> asText() {
         return String::valueOf;
@@ -85,15 +85,15 @@ record OptionType<T>(
         return new OptionType<>(Integer::valueOf, asText(), from(min, max), wholeNumber(min, max, unit));
     }
 
-    /** Accepts a decimal number. A number outside of the range becomes the nearest one in it. */
+    /** Accepts a decimal number, and clamps it to the range. */
     static OptionType<Integer> ints(int min, int max, String unit) {
         return exactInts(min, max, unit)
                 .withReplacement((parsed, standard) -> parsed == null ? null : Math.max(min, Math.min(parsed, max)));
     }
 
     /**
-     * Accepts a number as Apache ZooKeeper reads system properties: also in hexadecimal and octal notation. The default
-     * replaces a text that is not a number. A number outside of the range becomes the nearest one in it.
+     * Accepts a number as Apache ZooKeeper reads system properties, including hexadecimal and octal notation. A
+     * non-numeric value is replaced with the default, and a number is clamped to the range.
      */
     static OptionType<Integer> propertyInts(int min, int max, String unit) {
         return new OptionType<>(
@@ -104,7 +104,7 @@ record OptionType<T>(
                 (parsed, standard) -> parsed == null ? standard : Math.max(min, Math.min(parsed, max)));
     }
 
-    /** Does the same as {@link #propertyInts} for larger numbers. */
+    /** Like {@link #propertyInts}, for long values. */
     static OptionType<Long> propertyLongs(long min, long max, String unit) {
         return new OptionType<>(
                 Long::decode,
@@ -115,7 +115,7 @@ record OptionType<T>(
     }
 
     private static String wholeNumber(long min, long max, String unit) {
-        return "a whole number" + (unit.isEmpty() ? "" : " of " + unit) + " from " + min + " to " + max;
+        return "an integer" + (unit.isEmpty() ? "" : " of " + unit) + " from " + min + " to " + max;
     }
 
     /** Accepts true, false, yes and no, in any case. */
@@ -174,7 +174,7 @@ record OptionType<T>(
         return new OptionType<>(Function.identity(), Function.identity(), anyValue(), allowed);
     }
 
-    /** Accepts a text with at least this number of bytes, or an empty text, and prints it as asterisks. */
+    /** Accepts a string that is empty or has at least this many bytes, and prints it as asterisks. */
     static OptionType<String> secrets(int bytesMin, String which) {
         return new OptionType<>(
                 Function.identity(),
@@ -183,7 +183,7 @@ record OptionType<T>(
                 "text of " + bytesMin + " bytes or more" + which + ", or empty");
     }
 
-    /** Accepts any text and prints it as asterisks. */
+    /** Accepts any string and prints it as asterisks. */
     static OptionType<String> passwords(String allowed) {
         return new OptionType<>(Function.identity(), OptionType::masked, anyValue(), allowed);
     }
@@ -223,7 +223,7 @@ record OptionType<T>(
                         .orElse(text));
     }
 
-    /** Accepts the name of each hash algorithm of the JDK. */
+    /** Accepts the name of any hash algorithm that the JDK supports. */
     static OptionType<String> digestAlgorithms() {
         return new OptionType<>(
                 Function.identity(),
@@ -246,7 +246,7 @@ record OptionType<T>(
         return new OptionType<>(parser, Function.identity(), allowed::contains, "one of " + String.join(", ", shown));
     }
 
-    /** Accepts some of these values, separated by commas, or an empty text. */
+    /** Accepts a comma-separated subset of these values, which may be empty. */
     static OptionType<List<String>> wordsOf(String... values) {
         List<String> allowed = List.of(values);
         return new OptionType<>(
@@ -256,9 +256,18 @@ record OptionType<T>(
                 String.join(", ", values) + ", separated by commas, or empty");
     }
 
-    /** Accepts a list of values that are separated by commas. */
+    /** Accepts a comma-separated list. */
     static OptionType<List<String>> words(String allowed) {
         return new OptionType<>(OptionType::split, OptionType::join, anyValue(), allowed);
+    }
+
+    /** Accepts a comma-separated list of host names, each of which can begin with a wildcard label. */
+    static OptionType<List<String>> hostNames() {
+        return new OptionType<>(
+                OptionType::split,
+                OptionType::join,
+                names -> names.stream().allMatch(name -> name.matches("(\\*\\.)?\\w[\\w.-]*")),
+                "host names without ports, separated by commas, such as baton,*.example.com");
     }
 
     private static String join(List<String> words) {

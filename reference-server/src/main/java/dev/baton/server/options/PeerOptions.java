@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The options for TLS and authentication between members, with the names of Apache ZooKeeper.
- * {@link OptionTable#rows()} includes them.
+ * The options for TLS and authentication between members, named as in Apache ZooKeeper. {@link OptionTable#rows()}
+ * includes them.
  */
 public final class PeerOptions {
     private static final List<ServerOption<?>> ROWS = new ArrayList<>();
@@ -22,23 +22,28 @@ public final class PeerOptions {
             "portUnification",
             OptionType.flags(),
             false,
-            "Ensembles: whether the ports for other members accept connections with TLS and without it. Use this only"
-                    + " while you change the members to TLS.");
+            "Ensembles: whether the quorum and election ports accept both TLS and plaintext"
+                    + " connections. Use this only while migrating the members to TLS.");
     public static final ServerOption<String> KEY_STORE = row(
             "ssl.quorum.keyStore.location",
             OptionType.texts(SecurityOptions.FILE_OR_EMPTY),
             "",
-            "Private key of this member with its certificates. After a change the member uses the new file for the"
-                    + " next connection.");
+            "Key store with this member's private key and certificates. If the file changes, it is"
+                    + " reloaded for new connections.");
     public static final ServerOption<String> KEY_STORE_TYPE = storeType("ssl.quorum.keyStore");
     public static final ServerOption<String> KEY_STORE_PASSWORD = password("ssl.quorum.keyStore");
     public static final ServerOption<String> KEY_STORE_PASSWORD_PATH = passwordPath("ssl.quorum.keyStore");
+    public static final ServerOption<String> KEY_STORE_KEY_PATH = row(
+            "ssl.quorum.keyStore.keyPath",
+            OptionType.texts(SecurityOptions.FILE_OR_EMPTY),
+            "",
+            "PEM file with the private key, if ssl.quorum.keyStore.location has only the certificates, as in a Kubernetes Secret.");
     public static final ServerOption<String> TRUST_STORE = row(
             "ssl.quorum.trustStore.location",
             OptionType.texts(SecurityOptions.FILE_OR_EMPTY),
             "",
-            "Certificates of the members or of their issuers. After a change the member uses the new file for the"
-                    + " next connection.");
+            "Certificates of the members or of their issuers. If the file changes, it is reloaded"
+                    + " for new connections.");
     public static final ServerOption<String> TRUST_STORE_TYPE = storeType("ssl.quorum.trustStore");
     public static final ServerOption<String> TRUST_STORE_PASSWORD = password("ssl.quorum.trustStore");
     public static final ServerOption<String> TRUST_STORE_PASSWORD_PATH = passwordPath("ssl.quorum.trustStore");
@@ -57,35 +62,30 @@ public final class PeerOptions {
             "ssl.quorum.clientHostnameVerification",
             OptionType.propertyFlags(),
             true,
-            "Whether this also applies to members that connect to this one. It has no effect without"
-                    + " ssl.quorum.hostnameVerification.");
+            "Whether host name verification also applies to members that connect to this one. It has"
+                    + " no effect without ssl.quorum.hostnameVerification.");
     public static final ServerOption<String> PROTOCOL = row(
             "ssl.quorum.protocol",
             SecurityOptions.newestTls(),
             SecurityOptions.NEWEST_TLS,
-            "Newest version of TLS between members. They also use TLSv1.2, unless ssl.quorum.enabledProtocols is set.");
+            "Highest TLS version between members. They also accept TLSv1.2, unless"
+                    + " ssl.quorum.enabledProtocols is set.");
     public static final ServerOption<List<String>> ENABLED_PROTOCOLS = row(
             "ssl.quorum.enabledProtocols",
             SecurityOptions.enabledTls(),
             List.of(),
-            "Versions of TLS between members. If it is empty, ssl.quorum.protocol applies.");
+            "TLS versions between members. If it is empty, ssl.quorum.protocol applies.");
     public static final ServerOption<List<String>> CIPHER_SUITES =
             row("ssl.quorum.ciphersuites", SecurityOptions.cipherSuites(), List.of(), "Cipher suites between members.");
     public static final ServerOption<Boolean> CRL = row(
-            "ssl.quorum.crl",
-            OptionType.propertyFlags(),
-            false,
-            "Does the same as ssl.crl for the certificates of members.");
+            "ssl.quorum.crl", OptionType.propertyFlags(), false, "Like ssl.crl, but for the members' certificates.");
     public static final ServerOption<Boolean> OCSP = row(
-            "ssl.quorum.ocsp",
-            OptionType.propertyFlags(),
-            false,
-            "Does the same as ssl.ocsp for the certificates of members.");
+            "ssl.quorum.ocsp", OptionType.propertyFlags(), false, "Like ssl.ocsp, but for the members' certificates.");
     public static final ServerOption<Integer> DETECTION_TIMEOUT = row(
             "ssl.quorum.handshakeDetectionTimeoutMillis",
             OptionType.propertyInts(1, 86_400_000, "milliseconds"),
             5_000,
-            "Time in which a connecting member must send its first byte, if it can use TLS.");
+            "How long a connecting member may take to send its first byte on a port that accepts TLS.");
 
     // Authentication by SASL
 
@@ -93,8 +93,8 @@ public final class PeerOptions {
             "quorum.auth.enableSasl",
             OptionType.flags(),
             false,
-            "Ensembles: whether members can authenticate each other with SASL, by Kerberos or by a password. The file"
-                    + " java.security.auth.login.config has the details.");
+            "Ensembles: whether members can authenticate each other with SASL, using Kerberos or a"
+                    + " password. The credentials are in the JAAS file that java.security.auth.login.config names.");
     public static final ServerOption<Boolean> LEARNER_REQUIRES_SASL = row(
             "quorum.auth.learnerRequireSasl",
             OptionType.flags(),
@@ -109,14 +109,14 @@ public final class PeerOptions {
             "quorum.auth.learner.saslLoginContext",
             OptionType.texts(SECTION),
             "QuorumLearner",
-            "Section of the JAAS file with the Kerberos principal of this member and its key table, or with the options"
-                    + " username and password.");
+            "Section of the JAAS file with the Kerberos principal of this member and its keytab, or"
+                    + " with the options username and password.");
     public static final ServerOption<String> SERVER_SECTION = row(
             "quorum.auth.server.saslLoginContext",
             OptionType.texts(SECTION),
             "QuorumServer",
-            "Section of the JAAS file with the Kerberos principal for which other members ask, or with the users that"
-                    + " this member accepts, as options such as user_bob=\"secret\".");
+            "Section of the JAAS file with the Kerberos principal for which other members request"
+                    + " tickets, or with the users that this member accepts, as options such as user_bob=\"secret\".");
     public static final ServerOption<String> SERVICE_PRINCIPAL = row(
             "quorum.auth.kerberos.servicePrincipal",
             OptionType.texts("a principal like zkquorum/_HOST"),
@@ -134,7 +134,7 @@ public final class PeerOptions {
                 store + ".type",
                 SecurityOptions.storeTypes(),
                 "",
-                "Format of " + store + ".location. If it is empty, the ending of the file name decides.");
+                "Format of " + store + ".location. If it is empty, it is inferred from the file extension.");
     }
 
     private static ServerOption<String> password(String store) {
@@ -150,7 +150,7 @@ public final class PeerOptions {
                 store + ".passwordPath",
                 OptionType.texts(SecurityOptions.FILE_OR_EMPTY),
                 "",
-                "File that contains the password. It replaces " + store + ".password.");
+                "File that contains the password. It overrides " + store + ".password.");
     }
 
     private static <T> ServerOption<T> row(String key, OptionType<T> type, T defaultValue, String text) {

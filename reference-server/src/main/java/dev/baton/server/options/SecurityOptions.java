@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options for TLS and for the authentication of clients, with the names of Apache ZooKeeper.
- * {@link OptionTable#rows()} includes them.
+ * The options for TLS and client authentication, named as in Apache ZooKeeper. {@link OptionTable#rows()} includes
+ * them.
  */
 public final class SecurityOptions {
     private static final List<ServerOption<?>> ROWS = new ArrayList<>();
@@ -24,10 +24,10 @@ public final class SecurityOptions {
     static final String NEWEST_TLS = "TLSv1.3";
     private static final String OLDEST_TLS = "TLSv1.2";
 
-    /** The value of {@link #IDENTITY_SOURCE} for the subject. */
+    /** The value of {@link #IDENTITY_SOURCE} that selects the certificate's subject. */
     public static final String SUBJECT = "subject";
 
-    /** The value of {@link #SECURE_CLIENT_PORT} without a port. */
+    /** The value of {@link #SECURE_CLIENT_PORT} that disables the port. */
     public static final int NO_PORT = -1;
 
     // TLS for clients
@@ -36,35 +36,40 @@ public final class SecurityOptions {
             "secureClientPort",
             OptionType.exactInts(NO_PORT, 65_535, ""),
             NO_PORT,
-            "TCP port for clients with TLS. With 0 the server takes a free port, with -1 it has none. If"
-                    + " clientPort is not set, the server has no port without TLS.");
+            "TCP port for TLS clients. 0 picks a free port, and -1 disables it. If clientPort is not"
+                    + " set, the server has no plaintext port.");
     public static final ServerOption<String> SECURE_CLIENT_PORT_ADDRESS = row(
             "secureClientPortAddress",
             OptionType.texts("a host name or address, or empty for all addresses"),
             "",
-            "Address on which the server accepts clients with TLS.");
+            "Address on which the server accepts TLS clients.");
     public static final ServerOption<Boolean> PORT_UNIFICATION = row(
             "client.portUnification",
             OptionType.propertyFlags(),
             false,
-            "Whether clientPort accepts both clients with TLS and clients without it. Use this only while"
-                    + " you change clients to TLS.");
+            "Whether clientPort accepts both TLS and plaintext clients. Use this only while"
+                    + " migrating clients to TLS.");
     public static final ServerOption<String> KEY_STORE = row(
             "ssl.keyStore.location",
             OptionType.texts(FILE_OR_EMPTY),
             "",
-            "Private key of the server with its certificates. After a change the server uses the new file"
-                    + " for the next connection.");
+            "Key store with the server's private key and certificates. If the file changes, it is"
+                    + " reloaded for new connections.");
     public static final ServerOption<String> KEY_STORE_TYPE = storeType("ssl.keyStore.type", "ssl.keyStore.location");
     public static final ServerOption<String> KEY_STORE_PASSWORD = row(
             "ssl.keyStore.password", OptionType.passwords(PASSWORD), "", "Password of the key store and of its key.");
     public static final ServerOption<String> KEY_STORE_PASSWORD_PATH = passwordPath("ssl.keyStore");
+    public static final ServerOption<String> KEY_STORE_KEY_PATH = row(
+            "ssl.keyStore.keyPath",
+            OptionType.texts(FILE_OR_EMPTY),
+            "",
+            "PEM file with the private key, if ssl.keyStore.location has only the certificates, as in a Kubernetes Secret.");
     public static final ServerOption<String> TRUST_STORE = row(
             "ssl.trustStore.location",
             OptionType.texts(FILE_OR_EMPTY),
             "",
-            "Certificates of trusted clients or of their issuers. Required unless ssl.clientAuth is none."
-                    + " After a change the server uses the new file for the next connection.");
+            "Certificates of trusted clients or of their issuers. Required unless ssl.clientAuth is"
+                    + " none. If the file changes, it is reloaded for new connections.");
     public static final ServerOption<String> TRUST_STORE_TYPE =
             storeType("ssl.trustStore.type", "ssl.trustStore.location");
     public static final ServerOption<String> TRUST_STORE_PASSWORD =
@@ -80,13 +85,13 @@ public final class SecurityOptions {
             "ssl.protocol",
             newestTls(),
             NEWEST_TLS,
-            "Newest version of TLS. The server also accepts older versions from TLSv1.2 on, unless"
+            "Highest TLS version. The server also accepts older versions down to TLSv1.2, unless"
                     + " ssl.enabledProtocols is set.");
     public static final ServerOption<List<String>> ENABLED_PROTOCOLS = row(
             "ssl.enabledProtocols",
             enabledTls(),
             List.of(),
-            "Versions of TLS that the server accepts. If it is empty, ssl.protocol applies.");
+            "TLS versions that the server accepts. If it is empty, ssl.protocol applies.");
     public static final ServerOption<List<String>> CIPHER_SUITES =
             row("ssl.ciphersuites", cipherSuites(), List.of(), "Cipher suites that the server accepts.");
     public static final ServerOption<Boolean> CRL = row(
@@ -99,20 +104,20 @@ public final class SecurityOptions {
             "ssl.ocsp",
             OptionType.propertyFlags(),
             false,
-            "Whether the server asks the authority of a certificate (OCSP) if it was revoked. If the authority does not"
-                    + " answer, the server uses revocation lists.");
+            "Whether the server checks with OCSP if a certificate has been revoked. If the responder"
+                    + " does not answer, the server falls back to revocation lists.");
     public static final ServerOption<Integer> DETECTION_TIMEOUT = row(
             "ssl.handshakeDetectionTimeoutMillis",
             OptionType.propertyInts(1, MILLIS_PER_DAY, "milliseconds"),
             5_000,
-            "Time in which a client that can use TLS must send its first byte. After that the server closes"
-                    + " the connection.");
+            "How long a client may take to send its first byte on a port that accepts TLS, before"
+                    + " the server closes the connection.");
     public static final ServerOption<Integer> HANDSHAKES_MAX = row(
             "netty.server.outstandingHandshake.limit",
             OptionType.propertyInts(-1, 1_000_000, "handshakes"),
             1_000,
-            "Largest number of simultaneous TLS handshakes. The server closes further connections. 0 and -1"
-                    + " mean no limit, which is the default of Apache ZooKeeper.");
+            "Maximum number of concurrent TLS handshakes. The server closes further connections. 0"
+                    + " and -1 mean no limit, which is Apache ZooKeeper's default.");
 
     // Authentication of clients
 
@@ -120,14 +125,15 @@ public final class SecurityOptions {
             "X509AuthenticationProvider.superUser",
             OptionType.texts("the subject of a certificate, or empty for no super user"),
             "",
-            "Subject of the super user's certificate. A client with this certificate passes all access" + " checks.");
+            "Subject of the super user's certificate. A client with this certificate bypasses all" + " ACL checks.");
 
     public static final ServerOption<String> IDENTITY_SOURCE = row(
             "X509AuthenticationProvider.clientCertIdType",
             OptionType.oneOfIgnoringCase(SUBJECT, "SAN"),
             SUBJECT,
-            "Which part of its certificate is the x509 identity of a client: the subject, or an alternative name (SAN)."
-                    + " The subject also applies if no single alternative name fits the following options.");
+            "Which part of its certificate is the x509 identity of a client: the subject, or an"
+                    + " alternative name (SAN). The subject is also used if the clientCertIdSan options do not"
+                    + " select exactly one alternative name.");
     public static final ServerOption<Integer> IDENTITY_NAME_TYPE = row(
             "X509AuthenticationProvider.clientCertIdSanMatchType",
             OptionType.exactInts(0, 8, ""),
@@ -151,20 +157,22 @@ public final class SecurityOptions {
 
     public static final ServerOption<List<String>> AUTH_PROVIDERS = row(
             "authProvider.N",
-            OptionType.words("names of classes"),
+            OptionType.words("class names"),
             List.of(),
             "Authentication providers, one for each N, where N is any text. " + SASL_PROVIDER
-                    + " enables SASL. The KeyAuthenticationProvider and the EnsembleAuthenticationProvider of the same"
-                    + " package enable the schemes key and ensemble. Those for digest and ip need no entry, and with TLS the one for x509 neither."
-                    + " Other classes implement dev.baton.server.options.AuthenticationProvider.");
+                    + " enables SASL. The KeyAuthenticationProvider and the EnsembleAuthenticationProvider of"
+                    + " the same package enable the schemes key and ensemble. The digest and ip providers need"
+                    + " no entry, nor does x509 when TLS is enabled. Custom providers must implement"
+                    + " dev.baton.server.options.AuthenticationProvider.");
     public static final ServerOption<String> JAAS_CONFIG = add(new ServerOption<>(
             "java.security.auth.login.config",
             "java.security.auth.login.config",
             OptionType.texts(FILE_OR_EMPTY),
             "",
-            "JAAS file for SASL. It contains either users and their passwords, as options such as user_bob=\"secret\""
-                    + " of " + PROVIDERS + "DigestLoginModule, or the Kerberos principal of this server with the"
-                    + " Krb5LoginModule of the JDK. The server reads it only at the start."));
+            "JAAS file for SASL. It contains either users and their passwords, as options such as"
+                    + " user_bob=\"secret\" of " + PROVIDERS
+                    + "DigestLoginModule, or the Kerberos principal of this server with the Krb5LoginModule of"
+                    + " the JDK. The server reads it only at startup."));
     public static final ServerOption<String> SASL_SECTION = row(
             "sasl.serverconfig",
             OptionType.texts("the name of a section"),
@@ -173,7 +181,10 @@ public final class SecurityOptions {
 
     private SecurityOptions() {}
 
-    /** Returns the supported version that is nearest to an older one, or null for a text that names no version. */
+    /**
+     * Returns the supported TLS version to use in place of an unsupported one, or null if the text is not a TLS
+     * version.
+     */
     private static @Nullable String nearestTls(@Nullable String version) {
         if (version == null || !version.startsWith("TLS")) {
             return null;
@@ -181,7 +192,10 @@ public final class SecurityOptions {
         return version.equals("TLS") ? NEWEST_TLS : OLDEST_TLS;
     }
 
-    /** Returns the supported ones of these versions, or the oldest supported one if there is none. */
+    /**
+     * Returns the given TLS versions without the unsupported ones, or the oldest supported version if none remains.
+     * Returns null if an entry is not a TLS version.
+     */
     private static @Nullable List<String> supportedTls(@Nullable List<String> versions) {
         if (versions == null || !versions.stream().allMatch(version -> version.startsWith("TLS"))) {
             return null;
@@ -204,10 +218,10 @@ public final class SecurityOptions {
     }
 
     static OptionType<List<String>> cipherSuites() {
-        return OptionType.words("names of the JDK's cipher suites, separated by commas, or empty for its choice");
+        return OptionType.words("JDK cipher suite names, separated by commas, or empty for the JDK's defaults");
     }
 
-    /** Accepts the types of key stores, and an empty text. */
+    /** Accepts the key store types and the empty string. */
     static OptionType<String> storeTypes() {
         return OptionType.oneOfIgnoringCase(
                 Stream.concat(Stream.of(""), StoreFile.TYPES.stream()).toArray(String[]::new));
@@ -222,7 +236,7 @@ public final class SecurityOptions {
                 key,
                 storeTypes(),
                 "",
-                "Format of " + of + ". If it is empty, the ending of the file name decides: .jks, .p12 or .pem.");
+                "Format of " + of + ". If it is empty, it is inferred from the file extension: .jks, .p12 or .pem.");
     }
 
     private static ServerOption<String> passwordPath(String store) {
@@ -230,7 +244,7 @@ public final class SecurityOptions {
                 store + ".passwordPath",
                 OptionType.texts(FILE_OR_EMPTY),
                 "",
-                "File that contains the password. It replaces " + store + ".password.");
+                "File that contains the password. It overrides " + store + ".password.");
     }
 
     private static <T> ServerOption<T> row(String key, OptionType<T> type, T defaultValue, String text) {

@@ -35,8 +35,8 @@ public final class ServerOption<T> {
     }
 
     /**
-     * Returns all names of the system property, the most important one first. Apache ZooKeeper reads some properties
-     * without its prefix, and operators set them with it too.
+     * Returns all names of the system property, in order of precedence. Apache ZooKeeper reads some properties without
+     * its prefix, and operators set them with it too.
      */
     public List<String> properties() {
         String prefixed = "zookeeper." + key;
@@ -63,7 +63,7 @@ public final class ServerOption<T> {
      *
      * @param <T> the type of the value
      * @param value the value to use
-     * @param warning one line for the operator if the server uses another value than the text says, or null
+     * @param warning one line for the operator if the server replaced the given value, or null
      */
     public record Reading<T>(T value, @Nullable String warning) {}
 
@@ -71,8 +71,8 @@ public final class ServerOption<T> {
      * Reads a value from text. Apache ZooKeeper accepts some values that are not allowed here. For these, the result is
      * the nearest allowed value, with a warning.
      *
-     * @throws InvalidOptionException if no other value can replace the text; the message names the key, the value and
-     *     the allowed values
+     * @throws InvalidOptionException if the value is invalid and has no replacement; the message names the key, the
+     *     value and the allowed values
      */
     public Reading<T> read(String text) {
         T parsed;
@@ -86,13 +86,13 @@ public final class ServerOption<T> {
         }
         T other = type.replacement().choose(parsed, defaultValue);
         if (other == null) {
-            // The printed form of a secret hides it.
+            // Report the printed form, which masks secrets.
             throw refused(parsed == null ? text : type.print(parsed));
         }
         return new Reading<>(
                 other,
-                "Option " + key + ": value '" + text.trim() + "' is not allowed, so the server uses "
-                        + quoted(format(other)) + ". Allowed: " + allowed() + ".");
+                "Option " + key + ": value '" + text.trim() + "' is invalid, so the server uses "
+                        + quoted(format(other)) + ". Expected " + allowed() + ".");
     }
 
     /**
@@ -117,13 +117,13 @@ public final class ServerOption<T> {
         return value;
     }
 
-    /** Returns the value as text for a configuration file. A password becomes asterisks. */
+    /** Returns the value as text for a configuration file. Passwords are masked with asterisks. */
     public String format(T value) {
         return type.print(value);
     }
 
     private InvalidOptionException refused(String value) {
-        return new InvalidOptionException("Option " + key + ": value '" + value.trim() + "' is not allowed. Allowed: "
+        return new InvalidOptionException("Option " + key + ": value '" + value.trim() + "' is invalid. Expected "
                 + allowed() + ". Default: " + quoted(format(defaultValue)) + ".");
     }
 
@@ -134,5 +134,10 @@ public final class ServerOption<T> {
     @Override
     public String toString() {
         return key;
+    }
+
+    /** Returns whether the value is the path of a file or directory. */
+    public boolean isPath() {
+        return allowed().startsWith("the path of a ");
     }
 }

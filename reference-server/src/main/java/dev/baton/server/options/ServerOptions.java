@@ -10,11 +10,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a server. Immutable: each {@code with} method returns a changed copy. These methods check single
- * values. {@code BatonServer.start} checks whether the values fit each other.
+ * The settings of a server. Immutable: each {@code with} method returns a modified copy. These methods validate
+ * individual values; {@code BatonServer.start} checks that they are consistent with each other.
  */
 public final class ServerOptions {
-    /** Number of a server that is not in an ensemble. */
+    /** The server ID of a standalone server. */
     private static final long NO_ID = -1;
 
     /** All options have their default values. */
@@ -43,13 +43,13 @@ public final class ServerOptions {
         return value == null ? option.defaultValue() : (T) value;
     }
 
-    /** Returns whether the option was set, also if its value is the default. */
+    /** Returns whether the option was set, even if its value is the default. */
     public boolean isSet(ServerOption<?> option) {
         return values.containsKey(option);
     }
 
     /**
-     * Returns a copy with another value of one option.
+     * Returns a copy with the given option set.
      *
      * @throws InvalidOptionException if the value is not allowed
      */
@@ -60,7 +60,7 @@ public final class ServerOptions {
     }
 
     /**
-     * Returns a copy with another value of one option, which this method reads from text.
+     * Returns a copy with the given option set to a value parsed from text.
      *
      * @throws InvalidOptionException if the value is not allowed
      */
@@ -76,20 +76,17 @@ public final class ServerOptions {
         return with(OptionTable.DATA_DIR, dir);
     }
 
-    /** Sets the client port. With 0 the server takes a free port, which {@code BatonServer.clientPort()} returns. */
+    /** Sets the client port. With 0 the server picks a free port, which {@code BatonServer.clientPort()} returns. */
     public ServerOptions withClientPort(int port) {
         return with(OptionTable.CLIENT_PORT, port);
     }
 
-    /** Sets the length of a tick, from 1 ms to one day. Other time limits of the server are multiples of it. */
+    /** Sets the length of a tick, from 1 ms to one day. Other timeouts of the server are multiples of it. */
     public ServerOptions withTickTime(Duration tick) {
         return with(OptionTable.TICK_TIME, Math.toIntExact(tick.toMillis()));
     }
 
-    /**
-     * Sets the shortest and the longest session timeout that the server grants. It adjusts a requested timeout to this
-     * range.
-     */
+    /** Sets the minimum and maximum session timeout. The timeout that a client requests is clamped to this range. */
     public ServerOptions withSessionTimeouts(Duration min, Duration max) {
         return with(OptionTable.MIN_SESSION_TIMEOUT, Math.toIntExact(min.toMillis()))
                 .with(OptionTable.MAX_SESSION_TIMEOUT, Math.toIntExact(max.toMillis()));
@@ -98,15 +95,15 @@ public final class ServerOptions {
     /**
      * Makes the server a member of an ensemble.
      *
-     * @param config the configuration with every member, including this one. All members need the same
-     * @param ownServerId number of this member
-     * @throws InvalidOptionException if the configuration has no member with this number
+     * @param config the configuration with every member, including this one. It must be the same on all members
+     * @param ownServerId server ID of this member
+     * @throws InvalidOptionException if the configuration has no member with this ID
      */
     public ServerOptions withEnsembleConfig(EnsembleConfig config, long ownServerId) {
         if (!config.members().containsKey(ownServerId)) {
             throw new InvalidOptionException(
-                    "There is no entry server." + ownServerId + " for this server, whose number is " + ownServerId
-                            + ". Allowed: " + config.members().keySet() + ".");
+                    "There is no entry server." + ownServerId + " for this server, whose ID is " + ownServerId
+                            + ". Configured IDs: " + config.members().keySet() + ".");
         }
         return new ServerOptions(values, config, ownServerId, configFile);
     }
@@ -129,7 +126,7 @@ public final class ServerOptions {
         return Optional.ofNullable(ensembleConfig);
     }
 
-    /** Returns the number of this member in its ensemble, or 0 for a standalone server. */
+    /** Returns this member's server ID, or 0 for a standalone server. */
     public long serverId() {
         return serverId == NO_ID ? 0 : serverId;
     }
@@ -155,15 +152,15 @@ public final class ServerOptions {
 
     /**
      * Returns the address for clients from the server's own {@code server.N} entry, or from {@code clientPortAddress}
-     * if the entry has none. An empty text means all addresses.
+     * if the entry has none. An empty string means all addresses.
      */
     public String clientHost() {
         return withOwnEntry().get(OptionTable.CLIENT_PORT_ADDRESS);
     }
 
     /**
-     * Returns whether the server has a port without TLS. It has none if {@code secureClientPort} is set and neither
-     * {@code clientPort} nor the {@code server.N} entry names a port.
+     * Returns whether the server has a plaintext client port. It has none if {@code secureClientPort} is set and
+     * neither {@code clientPort} nor the {@code server.N} entry names a port.
      */
     public boolean hasPlainPort() {
         return get(SecurityOptions.SECURE_CLIENT_PORT) == SecurityOptions.NO_PORT
@@ -197,12 +194,12 @@ public final class ServerOptions {
         return Duration.ofMillis(get(OptionTable.TICK_TIME));
     }
 
-    /** Returns the shortest session timeout that the server grants. The default is 2 ticks. */
+    /** Returns the minimum session timeout that the server grants. The default is 2 ticks. */
     public Duration sessionTimeoutMin() {
         return orTicks(get(OptionTable.MIN_SESSION_TIMEOUT), 2);
     }
 
-    /** Returns the longest session timeout that the server grants. The default is 20 ticks. */
+    /** Returns the maximum session timeout that the server grants. The default is 20 ticks. */
     public Duration sessionTimeoutMax() {
         return orTicks(get(OptionTable.MAX_SESSION_TIMEOUT), 20);
     }
@@ -214,8 +211,8 @@ public final class ServerOptions {
     }
 
     /**
-     * Returns all options as lines of a configuration file, in the order of {@link OptionTable}. It replaces passwords
-     * by asterisks.
+     * Returns all options as lines of a configuration file, in the order of {@link OptionTable}. Passwords are masked
+     * with asterisks.
      */
     public String format() {
         StringBuilder out = new StringBuilder();

@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Binds this member's ports again after a reconfiguration that changes its address. Existing connections stay. Other
+ * Rebinds this member's ports after a reconfiguration that changes its address. Existing connections stay open. Other
  * members make their next connections to the new address.
  *
- * <p>The first configuration of an ensemble does not change an address. It contains the file of one member, which can
- * use another name for the same host.
+ * <p>The first configuration of an ensemble does not change an address. It is taken from one member's file, which may
+ * use a different name for the same host.
  */
 public final class AddressChangeHandler implements Consumer<EnsembleConfigChange> {
     private static final Logger LOG = LoggerFactory.getLogger(AddressChangeHandler.class);
@@ -43,7 +43,7 @@ public final class AddressChangeHandler implements Consumer<EnsembleConfigChange
         this.version = started.version();
     }
 
-    /** Sets the network whose ports can move. The caller does this before the first configuration arrives. */
+    /** Sets the network whose ports can move. Call this before the first configuration arrives. */
     public void attach(PeerNetwork network) {
         peers = network;
     }

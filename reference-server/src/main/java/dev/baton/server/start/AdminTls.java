@@ -12,8 +12,8 @@ import dev.baton.server.options.ServerOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the TLS options for operators, and converts them. As in Apache ZooKeeper, the files are those for connections
- * between members.
+ * Validates and converts the TLS options of the admin HTTP server. As in Apache ZooKeeper, it uses the same key and
+ * trust stores as the connections between members.
  */
 final class AdminTls {
     private AdminTls() {}
@@ -33,8 +33,8 @@ final class AdminTls {
         boolean certificates = options.get(AdminOptions.NEED_CLIENT_AUTH);
         if (!isOn(options)) {
             if (certificates) {
-                throw new InvalidOptionException("Option " + AdminOptions.NEED_CLIENT_AUTH + ": it has no effect"
-                        + " without TLS. Set " + AdminOptions.FORCE_HTTPS + " to true too.");
+                throw new InvalidOptionException("Option " + AdminOptions.NEED_CLIENT_AUTH
+                        + ": it has no effect without TLS. Set " + AdminOptions.FORCE_HTTPS + " to true as well.");
             }
             return null;
         }
@@ -54,7 +54,7 @@ final class AdminTls {
     private static void require(ServerOptions options, ServerOption<String> option, String allowed) {
         if (options.get(option).isEmpty()) {
             throw new InvalidOptionException("Option " + option
-                    + ": it is empty, but TLS for the HTTP of operators needs" + " it. Allowed: " + allowed + ".");
+                    + ": it is empty, but TLS on the admin port needs it. Expected " + allowed + ".");
         }
     }
 }

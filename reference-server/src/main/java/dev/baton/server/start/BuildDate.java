@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds when this server was built. Clients of other languages parse the date in the answer to {@code srvr}, so there is
- * always one. The build gives all files in the jar the same date.
+ * Determines when this server was built. Clients in other languages parse the date in the answer to {@code srvr}, so
+ * there is always one. The build gives all files in the jar the same date.
  */
 final class BuildDate {
     private static final Logger LOG = LoggerFactory.getLogger(BuildDate.class);
@@ -41,7 +41,7 @@ final class BuildDate {
             long millis = connection == null ? 0 : connection.getLastModified();
             return LocalDateTime.ofInstant(Instant.ofEpochMilli(millis), ZoneOffset.UTC);
         } catch (IOException e) {
-            LOG.debug("the date of the build is unknown cause={}", e.toString());
+            LOG.debug("the build date is unknown cause={}", e.toString());
             return LocalDateTime.ofEpochSecond(0, 0, ZoneOffset.UTC);
         }
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Converts the options for identities into the policy of the server, and creates the authentication providers. */
+/** Converts the authentication options into the server's policy, and creates the authentication providers. */
 public final class ClientAuth {
     private static final Logger LOG = LoggerFactory.getLogger(ClientAuth.class);
     private static final String APACHE = "org.apache.zookeeper.server.auth.";
@@ -28,7 +28,7 @@ public final class ClientAuth {
     private static final String ENSEMBLE_PROVIDER = APACHE + "EnsembleAuthenticationProvider";
     private static final String X509_PROVIDER = APACHE + "X509AuthenticationProvider";
 
-    /** The providers of Apache ZooKeeper that this server has without their classes. */
+    /** The Apache ZooKeeper providers that are built in, so their classes are not needed. */
     private static final Set<String> BUILT_IN = Set.of(
             SecurityOptions.SASL_PROVIDER,
             KEY_PROVIDER,
@@ -55,7 +55,7 @@ public final class ClientAuth {
                 AuthenticationProvider provider = create(name);
                 String scheme = schemeOf(name, provider);
                 if (byScheme.put(scheme, (client, proof) -> check(provider, scheme, client, proof)) != null) {
-                    throw refused(name, "another provider has the same scheme '" + scheme + "'");
+                    throw refused(name, "another provider already uses the scheme '" + scheme + "'");
                 }
             }
         }
@@ -70,7 +70,7 @@ public final class ClientAuth {
             }
             return (AuthenticationProvider) type.getConstructor().newInstance();
         } catch (ClassNotFoundException e) {
-            throw refused(name, "the class path of the server has no such class");
+            throw refused(name, "the class is not on the server's class path");
         } catch (ReflectiveOperationException | LinkageError | SecurityException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw refused(name, "the server cannot create an instance of the class: " + cause);
@@ -88,7 +88,7 @@ public final class ClientAuth {
         try {
             scheme = provider.scheme();
         } catch (RuntimeException | LinkageError e) {
-            throw refused(name, "its method scheme() has failed: " + e);
+            throw refused(name, "its scheme() method threw an exception: " + e);
         }
         if (scheme == null || !scheme.matches("[\\w.-]+") || RESERVED_SCHEMES.contains(scheme)) {
             throw refused(
@@ -101,11 +101,11 @@ public final class ClientAuth {
 
     private static InvalidOptionException refused(String name, String reason) {
         return new InvalidOptionException(
-                "Option authProvider: the server cannot use the class " + name + ", since " + reason + ".");
+                "Option authProvider: the server cannot use the class " + name + ": " + reason + ".");
     }
 
-    /** Asks a provider. Nothing that it throws or returns harms the server. */
-    @SuppressWarnings("CatchingUnchecked") // an error in a provider concerns only its client
+    /** Calls a provider, shielding the server from whatever it throws or returns. */
+    @SuppressWarnings("CatchingUnchecked") // an error in a provider must affect only that client
     private static List<AclId> check(
             AuthenticationProvider provider, String scheme, InetAddress client, byte[] credentials) {
         try {
@@ -171,7 +171,7 @@ public final class ClientAuth {
         return names;
     }
 
-    /** Returns whether a client can pass all access checks. */
+    /** Returns whether some client can bypass all access checks. */
     public static boolean hasAdministrator(ServerOptions options) {
         Set<String> schemes = schemes(options, Set.of());
         return options.get(OptionTable.SKIP_ACL)
@@ -191,9 +191,9 @@ public final class ClientAuth {
     }
 
     /**
-     * Checks whether clients can have the identities that they need.
+     * Checks that clients have a way to authenticate with the required schemes.
      *
-     * @throws InvalidOptionException if they cannot
+     * @throws InvalidOptionException if they do not
      */
     static void checkRequired(ServerOptions options, Set<String> providers) {
         Set<String> available = schemes(options, providers);
@@ -203,12 +203,12 @@ public final class ClientAuth {
         Set<String> required = requiredSchemes(options);
         if (required.isEmpty() && options.get(AuthOptions.ENFORCED)) {
             throw new InvalidOptionException("Option " + key + ": it is empty, but " + AuthOptions.ENFORCED
-                    + " is true. Allowed: " + String.join(", ", available) + ".");
+                    + " is true. Expected one or more of: " + String.join(", ", available) + ".");
         }
         for (String scheme : new TreeSet<>(required)) {
             if (!available.contains(scheme)) {
-                throw new InvalidOptionException("Option " + key + ": no client can have an identity of the scheme '"
-                        + scheme + "'. Allowed: " + String.join(", ", available)
+                throw new InvalidOptionException("Option " + key + ": no client can authenticate with the scheme '"
+                        + scheme + "'. Available schemes: " + String.join(", ", available)
                         + ", and the schemes that authProvider.N adds.");
             }
         }

@@ -27,7 +27,7 @@ final class ClientSasl {
     static void check(ServerOptions options) {
         if (isOn(options) && options.get(SecurityOptions.JAAS_CONFIG).isEmpty()) {
             throw new InvalidOptionException("Option " + SecurityOptions.JAAS_CONFIG
-                    + ": it is empty, but authProvider enables SASL. Allowed: a JAAS file whose section '"
+                    + ": it is empty, but authProvider enables SASL. Expected a JAAS file whose section '"
                     + options.get(SecurityOptions.SASL_SECTION) + "' lists the users.");
         }
         names(options, "");
@@ -63,7 +63,7 @@ final class ClientSasl {
                     defaultRealm);
         } catch (IllegalArgumentException e) {
             throw new InvalidOptionException("Option " + AuthOptions.AUTH_TO_LOCAL + ": " + e.getMessage()
-                    + ". Allowed: DEFAULT, and rules like RULE:[1:$1@$0](.*@EXAMPLE.COM)s/@.*//.");
+                    + ". Expected DEFAULT or rules such as RULE:[1:$1@$0](.*@EXAMPLE.COM)s/@.*//.");
         }
     }
 

@@ -12,12 +12,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks the TLS options for clients and creates the TLS material from them. */
 final class ClientTls {
-    private static final TlsOptionGroup GROUP = new TlsOptionGroup(
+    static final TlsOptionGroup GROUP = new TlsOptionGroup(
             new TlsOptionGroup.Store(
                     SecurityOptions.KEY_STORE,
                     SecurityOptions.KEY_STORE_TYPE,
                     SecurityOptions.KEY_STORE_PASSWORD,
-                    SecurityOptions.KEY_STORE_PASSWORD_PATH),
+                    SecurityOptions.KEY_STORE_PASSWORD_PATH,
+                    SecurityOptions.KEY_STORE_KEY_PATH),
             new TlsOptionGroup.Store(
                     SecurityOptions.TRUST_STORE,
                     SecurityOptions.TRUST_STORE_TYPE,
@@ -41,7 +42,7 @@ final class ClientTls {
         int secure = options.get(SecurityOptions.SECURE_CLIENT_PORT);
         if (secure > 0 && options.hasPlainPort() && secure == options.clientPort()) {
             throw new InvalidOptionException("Options secureClientPort and clientPort: both have the value " + secure
-                    + ". Allowed: two different ports, only secureClientPort, or clientPort with"
+                    + ". Use two different ports, only secureClientPort, or clientPort with"
                     + " client.portUnification=true.");
         }
         if (!options.isTlsEnabled()) {
@@ -49,13 +50,13 @@ final class ClientTls {
         }
         if (options.get(SecurityOptions.KEY_STORE).isEmpty()) {
             throw new InvalidOptionException("Option ssl.keyStore.location: it is empty, but secureClientPort or"
-                    + " client.portUnification needs it. Allowed: a file with the server's key and certificates.");
+                    + " client.portUnification needs it. Expected a file with the server's key and certificates.");
         }
         if (GROUP.clientAuth(options) != ClientAuth.NONE
                 && options.get(SecurityOptions.TRUST_STORE).isEmpty()) {
             throw new InvalidOptionException("Option ssl.trustStore.location: it is empty, but ssl.clientAuth is '"
-                    + options.get(SecurityOptions.CLIENT_AUTH) + "'. Allowed: a file with the certificates to trust, or"
-                    + " ssl.clientAuth=none.");
+                    + options.get(SecurityOptions.CLIENT_AUTH)
+                    + "'. Expected a file with the certificates to trust, or ssl.clientAuth=none.");
         }
         int group = options.get(SecurityOptions.IDENTITY_GROUP);
         Pattern part = Pattern.compile(options.get(SecurityOptions.IDENTITY_PART));

@@ -9,8 +9,10 @@ import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.statemachine.ConfigZnode;
+import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
+import dev.baton.server.zab.ZabConfig;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.identity.EnsembleRecord;
 import dev.baton.server.zab.identity.HistoryEnd;
@@ -37,17 +39,21 @@ import org.slf4j.LoggerFactory;
 public final class DirectoryOwner {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryOwner.class);
 
+    private static final String MOVE_ALL = "If the whole ensemble has moved to new addresses, start all members with"
+            + " forceMembers=true, and remove the option once they are serving.";
+
     private DirectoryOwner() {}
 
     /**
-     * Returns the options for a start with {@code forceMembers}. The server entries of this member then count, so a
-     * reconfiguration cannot change the members until the operator removes the option.
+     * Returns the options for a start with {@code forceMembers}. This member's own server entries then take precedence,
+     * so a reconfiguration cannot change the members until the operator removes the option.
      */
     public static ServerOptions withForcedMembers(ServerOptions options) {
         if (!options.get(OptionTable.FORCE_MEMBERS) || !options.get(OptionTable.RECONFIG_ENABLED)) {
             return options;
         }
-        LOG.warn("reconfigEnabled has no effect while forceMembers=true. Remove forceMembers when all members serve.");
+        LOG.warn("reconfigEnabled has no effect while forceMembers=true. Remove forceMembers once all"
+                + " members are serving.");
         return options.with(OptionTable.RECONFIG_ENABLED, false);
     }
 
@@ -71,7 +77,7 @@ public final class DirectoryOwner {
 
     /**
      * Checks that no other process accepts clients at the addresses of this server. Apache ZooKeeper does not lock its
-     * data directory. If its server still ran, this server would remove the end of a log that the other one writes.
+     * data directory. If it were still running, this server's recovery would truncate a log that is being written.
      *
      * @throws IOException if a port is in use
      */
@@ -87,14 +93,14 @@ public final class DirectoryOwner {
 
     private static void requireFree(Endpoint endpoint) throws IOException {
         if (failureToBind(endpoint, 0) != null) {
-            // The start waits for this address later.
+            // The address is not available yet. Startup waits for it later.
             return;
         }
         IOException failure = failureToBind(endpoint, endpoint.port());
         if (failure != null) {
             throw new IOException(
                     "Cannot listen on " + endpoint + ": " + failure.getMessage()
-                            + ". If another server uses this port and this data directory, stop it first. The data are"
+                            + ". If another server uses this port and this data directory, stop it first. The data is"
                             + " unchanged.",
                     failure);
         }
@@ -112,8 +118,8 @@ public final class DirectoryOwner {
     }
 
     /**
-     * Returns the state of a member that starts with an empty directory although {@code db.autocreate} is false. It counts
-     * as a member that has lost its data, and gets those of the others.
+     * Returns the state of a member that starts with an empty directory although {@code db.autocreate} is false. It
+     * counts as a member that has lost its data, and gets it from the others.
      *
      * @throws StorageException if the server is alone
      */
@@ -124,11 +130,22 @@ public final class DirectoryOwner {
                     + options.dataDir().resolve("initialize") + " to begin with an empty database.");
         }
         LOG.warn(
-                "there is no data in {} and db.autocreate=false: this member does not vote before it has the data of a"
-                        + " leader",
+                "there is no data in {} and db.autocreate=false: this member is treated as having lost"
+                        + " its data, and will not start an empty ensemble",
                 options.dataDir());
         return empty.withEnsemble(
                 empty.ensemble().withReported(new TreeMap<>(Map.of(options.serverId(), new HistoryEnd(1, 0)))));
+    }
+
+    /**
+     * Returns the configuration for a member that {@linkplain #awaitData awaits data}. Such a member never starts an
+     * empty ensemble, even if no other member has data.
+     */
+    public static ServerConfig neverBeginningEmpty(ServerConfig config) {
+        ZabConfig member = config.ensemble();
+        return member == null
+                ? config
+                : config.withEnsemble(member.withElection(member.election().neverBeginningEmpty()));
     }
 
     /**
@@ -155,22 +172,25 @@ public final class DirectoryOwner {
         return named.withEnsemble(named.zab().ensemble());
     }
 
-    /** Checks that the data belong to no other members. Their clients would not get what this server writes alone. */
+    /**
+     * Checks that the data does not belong to an ensemble with other members, which would never see this server's
+     * writes.
+     */
     private static void requireNoOthers(ServerOptions options, RecoveredState state) {
         EnsembleConfig last = lastKnown(state);
         EnsembleRecord record = state.ensemble();
-        // Members of Apache ZooKeeper write the list of their files into the tree, without a version.
+        // With static membership, Apache ZooKeeper stores the member list in the tree without a version.
         boolean unversioned = last == null && state.currentEpoch() > 0 && record.copiedUpTo() == 0;
         EnsembleConfig known = unversioned ? ConfigZnode.read(state.tree()) : last;
         if (known != null
                 && known.members().size() > 1
-                && !record.isAlone()
+                && !record.hasStandaloneData()
                 && !options.get(OptionTable.FORCE_MEMBERS)) {
-            throw new StorageException("The data in " + options.dataDir() + " belong to an ensemble with the members "
+            throw new StorageException("The data in " + options.dataDir() + " belongs to an ensemble with the members "
                     + known.members().values()
-                    + ", but the configuration of this server names no other member. It would"
-                    + " serve alone, and the others would not get its writes. Correct the server entries. To make a"
-                    + " standalone server of these data on purpose, set ensembleName to a new name.");
+                    + ", but the configuration of this server names no other member. It would serve alone, and"
+                    + " the others would not get its writes. Correct the server entries. To use this data for"
+                    + " a standalone server deliberately, set ensembleName to a new name.");
         }
     }
 
@@ -179,26 +199,35 @@ public final class DirectoryOwner {
         EnsembleConfig known = known(options, state);
         ConfigFiles files = OptionMapper.configFiles(options);
         EnsembleConfig kept = options.get(OptionTable.RECONFIG_ENABLED) ? files.newest() : null;
-        if (known != null && isElsewhere(known, listed) && (kept == null || isElsewhere(known, kept))) {
-            throw new StorageException("The data in " + options.dataDir() + " belong to an ensemble with the members "
-                    + known.members().values() + ". The server entries of this server name none of these addresses, so"
-                    + " the directory seems to be a copy. Set ensembleName to a new name, the same on all members of the"
-                    + " copy, to start it as a separate ensemble. If the directory is no copy, correct the server"
-                    + " entries.");
+        if (known == null || !isElsewhere(known, listed)) {
+            return;
+        }
+        // The server entries may just be stale: a reconfiguration cannot update a read-only zoo.cfg, and only the
+        // dynamic file then has the current list. But a version whose counter is 0 did not come from a reconfiguration,
+        // so in that case someone has edited the entries.
+        boolean entriesAreStale = kept != null && !isElsewhere(known, kept) && Zxid.counter(known.version()) != 0;
+        if (!entriesAreStale) {
+            throw new StorageException("The data in " + options.dataDir() + " belongs to an ensemble with the members "
+                    + known.members().values() + ", but the server entries name none of these addresses. " + MOVE_ALL
+                    + " If the directory is a copy, set ensembleName to a new name, the same on all members of the"
+                    + " copy. Otherwise correct the server entries.");
         }
     }
 
     /** Gives a new identity to data from another ensemble. A new directory gets its identity from its first leader. */
     private static EnsembleRecord rename(EnsembleRecord found, String name, long lastZxid) {
-        if (lastZxid == 0 || found.isAlone()) {
+        if (lastZxid == 0 || found.hasStandaloneData()) {
             return found.named(name, found.id(), 0);
         }
-        LOG.warn("the data up to 0x{} belong to the new ensemble {} from now on", Long.toHexString(lastZxid), name);
-        return found.named(name, EnsembleId.ofName(name), lastZxid);
+        LOG.warn("the data up to 0x{} now belongs to the new ensemble {}", Long.toHexString(lastZxid), name);
+        // After a restore, ensembleName is usually unchanged, so also derive the identity from the restore's random ID.
+        // Otherwise the members of two successive restores would share an identity and join each other.
+        boolean justRestored = found.name().isEmpty() && found.copiedUpTo() == lastZxid;
+        return found.named(name, EnsembleId.ofName(justRestored ? name + " " + found.id() : name), lastZxid);
     }
 
     /**
-     * Returns the members in the data if this server would connect to them, or null if only the server entries count.
+     * Returns the members in the data if this server would connect to them, or null if only the server entries apply.
      */
     private static @Nullable EnsembleConfig known(ServerOptions options, RecoveredState state) {
         if (options.get(OptionTable.RECONFIG_ENABLED)) {
@@ -235,10 +264,10 @@ public final class DirectoryOwner {
     }
 
     /**
-     * Returns the options with the active members, if a reconfiguration has changed them. Different server entries have
-     * no effect.
+     * Returns the options with the active member list, if a reconfiguration has changed it. That list takes precedence
+     * over the configured server entries.
      */
-    public static ServerOptions withMembersInForce(ServerOptions options, RecoveredState state) throws IOException {
+    public static ServerOptions withActiveMembers(ServerOptions options, RecoveredState state) throws IOException {
         EnsembleConfig configured = options.ensembleConfig().orElse(null);
         if (configured == null || !options.get(OptionTable.RECONFIG_ENABLED)) {
             return options;
@@ -260,8 +289,9 @@ public final class DirectoryOwner {
     }
 
     /**
-     * Returns the options with the recorded list, if it is later than the one in the configuration files. If the members
-     * last changed it in their files, and the server entries have the same voters, their addresses count.
+     * Returns the options with the recorded member list, if it is newer than the one in the configuration files. If
+     * that list came from static configuration and the server entries have the same voters, the entries' addresses are
+     * used.
      */
     private static ServerOptions withRecordedMembers(
             ServerOptions kept, EnsembleConfig configured, RecoveredState state) {
@@ -295,9 +325,10 @@ public final class DirectoryOwner {
                     && entry.voter() == other.voter();
             if (!same) {
                 LOG.warn(
-                        "The option server.{} has no effect, because the members have agreed on another entry. Change it by"
-                                + " the reconfig operation. option={} agreed={}",
+                        "The option server.{} has no effect, because the members have agreed on another entry. Change it"
+                                + " with a reconfiguration. {} option={} agreed={}",
                         id,
+                        MOVE_ALL,
                         entry == null ? "none" : entry.text(),
                         other == null ? "none" : other.text());
             }

@@ -52,8 +52,8 @@ public final class DynamicConfigWriter implements Consumer<EnsembleConfigChange>
     }
 
     /**
-     * Writes the active configuration unless this server is no member of it. The server needs its own entry at the next
-     * start, and the other members send it the current configuration then.
+     * Writes the active configuration unless this server is not a member of it. The server needs its own entry at the
+     * next start, and the other members send it the current configuration then.
      */
     private void keepActive(EnsembleConfig active) throws IOException {
         activeVersion = active.version();

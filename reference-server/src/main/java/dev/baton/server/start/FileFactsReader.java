@@ -16,11 +16,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads facts about the server's directories for operators. A thread does this, and exists only meanwhile. If the disk
- * hangs, callers receive the previous facts. Thread-safe.
+ * Reads statistics about the server's directories on an on-demand thread. If the disk hangs, callers get the previous
+ * values. Thread-safe.
  */
 final class FileFactsReader {
-    /** Facts of this age are still good enough. So frequent requests do not keep the disk busy. */
+    /** How long results are cached, so that frequent requests do not keep the disk busy. */
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long UNKNOWN = -1;
@@ -30,7 +30,7 @@ final class FileFactsReader {
     private final ThreadFactory threads;
     private FileFacts latest = FileFacts.NONE;
 
-    /** The present reading, or null. */
+    /** The read in progress, or null. */
     private @Nullable CompletableFuture<FileFacts> reading;
 
     private long begunNanos;

@@ -10,6 +10,7 @@ import dev.baton.server.net.admin.EventRecorder;
 import dev.baton.server.net.admin.FileFacts;
 import dev.baton.server.net.admin.LeaderMoves;
 import dev.baton.server.net.admin.LogLevels;
+import dev.baton.server.net.admin.MemberRelay;
 import dev.baton.server.net.admin.ServerInfo;
 import dev.baton.server.net.admin.SessionEnds;
 import dev.baton.server.net.admin.Setting;
@@ -33,6 +34,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -55,13 +57,14 @@ public final class LocalServerInfo implements ServerInfo {
     private final EventRecorder events = new EventRecorder();
     private final LeaderMoves leaderMoves = new LeaderMoves();
     private final SessionEnds sessionEnds = new SessionEnds();
+    private final MemberRelay relay;
     private final Snapshots snapshots;
     private final StoredData storedData;
     private volatile @Nullable ClientAcceptor acceptor;
 
     /**
      * @param tls the certificate of the server, or null if it does not use TLS
-     * @param http the server for operators, or null if there is none
+     * @param http the admin HTTP server, or null if there is none
      */
     public LocalServerInfo(
             ServerOptions options,
@@ -79,6 +82,8 @@ public final class LocalServerInfo implements ServerInfo {
         driver.listen(events);
         driver.listen(leaderMoves);
         driver.listen(sessionEnds);
+        this.relay = new MemberRelay(options.serverId(), driver.view(), driver::input, eventLoop.executor());
+        driver.listen(relay);
         this.snapshots = new Snapshots(
                 new Snapshots.Settings(
                         options.get(AdminOptions.SNAPSHOT_ENABLED),
@@ -103,7 +108,7 @@ public final class LocalServerInfo implements ServerInfo {
         }
 
         @Override
-        public SnapshotReceiver receive(long zxid, Consumer<Boolean> checked) {
+        public SnapshotReceiver receive(long zxid, Consumer<OptionalLong> checked) {
             return storage.receiveFile(zxid, checked);
         }
 
@@ -248,6 +253,11 @@ public final class LocalServerInfo implements ServerInfo {
     @Override
     public LeaderMoves leaderMoves() {
         return leaderMoves;
+    }
+
+    @Override
+    public MemberRelay relay() {
+        return relay;
     }
 
     @Override

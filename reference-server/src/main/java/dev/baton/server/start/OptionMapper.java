@@ -27,6 +27,7 @@ import dev.baton.server.statemachine.ServerLimits;
 import dev.baton.server.statemachine.SessionPolicy;
 import dev.baton.server.statemachine.SnapshotPolicy;
 import dev.baton.server.zab.ZabConfig;
+import dev.baton.server.zab.election.ElectionSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -37,19 +38,20 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the options into the settings of each part of the server. */
 public final class OptionMapper {
     private static final long KIB = 1024;
 
-    /**
-     * Space for transactions that are longer than any request, for example the end of a session with many ephemeral
-     * znodes.
-     */
+    /** The proposal window may use at most one eighth of the heap. */
+    private static final int HEAP_PER_WINDOW = 8;
+
+    // Room for transactions that are larger than any request, such as closing a session with many ephemeral znodes.
     private static final int PACKET_BYTES = 64 << 20;
 
-    /** The old state that running snapshots keep may fill this part of the heap: one eighth. */
+    /** The old state retained by running snapshots may use at most one eighth of the heap. */
     private static final int HEAP_PER_OLD_STATE = 8;
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -57,9 +59,9 @@ public final class OptionMapper {
     private OptionMapper() {}
 
     /**
-     * Checks whether the values of the options fit each other.
+     * Checks that the option values are consistent with each other.
      *
-     * @throws InvalidOptionException if they do not; the message names the options and their values
+     * @throws InvalidOptionException if they are not; the message names the options and their values
      */
     public static void check(ServerOptions options) {
         long min = options.sessionTimeoutMin().toMillis();
@@ -76,7 +78,7 @@ public final class OptionMapper {
         if (silence > sync) {
             throw new InvalidOptionException("Options silenceLimit and syncLimit: silenceLimit (" + silence
                     + " ticks) is greater than syncLimit (" + sync
-                    + " ticks). Set a smaller silenceLimit, or 0 for the same value as syncLimit.");
+                    + " ticks). Set a smaller silenceLimit, or 0 to use syncLimit.");
         }
         if (!options.get(OptionTable.MULTI_ADDRESS)
                 && options.ensembleConfig()
@@ -85,6 +87,7 @@ public final class OptionMapper {
             throw new InvalidOptionException("Option multiAddress.enabled: a server entry has several addresses."
                     + " Set multiAddress.enabled=true on all members, or give each member one address.");
         }
+        ChartMembership.checkOptions(options);
         ClientTls.check(options);
         ClientSasl.check(options);
         PeerSecurityMapper.check(options);
@@ -147,7 +150,8 @@ public final class OptionMapper {
                         options.get(OptionTable.READ_ONLY_MODE),
                         options.get(OptionTable.STANDALONE_ENABLED) ? 2 : 1,
                         options.get(OptionTable.LEADER_SERVES),
-                        options.get(OptionTable.MULTI_ADDRESS)))
+                        options.get(OptionTable.MULTI_ADDRESS),
+                        options.get(OptionTable.PROTECT_ROOT)))
                 .withSeed(RANDOM.nextLong());
     }
 
@@ -162,16 +166,11 @@ public final class OptionMapper {
     }
 
     private static ServerLimits limitsOfNode(ServerOptions options) {
-        ServerLimits d = ServerLimits.DEFAULTS;
-        int frame = options.get(OptionTable.FRAME_BYTES_MAX);
-        return new ServerLimits(
-                options.get(OptionTable.GLOBAL_OUTSTANDING_LIMIT),
-                Math.max(d.outboundBytesSoft(), frame),
-                Math.max(d.outboundBytesHard(), 2 * frame),
-                d.proposalCountMax(),
-                d.proposalBytesMax(),
-                d.identitiesMax(),
-                d.multiOpsMax());
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        ServerLimits limits = ServerLimits.of(
+                heapBytes, options.get(OptionTable.FRAME_BYTES_MAX), options.get(OptionTable.GLOBAL_OUTSTANDING_LIMIT));
+        long treeBytesMax = heapBytes / 100 * options.get(OptionTable.TREE_HEAP_PERCENT);
+        return limits.withMemory(limits.memory().withTreeBytesMax(treeBytesMax));
     }
 
     /**
@@ -186,9 +185,16 @@ public final class OptionMapper {
                         options.get(OptionTable.INIT_LIMIT),
                         options.get(OptionTable.SYNC_LIMIT))
                 .withObserverMasterPort(options.get(OptionTable.OBSERVER_MASTER_PORT));
+        ZabConfig.WindowLimits window = config.window();
+        long windowBytes = Math.min(window.bytesMax(), Runtime.getRuntime().maxMemory() / HEAP_PER_WINDOW);
+        config =
+                config.withWindow(new ZabConfig.WindowLimits(window.entriesMax(), windowBytes, window.logEntriesMax()));
         int silence = options.get(OptionTable.SILENCE_LIMIT);
         if (silence != 0) {
             config = config.withSilenceLimit(silence);
+        }
+        if (ChartMembership.applies(options)) {
+            config = config.withElection(config.election().withEmptyStart(ElectionSettings.EmptyStart.ALL_VOTERS));
         }
         boolean allBaton = !options.get(OptionTable.SESSION_SECRET).isEmpty();
         return allBaton ? config.withElection(config.election().decidingWhenReachableAgree()) : config;
@@ -210,11 +216,19 @@ public final class OptionMapper {
                 (int) Math.min(connectMillis, Integer.MAX_VALUE),
                 options.get(OptionTable.HANDSHAKE_TIMEOUT),
                 options.get(OptionTable.TICK_TIME) / 2,
-                Math.max(PACKET_BYTES, 2 * options.get(OptionTable.FRAME_BYTES_MAX)),
+                packetBytesMax(Runtime.getRuntime().maxMemory(), options.get(OptionTable.FRAME_BYTES_MAX)),
                 true,
                 options.get(OptionTable.TCP_KEEP_ALIVE),
                 options.get(OptionTable.MULTI_ADDRESS),
                 PeerSecurityMapper.security(options));
+    }
+
+    /**
+     * Returns the largest packet that this member accepts from another. This is far more than a leader proposes: the
+     * history can contain a larger transaction from an earlier version, and a member that refused it could never rejoin.
+     */
+    static int packetBytesMax(long heapBytes, int requestBytesMax) {
+        return (int) Math.max(Math.max(PACKET_BYTES, 3L * requestBytesMax), Math.min(heapBytes / 4, 1 << 30));
     }
 
     /** Returns the files in which the server stores reconfigurations. */
@@ -261,7 +275,7 @@ public final class OptionMapper {
                 .toList();
     }
 
-    /** Returns how this server derives session passwords. All members of an ensemble must use the same way. */
+    /** Returns how this server derives session passwords. All members of an ensemble must use the same method. */
     public static SessionPasswords passwords(ServerOptions options) throws IOException {
         String secret = options.get(OptionTable.SESSION_SECRET);
         if (!secret.isEmpty()) {
@@ -302,13 +316,16 @@ public final class OptionMapper {
     }
 
     /**
-     * Returns the settings of HTTP for operators, or null if the server needs none. An embedded server has HTTP only if
-     * its application asks for it, because the default port often belongs to the application.
+     * Returns the settings of the admin HTTP server, or null if the server needs none. An embedded server has HTTP only
+     * if its application asks for it, because the default port often belongs to the application.
      */
     public static AdminHttpServer.@Nullable Settings http(ServerOptions options) {
         boolean wanted = options.configFile().isPresent() || options.isSet(AdminOptions.ENABLED);
+        // Listen on all addresses by default, because probes written for Apache ZooKeeper connect to the address of the
+        // pod or machine. Commands are then still accepted only on a loopback address.
+        boolean remoteProbes = options.configFile().isPresent() && !options.isSet(AdminOptions.HOST);
         Endpoint commands = wanted && options.get(AdminOptions.ENABLED)
-                ? new Endpoint(options.get(AdminOptions.HOST), options.get(AdminOptions.PORT))
+                ? new Endpoint(remoteProbes ? "" : options.get(AdminOptions.HOST), options.get(AdminOptions.PORT))
                 : null;
         Endpoint metrics = options.get(AdminOptions.METRICS_PROVIDER).contains("Prometheus")
                 ? new Endpoint(options.get(AdminOptions.METRICS_HOST), options.get(AdminOptions.METRICS_PORT))
@@ -317,17 +334,19 @@ public final class OptionMapper {
                 ? null
                 : new AdminHttpServer.Settings(
                         commands,
+                        remoteProbes,
                         options.get(AdminOptions.COMMAND_PATH),
                         metrics,
                         commands == null ? null : AdminTls.settings(options),
                         hostNames(options));
     }
 
-    /** Returns the host names of all members, so that an operator can use them in addresses. */
+    /** Returns the host names that the admin HTTP server accepts in URLs. */
     private static Set<String> hostNames(ServerOptions options) {
-        return options.ensembleConfig().stream()
+        Stream<String> members = options.ensembleConfig().stream()
                 .flatMap(ensemble -> ensemble.members().values().stream())
-                .flatMap(member -> member.hosts().stream())
+                .flatMap(member -> member.hosts().stream());
+        return Stream.concat(members, options.get(AdminOptions.ALLOWED_HOSTS).stream())
                 .map(host -> host.toLowerCase(Locale.ROOT))
                 .collect(Collectors.toSet());
     }
@@ -336,7 +355,7 @@ public final class OptionMapper {
         return new AuditLog(options.get(OptionTable.AUDIT_FORMAT).equals("json"));
     }
 
-    /** Returns where the server accepts clients, at the start and after a reconfiguration. */
+    /** Returns where the server accepts clients, at startup and after a reconfiguration. */
     public static Endpoint clientEndpoint(ServerOptions options) {
         return new Endpoint(options.clientHost(), options.clientPort());
     }

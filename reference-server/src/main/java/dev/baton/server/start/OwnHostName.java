@@ -1,6 +1,9 @@
 package dev.baton.server.start;
 
+import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.net.Endpoint;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.BindException;
@@ -17,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits at the start until the host name of this server has an address of this machine. An orchestrator can publish the
- * name later than it starts the process, or still publish the address of the previous container.
+ * Waits at startup until this server's host name resolves to a local address. An orchestrator may publish the name only
+ * after starting the process, or may still be publishing the previous container's address.
  */
 public final class OwnHostName {
     private static final Logger LOG = LoggerFactory.getLogger(OwnHostName.class);
@@ -29,7 +32,7 @@ public final class OwnHostName {
     private OwnHostName() {}
 
     /**
-     * Returns when the server can listen at the address of an endpoint. It logs one line a minute while it waits.
+     * Blocks until the server can listen on an endpoint's address, and logs one line per minute while it waits.
      *
      * @throws InterruptedIOException if the thread is interrupted; the interrupt flag stays set
      */
@@ -40,12 +43,47 @@ public final class OwnHostName {
     }
 
     /**
-     * Does the same as {@link #await(Endpoint)} until the server can listen at one of several endpoints.
+     * Like {@link #await(Endpoint)}, but waits only until the server can listen at one of several endpoints.
      *
      * @throws InterruptedIOException if the thread is interrupted; the interrupt flag stays set
      */
     public static void awaitAny(List<Endpoint> endpoints) throws InterruptedIOException {
         await(() -> problemOfAll(endpoints), System::nanoTime, LockSupport::parkNanos);
+    }
+
+    /**
+     * Returns why members on other machines cannot reach this one, or null if there is no sign of that. Debian and
+     * Ubuntu map the machine's name to 127.0.1.1 in {@code /etc/hosts}. This method looks up names and can block.
+     */
+    public static @Nullable String loopbackProblem(ServerOptions options) {
+        EnsembleConfig ensemble = options.ensembleConfig().orElse(null);
+        if (ensemble == null || options.get(OptionTable.QUORUM_LISTEN_ON_ALL_IPS)) {
+            return null;
+        }
+        for (String host : ensemble.member(options.serverId()).hosts()) {
+            InetAddress address = new Endpoint(host, ANY_PORT).isLiteral() ? null : addressOf(host);
+            if (address != null && address.isLoopbackAddress() && spansMachines(ensemble)) {
+                return "This member's host name " + host + " resolves to the loopback address "
+                        + address.getHostAddress() + ", so members on other machines cannot connect to it. Correct the"
+                        + " entry in /etc/hosts, or set quorumListenOnAllIPs=true.";
+            }
+        }
+        return null;
+    }
+
+    private static boolean spansMachines(EnsembleConfig ensemble) {
+        return ensemble.members().values().stream()
+                .flatMap(member -> member.hosts().stream())
+                .map(OwnHostName::addressOf)
+                .anyMatch(address -> address == null || !address.isLoopbackAddress());
+    }
+
+    private static @Nullable InetAddress addressOf(String host) {
+        try {
+            return InetAddress.getByName(host);
+        } catch (UnknownHostException e) {
+            return null;
+        }
     }
 
     private static @Nullable String problemOfAll(List<Endpoint> endpoints) {
@@ -60,7 +98,7 @@ public final class OwnHostName {
         return problems.toString();
     }
 
-    /** Stops the calling thread for some time. */
+    /** Sleeps for some time. */
     interface Pause {
         void nanos(long nanos);
     }
@@ -72,11 +110,12 @@ public final class OwnHostName {
         for (String found = problem.get(); found != null; found = problem.get()) {
             if (clock.getAsLong() - logNanos >= 0) {
                 logNanos = clock.getAsLong() + LOG_NANOS;
-                LOG.warn("waiting for the address of this server's own host name: {}", found);
+                LOG.warn("waiting for this server's host name to resolve to a local address: {}", found);
             }
             pause.nanos(RETRY_NANOS);
             if (Thread.currentThread().isInterrupted()) {
-                throw new InterruptedIOException("Interrupted while the server waited for its host name: " + found);
+                throw new InterruptedIOException(
+                        "Interrupted while waiting for the server's host name to resolve: " + found);
             }
         }
     }
@@ -87,15 +126,15 @@ public final class OwnHostName {
         try {
             address = endpoint.lookUp().getAddress();
         } catch (UnknownHostException e) {
-            return "the name " + endpoint.host() + " has no address";
+            return "the name " + endpoint.host() + " cannot be resolved";
         }
         try (ServerSocket probe = new ServerSocket(ANY_PORT, 1, address)) {
             return probe.isBound() ? null : "no port is free at " + address;
         } catch (BindException e) {
-            return "the name " + endpoint.host() + " has the address " + address.getHostAddress()
-                    + ", which this machine does not have. If that is right, set quorumListenOnAllIPs=true";
+            return "the name " + endpoint.host() + " resolves to " + address.getHostAddress()
+                    + ", which is not an address of this machine. If that is intended, set quorumListenOnAllIPs=true";
         } catch (IOException e) {
-            LOG.debug("the address cannot be tried", e);
+            LOG.debug("cannot test whether the address is local", e);
             return null;
         }
     }

@@ -20,7 +20,8 @@ final class PeerSecurityMapper {
                     PeerOptions.KEY_STORE,
                     PeerOptions.KEY_STORE_TYPE,
                     PeerOptions.KEY_STORE_PASSWORD,
-                    PeerOptions.KEY_STORE_PASSWORD_PATH),
+                    PeerOptions.KEY_STORE_PASSWORD_PATH,
+                    PeerOptions.KEY_STORE_KEY_PATH),
             new TlsOptionGroup.Store(
                     PeerOptions.TRUST_STORE,
                     PeerOptions.TRUST_STORE_TYPE,
@@ -64,21 +65,21 @@ final class PeerSecurityMapper {
         }
         if (options.get(SecurityOptions.JAAS_CONFIG).isEmpty()) {
             throw new InvalidOptionException("Option " + SecurityOptions.JAAS_CONFIG + ": it is empty, but "
-                    + PeerOptions.SASL + " needs it. Allowed: a JAAS file with the sections '"
+                    + PeerOptions.SASL + " needs it. Expected a JAAS file with the sections '"
                     + options.get(PeerOptions.SERVER_SECTION) + "' and '" + options.get(PeerOptions.LEARNER_SECTION)
                     + "'.");
         }
         String service = options.get(PeerOptions.SERVICE_PRINCIPAL);
         if (!KerberosInitiator.isService(service)) {
             throw new InvalidOptionException("Option " + PeerOptions.SERVICE_PRINCIPAL + ": '" + service
-                    + "' is no principal with a host. Allowed: a principal like zkquorum/_HOST.");
+                    + "' is not a principal with a host. Expected a principal like zkquorum/_HOST.");
         }
     }
 
     private static void require(ServerOptions options, ServerOption<String> option, String allowed) {
         if (options.get(option).isEmpty()) {
             throw new InvalidOptionException("Option " + option + ": it is empty, but " + PeerOptions.SSL_QUORUM
-                    + " or " + PeerOptions.PORT_UNIFICATION + " needs it. Allowed: " + allowed + ".");
+                    + " or " + PeerOptions.PORT_UNIFICATION + " needs it. Expected " + allowed + ".");
         }
     }
 

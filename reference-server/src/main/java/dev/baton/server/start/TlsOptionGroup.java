@@ -9,6 +9,7 @@ import dev.baton.server.net.tls.TlsSettings.Revocation;
 import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.ServerOption;
 import dev.baton.server.options.ServerOptions;
+import dev.baton.wire.certificate.KeyFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -35,7 +36,17 @@ record TlsOptionGroup(
             ServerOption<String> location,
             ServerOption<String> type,
             ServerOption<String> password,
-            ServerOption<String> passwordPath) {
+            ServerOption<String> passwordPath,
+            @Nullable ServerOption<String> keyPath) {
+
+        /** Describes a trust store, which has no private key. */
+        Store(
+                ServerOption<String> location,
+                ServerOption<String> type,
+                ServerOption<String> password,
+                ServerOption<String> passwordPath) {
+            this(location, type, password, passwordPath, null);
+        }
 
         /**
          * Returns the file that the options name.
@@ -45,14 +56,24 @@ record TlsOptionGroup(
         StoreFile file(ServerOptions options) {
             Path file = Path.of(options.get(location));
             String named = options.get(type);
-            String chosen = named.isEmpty() ? StoreFile.typeOf(file) : named;
+            String chosen = named.isEmpty() ? KeyFiles.typeOf(file) : named;
             if (chosen == null) {
                 throw new InvalidOptionException("Option " + location + ": value '" + file
-                        + "' has an unknown ending. Allowed: .jks, .p12 or .pem, or any ending if " + type
+                        + "' has an unknown file extension. Expected .jks, .p12 or .pem, or any extension if " + type
                         + " is one of " + String.join(", ", StoreFile.TYPES) + ".");
             }
             String path = options.get(passwordPath);
-            return new StoreFile(file, chosen, options.get(password), path.isEmpty() ? null : Path.of(path));
+            String key = keyPath == null ? "" : options.get(keyPath);
+            if (!key.isEmpty() && !chosen.equals("PEM")) {
+                throw new InvalidOptionException("Option " + keyPath + ": a separate key file works only with PEM, but "
+                        + location + " has the type " + chosen + ".");
+            }
+            return new StoreFile(
+                    file,
+                    chosen,
+                    options.get(password),
+                    path.isEmpty() ? null : Path.of(path),
+                    key.isEmpty() ? null : Path.of(key));
         }
     }
 
@@ -85,7 +106,7 @@ record TlsOptionGroup(
         return material(options, trusted, clientAuth(options));
     }
 
-    /** Does the same as {@link #material(ServerOptions, StoreFile)} with another rule for certificates of clients. */
+    /** Like {@link #material(ServerOptions, StoreFile)}, but with a different client certificate policy. */
     TlsMaterial material(ServerOptions options, @Nullable StoreFile trusted, ClientAuth auth) {
         TlsMaterial material = new TlsMaterial(new TlsSettings(
                 key.file(options), trusted, auth, protocols(options), options.get(cipherSuites), revocation(options)));
@@ -101,7 +122,7 @@ record TlsOptionGroup(
         } catch (IllegalArgumentException e) {
             throw new InvalidOptionException(
                     "Option " + cipherSuites + ": value '" + cipherSuites.format(options.get(cipherSuites))
-                            + "' is not allowed: " + e.getMessage() + ". Allowed: " + cipherSuites.allowed() + ".");
+                            + "' is invalid: " + e.getMessage() + ". Expected " + cipherSuites.allowed() + ".");
         }
         return material;
     }

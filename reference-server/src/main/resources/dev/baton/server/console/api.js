@@ -1,41 +1,47 @@
-/** Sends commands to the server that this page comes from. */
+/** Sends admin commands to the server that served this page. */
 
 const COMMANDS = document.querySelector('meta[name=commands]').content;
 
-/** Why the server did not execute a command. */
+/** A command failed. `status` is the HTTP status, or 0 if there was no response. */
 export class CommandError extends Error {
   constructor(status, message) {
     super(message);
     this.status = status;
   }
+
+  /** Whether other credentials could help. */
+  get denied() {
+    return this.status === 401 || this.status === 403;
+  }
 }
 
-/** The credentials of the operator. They stay in the memory of this page. */
+/** The operator's credentials, kept only in this page's memory. */
 export const operator = { authorization: null, changes: false };
 
-/** Returns the answer to a command that only reads. */
+/** Runs a read-only command and returns its response. */
 export const read = (name, parameters) => send('GET', name, parameters);
 
-/** Executes a command that changes something. The operator must have allowed changes. */
+/** Runs a command that changes something. The operator must have allowed changes. */
 export const change = (name, parameters) => send('POST', name, parameters);
 
 async function send(method, name, parameters = {}) {
   const query = new URLSearchParams(parameters).toString();
   const headers = operator.authorization ? { Authorization: operator.authorization } : {};
-  let answer;
+  let response;
+  let json;
   try {
-    answer = await fetch(`${COMMANDS}/${name}${query && '?'}${query}`, { method, headers });
+    response = await fetch(`${COMMANDS}/${name}${query && '?'}${query}`, { method, headers });
+    json = await response.json(); // Fails if the connection breaks, or if a proxy sends its own error page.
   } catch {
-    throw new CommandError(0, 'The server does not answer.');
+    throw new CommandError(0, 'The server is not responding.');
   }
-  const json = await answer.json();
   if (json.error) {
-    throw new CommandError(answer.status, json.error);
+    throw new CommandError(response.status, json.error);
   }
   return json;
 }
 
-/** Returns the answer to a command, or null if this server does not have it or does not execute it now. */
+/** Returns a command's response, or null if the server does not support the command or cannot run it right now. */
 export async function readIfPossible(name, parameters) {
   try {
     return await read(name, parameters);

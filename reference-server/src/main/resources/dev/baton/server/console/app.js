@@ -1,106 +1,157 @@
-/** Shows one page at a time, reloads its data, and knows the keys. */
+/** Shows one page at a time below a common header, refreshes its data, and handles keyboard shortcuts. */
 
 import { render } from './lib/preact.js';
 import { CommandError, operator } from './api.js';
 import { html } from './components.js';
-import { askForIdentity } from './identity.js';
+import { ensembleName, isEnsembleKnown, loadEnsemble, supports } from './ensemble.js';
+import { clock } from './format.js';
+import { Failure, askForIdentity } from './identity.js';
+import { findings } from './verdict.js';
 
-/** Each page is a file in `views` with the functions `load` and `View`. The browser fetches it when the operator opens the page. */
-const PAGES = { now: 'Now', locks: 'Locks', sessions: 'Sessions', tree: 'Tree', slow: 'Slow', backups: 'Backups', members: 'Members', settings: 'Settings' };
-const RELOAD_MILLIS = 2000;
+/**
+ * Each page is a module in `views` that exports `load` and `View`, and is fetched when the operator first opens it. A
+ * page is hidden if the servers lack the command that it `needs`.
+ */
+const PAGES = {
+  now: { title: 'Now' },
+  locks: { title: 'Locks' },
+  sessions: { title: 'Sessions' },
+  tree: { title: 'Tree' },
+  slow: { title: 'Slow', needs: 'slow', otherwise: 'Apache ZooKeeper does not record slow writes.' },
+  backups: { title: 'Backups' },
+  members: { title: 'Members', needs: 'members', otherwise: 'This is a standalone server, so there are no other members.' },
+  settings: { title: 'Settings' },
+};
+const REFRESH_MILLIS = 2000;
 
-/** The page with its data, or with the error that prevents it. */
-let shown = { name: address().name };
+/** A hung server never fails a request. After this long, the header stops showing its last verdict. */
+const STALE_MILLIS = 10_000;
+
+/** The current page with its data, or with the error that kept it from loading. */
+let shown = { name: route().name };
 let timer = 0;
 let loads = 0;
 
-/** Returns the page and the parameters in the address, for example `#/tree?path=/a`. */
-function address() {
+const visiblePages = () => Object.keys(PAGES).filter((name) => supports(PAGES[name].needs));
+
+/** Returns the page and the parameters in the URL, for example `#/tree?path=/a`. */
+function route() {
   const [name, query = ''] = location.hash.replace(/^#\//, '').split('?');
   return { name: Object.hasOwn(PAGES, name) ? name : 'now', parameters: Object.fromEntries(new URLSearchParams(query)) };
 }
 
+/** Returns the result of some requests as `value`, or their failure as `error`. Other errors are bugs, and are rethrown. */
+const attempt = (promise) => promise.then((value) => ({ value }), (error) => {
+  if (!(error instanceof CommandError)) {
+    throw error;
+  }
+  return { error };
+});
+
+async function loadPage({ name, parameters }, ensemble) {
+  const page = await import(`./views/${name}.js`).catch(() => {
+    throw new CommandError(0, 'The server is not responding. Reload this page once it is back.');
+  });
+  if (!isEnsembleKnown()) {
+    await ensemble; // The page must know which commands it can use.
+  }
+  return supports(PAGES[name].needs) ? { page, data: await page.load(parameters) } : { hidden: true };
+}
+
 async function load() {
   clearTimeout(timer);
-  const next = address();
+  const next = route();
   const number = ++loads;
-  try {
-    next.page = await import(`./views/${next.name}.js`).catch(() => {
-      throw new CommandError(0, 'The server does not answer. Load this page again when it is back.');
-    });
-    next.data = await next.page.load(next.parameters);
-  } catch (error) {
-    if (!(error instanceof CommandError)) {
-      throw error;
-    }
-    next.error = error;
-  }
+  timer = setTimeout(() => {
+    shown.stale = true;
+    redraw();
+  }, STALE_MILLIS);
+  const ensemble = attempt(loadEnsemble());
+  const [health, content] = await Promise.all([ensemble, attempt(loadPage(next, ensemble))]);
   if (number !== loads) {
-    return; // The operator has opened another page meanwhile.
+    return; // The operator has moved on to another page.
   }
+  clearTimeout(timer);
   const opened = shown.name !== next.name || !shown.loaded;
-  shown = { ...next, loaded: new Date() };
-  document.title = `${PAGES[next.name]} · Baton`;
+  shown = { ...next, ...content.value, error: content.error, health: health.value, offline: Boolean(health.error), loaded: Date.now() };
+  document.title = [PAGES[next.name].title, ensembleName(), 'Baton'].filter(Boolean).join(' · ');
   redraw();
   if (opened) {
     performance.mark('view');
     document.querySelector('main li[aria-current], main .chosen')?.scrollIntoView({ block: 'center' });
   }
-  timer = setTimeout(load, next.page?.reloadMillis ?? RELOAD_MILLIS);
+  if (!document.hidden) {
+    timer = setTimeout(load, shown.page?.reloadMillis ?? REFRESH_MILLIS);
+  }
 }
 
 function redraw() {
-  const { name, parameters, page, data, error, loaded } = shown;
+  const { name, loaded, stale } = shown;
+  const pages = visiblePages();
   render(html`
     <header>
       <a class="name" href="#/now">Baton</a>
-      <nav aria-label="Pages">${Object.entries(PAGES).map(([one, title], i) => html`
-        <a href="#/${one}" aria-current=${one === name ? 'page' : null} title="Key ${i + 1}">${title}</a>`)}</nav>
+      <span class="ensemble" title=${ensembleName()}>${ensembleName()}</span>
+      ${healthBadge(shown)}
       <button type="button" onClick=${() => askForIdentity(load)}>
-        ${operator.changes ? 'Changes are on' : operator.authorization ? 'Signed in' : 'Read-only'}
+        ${operator.changes ? 'Changes enabled' : operator.authorization ? 'Signed in' : 'Read-only'}
       </button>
+      <nav aria-label="Pages">${pages.map((page, i) => html`
+        <a href="#/${page}" aria-current=${page === name ? 'page' : null} title="Shortcut: ${i + 1}">${PAGES[page].title}</a>`)}</nav>
     </header>
-    <main key=${name}>
-      ${error ? problem(name, error) : page && html`<${page.View} ...${data} parameters=${parameters} reload=${load} redraw=${redraw} />`}
-    </main>
-    ${loaded && html`<footer>${loaded.toLocaleTimeString('en-GB')} · Keys 1 to 8 open the pages, / moves to the filter, arrow keys move on.</footer>`}`,
+    ${stale && loaded && html`<p class="notice warning">Waiting for the server. This page shows the state at ${clock(loaded)}.</p>`}
+    <main key=${name} class=${stale ? 'stale' : null}>${body(shown)}</main>
+    ${loaded && html`<footer>Updated at ${clock(loaded)} · Press 1 to ${pages.length} to switch pages, and / to search or filter.</footer>`}`,
   document.getElementById('page'));
 }
 
-const problem = (name, error) => html`
-  <h1>${PAGES[name]}</h1>
-  <div class="notice error">
-    <p>${error.message}</p>
-    ${[401, 403].includes(error.status) && html`<button type="button" onClick=${() => askForIdentity(load)}>Sign in</button>`}
-  </div>`;
+function healthBadge({ health, offline, stale, loaded }) {
+  const [first, ...others] = offline || stale
+    ? [{ level: offline ? 'error' : 'unknown', sentence: 'Health unknown: the server is not responding.' }]
+    : loaded ? findings({ health }) : [{ level: 'unknown', sentence: 'Loading…' }];
+  return html`
+    <a class="health ${first.level}" href="#/now" title=${first.detail}>
+      <span role="status">${first.sentence}${others.length > 0 && ` (+${others.length} more)`}</span>
+    </a>`;
+}
 
-function key(event) {
-  if (event.ctrlKey || event.metaKey || event.altKey) {
+function body({ name, parameters, page, data, health, error, hidden }) {
+  if (error || hidden) {
+    return html`
+      <h1>${PAGES[name].title}</h1>
+      ${hidden ? html`<p>${PAGES[name].otherwise}</p>` : html`<${Failure} error=${error} retry=${load} />`}`;
+  }
+  return page && html`<${page.View} ...${data} health=${health} parameters=${parameters} reload=${load} redraw=${redraw} />`;
+}
+
+function onKey(event) {
+  if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) {
     return;
   }
   const filter = document.querySelector('input[type=search]');
-  const page = Object.keys(PAGES)[Number(event.key) - 1];
+  const page = visiblePages()[Number(event.key) - 1];
   if (moveInMatches(event, filter)) {
     event.preventDefault();
   } else if (event.target.closest('input, select, textarea, dialog')) {
-    // The operator types.
+    // The operator is typing.
   } else if (page) {
     location.hash = `#/${page}`;
   } else if (event.key === '/' && filter) {
     event.preventDefault();
     filter.focus();
+    filter.select();
   }
 }
 
-/** Opens the only match of the filter, or moves between the filter and its matches. Returns whether the key did that. */
-function moveInMatches({ key: name, target }, filter) {
+/** Opens the filter's only match, or moves the focus between the filter and its matches. Returns whether it handled the key. */
+function moveInMatches({ key, target }, filter) {
   const matches = [...document.querySelectorAll('main [data-match]')];
-  if (name === 'Enter' && target === filter && matches.length === 1) {
+  if (key === 'Enter' && target === filter && matches.length === 1) {
     matches[0].click();
     return true;
   }
   const stops = [filter, ...matches].filter(Boolean);
-  const step = { ArrowDown: 1, ArrowUp: -1 }[name];
+  const step = { ArrowDown: 1, ArrowUp: -1 }[key];
   const next = step && stops.includes(target) && stops[stops.indexOf(target) + step];
   if (next) {
     next.focus();
@@ -109,7 +160,7 @@ function moveInMatches({ key: name, target }, filter) {
 }
 
 addEventListener('hashchange', load);
-addEventListener('keydown', key);
+addEventListener('keydown', onKey);
 document.addEventListener('visibilitychange', () => (document.hidden ? clearTimeout(timer) : load()));
 redraw();
 load();

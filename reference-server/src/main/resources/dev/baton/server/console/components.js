@@ -1,25 +1,28 @@
-/** The parts that all pages use. Preact never turns text into markup, so data of clients cannot bring scripts into a page. */
+/** Components shared by all pages. Preact never turns text into markup, so client data cannot inject scripts. */
 
 import htm from './lib/htm.js';
 import { Component, h } from './lib/preact.js';
-import { ago, time } from './format.js';
+import { ago, clock, time } from './format.js';
 
 export const html = htm.bind(h);
 
 /**
- * A table. A click on the title of a column sorts by it. On a narrow screen, each row becomes a list of titles and values.
- * @param columns each has a title and a function `cell`; `number: true` aligns to the right; `sort` returns the key
+ * A table that can be sorted by clicking a column header. On a narrow screen, each row becomes a list of labels and values.
+ * @param columns each has a `title` and a `cell` function; `number: true` right-aligns it; `sort` returns the sort key.
+ *   Falsy entries are skipped
  * @param rows the values
- * @param row returns properties for the row of a value. With a `key`, the focus stays on the value when rows move
- * @param below returns what to show below the row of a value, across all columns
- * @param small whether the table fits a narrow screen as it is
+ * @param row returns the properties of a value's row. With a `key`, the focus follows the value when rows move
+ * @param below returns content to show below a value's row, spanning all columns
+ * @param small whether the table fits a narrow screen without changing its layout
  */
 export class Table extends Component {
-  render({ columns, rows, row = () => ({}), below = () => null, empty = 'None.', small = false }, { order }) {
+  render({ columns: given, rows, row = () => ({}), below = () => null, empty = 'None.', small = false }, { order }) {
     if (rows.length === 0) {
       return html`<p class="quiet">${empty}</p>`;
     }
-    const sorted = order ? sortBy(rows, columns[order.column].sort, order.descending) : rows;
+    const columns = given.filter(Boolean);
+    const sortKey = order && columns[order.column]?.sort;
+    const sorted = sortKey ? sortBy(rows, sortKey, order.descending) : rows;
     const sort = (column) => this.setState({
       order: { column, descending: order?.column === column ? !order.descending : Boolean(columns[column].number) },
     });
@@ -51,7 +54,7 @@ function sortBy(rows, key, descending) {
   return descending ? sorted.reverse() : sorted;
 }
 
-/** A command with a button that copies it. */
+/** A shell command with a copy button. */
 export class Command extends Component {
   render({ text }, { copied }) {
     const copy = () => navigator.clipboard.writeText(text).then(() => this.setState({ copied: text }));
@@ -59,20 +62,21 @@ export class Command extends Component {
   }
 }
 
-/** The filter of a page. The page marks its matches with `data-match`, so that Enter and the arrow keys reach them. */
+/** A page's filter field. The page marks its matches with `data-match`, so that Enter and the arrow keys can reach them. */
 export const Filter = ({ hint = 'Filter', value, changed }) => html`
   <input type="search" placeholder=${hint} aria-label="Filter" value=${value} onInput=${(event) => changed(event.target.value)} />`;
 
-/** Shows how long ago a moment was. */
-export const when = (moment) => html`<span class="when" title=${time(moment)}>${ago(moment)}</span>`;
+/** Shows a timestamp as a clock time, which can be matched with log files, followed by its age. */
+export const when = (moment) => html`
+  <span class="when" title=${time(moment)}><time datetime=${new Date(moment).toISOString()}>${clock(moment)}</time> <span class="quiet">${ago(moment)}</span></span>`;
 
-/** Shows a path or the name of an option. A line breaks only after a slash or a dot, unless one part is too long. */
+/** Shows a path or an option name that wraps only after a slash or a dot, unless a single part is too long. */
 export const breakable = (path) => path.split(/(?<=[/.])/).map((part) => html`<span class="part">${part}</span>`);
 
-/** Shows pairs of a name and a value. */
+/** Shows a list of name-value pairs. */
 export const facts = (pairs) => html`<dl>${pairs.map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`;
 
-/** Returns the style of a bar from one moment to another, on a scale with a beginning and an end. */
+/** Returns the style that positions the bar for a time range on a time axis. */
 export function bar(from, to, { begin, end }) {
   const at = (moment) => (100 * (Math.min(end, Math.max(begin, moment)) - begin)) / Math.max(1, end - begin);
   return { left: `${at(from)}%`, width: `${at(to) - at(from)}%` };

@@ -1,4 +1,4 @@
-/** Formats numbers, times and data for people. */
+/** Formats numbers, times and data for display. */
 
 const SECOND = 1000;
 const MINUTE = 60 * SECOND;
@@ -30,7 +30,7 @@ export function duration(value) {
   return value < 2 * DAY ? `${Math.floor(value / HOUR)} h` : `${Math.floor(value / DAY)} days`;
 }
 
-/** Returns a length of time in words that can follow "the last", for example "19 minutes" or "minute". */
+/** Returns a duration in words that can follow "the last", for example "19 minutes" or "minute". */
 export function span(value) {
   const [length, unit] = value < MINUTE ? [SECOND, 'second'] : value < 2 * HOUR ? [MINUTE, 'minute'] : [HOUR, 'hour'];
   return counted(Math.max(1, Math.floor(value / length)), unit).replace(/^1 /, '');
@@ -38,7 +38,15 @@ export function span(value) {
 
 export const ago = (time, now = Date.now()) => `${duration(Math.max(0, now - time))} ago`;
 
-export const time = (value) => new Date(value).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'medium' });
+export const time = (value) => new Date(value).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'long' });
+
+/** Returns a local clock time, preceded by the date unless that is today. */
+export function clock(value) {
+  const [date, today] = [new Date(value), new Date()];
+  const year = date.getFullYear() === today.getFullYear() ? undefined : 'numeric';
+  const day = date.toDateString() === today.toDateString() ? '' : `${date.toLocaleDateString('en-GB', { day: 'numeric', month: 'short', year })} `;
+  return day + date.toLocaleTimeString('en-GB');
+}
 
 export function bytes(value) {
   if (value === null || value === undefined) {
@@ -53,15 +61,15 @@ export function bytes(value) {
   return `${size >= 10 || unit === 0 ? Math.round(size) : size.toFixed(1)} ${['B', 'kB', 'MB', 'GB', 'TB'][unit]}`;
 }
 
-/** Returns a text as one word of a shell. Clients choose the names of znodes, and operators copy commands with them. */
+/** Quotes a string as one shell word. Clients choose znode names, and operators paste our commands into a shell. */
 export const word = (value) => (/^[\w%+,./:=@-]+$/.test(value) ? value : `'${value.replaceAll("'", "'\\''")}'`);
 
-/** Returns the bytes of a text in Base64, or null. */
+/** Decodes a Base64 string into bytes, or returns null. */
 export function decoded(base64) {
   return base64 === null || base64 === undefined ? null : Uint8Array.from(atob(base64), (c) => c.charCodeAt(0));
 }
 
-/** Returns the bytes as text, or null if they are no valid UTF-8. */
+/** Returns the bytes as text, or null if they are not valid UTF-8. */
 export function text(data) {
   try {
     const found = new TextDecoder('utf-8', { fatal: true }).decode(data);
@@ -71,7 +79,7 @@ export function text(data) {
   }
 }
 
-/** Returns the bytes as rows of an offset, hexadecimal numbers and characters. */
+/** Returns a hex dump: offset, bytes and printable characters. */
 export function hex(data, rowsMax = 256) {
   const rows = [];
   for (let at = 0; at < data.length && rows.length < rowsMax; at += 16) {
@@ -84,7 +92,7 @@ export function hex(data, rowsMax = 256) {
   return rows.join('\n') + (left > 0 ? `\n… ${number(left)} more bytes` : '');
 }
 
-/** Returns the forms in which this data can be read. The best one comes first. */
+/** Returns the formats in which this data can be displayed, best first. */
 export function formsOf(data) {
   const found = text(data);
   const forms = {};
@@ -95,10 +103,10 @@ export function formsOf(data) {
         forms.JSON = () => JSON.stringify(json, null, 2);
       }
     } catch {
-      // The data is text of another kind.
+      // It is text, but not JSON.
     }
-    forms.text = () => found;
+    forms.Text = () => found;
   }
-  forms.hex = () => hex(data);
+  forms.Hex = () => hex(data);
   return forms;
 }

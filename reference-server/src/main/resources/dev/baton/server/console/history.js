@@ -1,4 +1,4 @@
-/** Shows the changes of a znode that the log of the server still has, and restores an earlier state. */
+/** Shows the changes to a znode that are still in the server's log, and restores earlier versions. */
 
 import './lib/jsdiff.js';
 import { CommandError, read, readIfPossible } from './api.js';
@@ -8,13 +8,13 @@ import { confirmChange } from './identity.js';
 
 const LINES_SHOWN = 40;
 const EDITS_MAX = 1000;
-const VERBS = { create: 'Created', setData: 'Data changed', setAcl: 'Rights changed', delete: 'Deleted', closeSession: 'Deleted with its session' };
+const VERBS = { create: 'Created', setData: 'Data changed', setAcl: 'ACL changed', delete: 'Deleted', closeSession: 'Deleted when its session closed' };
 
 let last = null;
 
 /**
- * Loads the history of a znode. Reads it again only after the znode has changed, because the server searches its files.
- * @param znode the answer to the command `znode`, or the path of a missing znode
+ * Loads a znode's history. It is reloaded only after the znode has changed, because the server has to search its log files.
+ * @param znode the response to the `znode` command, or just the path if the znode does not exist
  */
 export async function loadHistory(znode) {
   const key = [znode.path, znode.modified_zxid, znode.acl_version, znode.created_zxid].join(' ');
@@ -23,22 +23,22 @@ export async function loadHistory(znode) {
       const [history, sessions] = await Promise.all([read('history', { path: znode.path }), readIfPossible('sessions')]);
       const clients = new Map((sessions?.sessions ?? []).map((session) => [session.session_id, session.client]));
       const versions = versionsOf(history, clients);
-      // The disk of the member can be a moment behind its memory.
+      // The member's log can lag slightly behind its memory. Cache the history only once it includes the latest change.
       const complete = znode.modified_zxid ? versions.some((version) => version.zxid === znode.modified_zxid) : !versions[0]?.exists;
       last = { ...history, versions, key: complete ? key : null };
     } catch (error) {
       if (!(error instanceof CommandError) || error.status === 0) {
         throw error;
       }
-      return { problem: error.status === 404 ? 'The servers of this ensemble have no command for the history.' : error.message };
+      return { problem: error.message };
     }
   }
   return last;
 }
 
 /**
- * Returns the states of the znode, the newest one first. Each has its data and those of the state before. The znode had
- * this state after the transaction `at`.
+ * Returns the znode's versions, newest first. Each has its own data and that of the previous version. `at` is the
+ * transaction after which the znode had this version.
  */
 function versionsOf({ before, before_zxid: at, changes }, clients) {
   const versions = before ? [{ ...before, at, exists: true, data: decoded(before.data) }] : [];
@@ -60,33 +60,33 @@ function versionsOf({ before, before_zxid: at, changes }, clients) {
 
 /**
  * Shows a history below its znode.
- * @param chosen zxid of the change that the address names, or an empty text
+ * @param chosen zxid of the change selected in the URL, or an empty string
  */
 export function showHistory(history, znode, chosen, reload) {
   if (history.problem) {
     return html`
       <h2>History</h2>
       <p>${history.problem}</p>
-      <p class="quiet">On the machine of a member, this command reads its files:</p>
+      <p class="quiet">On a member's machine, this command reads the history from its files:</p>
       <${Command} text="baton log blame ${word(znode.path)} --from /var/lib/zookeeper" />`;
   }
   const { versions, older_changes: older } = history;
   return html`
     <h2>History</h2>
-    ${versions.length === 0 && html`<p>The log of this member has no change of this znode.</p>`}
+    ${versions.length === 0 && html`<p>This member's log contains no changes to this znode.</p>`}
     <ol class="history">${versions.map((version, i) => html`
       <li aria-current=${version.zxid === chosen ? 'true' : null}>
         <div>
           <div>
-            ${VERBS[version.operation] ?? 'Before'}
-            ${version.time > 0 && html`<div class="quiet">${when(version.time)}</div>`}
+            ${VERBS[version.operation] ?? 'Earlier state'}
+            ${version.time > 0 && html`<div>${when(version.time)}</div>`}
             <div><a href="#/tree?path=${encodeURIComponent(znode.path)}&history=${version.zxid}">${version.zxid}</a></div>
           </div>
           <div class="quiet">${author(version)}</div>
         </div>
         <div>
           <div>${content(version)}</div>
-          ${i > 0 && version.exists && html`<button type="button" onClick=${() => restore(version, history, znode, reload)}>Restore …</button>`}
+          ${i > 0 && version.exists && html`<button type="button" onClick=${() => restore(version, history, znode, reload)}>Restore…</button>`}
         </div>
       </li>`)}
     </ol>
@@ -94,21 +94,21 @@ export function showHistory(history, znode, chosen, reload) {
     <${Command} text="baton log blame ${word(znode.path)} ${from(history)}" />`;
 }
 
-/** Returns the options that name the files of this member. */
+/** Returns the options that point to this member's files. */
 const from = ({ data_dir: data, data_log_dir: logs }) =>
   `--from ${word(data)}${logs === data ? '' : ` --from-logs ${word(logs)}`}`;
 
 function author({ session_id: session, client, operation }) {
   if (!operation) {
-    return 'an older change';
+    return 'from before the oldest change shown';
   }
   if (session === undefined) {
-    return 'Only operators with all rights see the session.';
+    return 'The session is visible only with all permissions on the root znode.';
   }
   return session ? html`${client && html`<div>${client}</div>`}<div>session ${session}</div>` : 'the server';
 }
 
-/** Shows how the data of a version differs from the one before, or all data of the first version. */
+/** Shows the diff against the previous version, or the full data of the first version. */
 function content({ operation, data, previous, exists }) {
   if (!exists || operation === 'setAcl') {
     return null;
@@ -118,7 +118,7 @@ function content({ operation, data, previous, exists }) {
   }
   const rows = difference(readable(previous), readable(data));
   if (rows.every((row) => row.kind === 'gap')) {
-    return html`<span class="quiet">${data?.length ? 'The same data again.' : 'No data.'}</span>`;
+    return html`<span class="quiet">${data?.length ? 'Data unchanged.' : 'No data.'}</span>`;
   }
   const marks = { removed: ['del', '− '], added: ['ins', '+ '], same: ['span', '  '], gap: ['span', '  … '] };
   return html`<pre>${rows.slice(0, LINES_SHOWN).map(({ kind, text }) => html`<${marks[kind][0]}>${`${marks[kind][1]}${text}\n`}<//>`)}
@@ -126,15 +126,15 @@ function content({ operation, data, previous, exists }) {
 }
 
 /**
- * Returns the lines that differ, with two equal lines around them. Texts with too many differences count as completely different.
- * @returns {{kind: 'same'|'removed'|'added'|'gap', text: string}[]} a gap stands for equal lines, and its text counts them
+ * Returns the changed lines with two lines of context. If there are too many changes, all lines count as changed.
+ * @returns {{kind: 'same'|'removed'|'added'|'gap', text: string}[]} a gap replaces unchanged lines, and its text says how many
  */
 export function difference(before, after) {
   const [old, now] = [before, after].map((text) => (text === '' ? [] : text.split('\n')));
   const ended = (lines) => lines.map((line) => `${line}\n`).join('');
   const hunks = Diff.structuredPatch('', '', ended(old), ended(now), '', '', { context: 2, maxEditLength: EDITS_MAX })?.hunks
     ?? [{ oldStart: 1, oldLines: old.length, lines: [...old.map((line) => `-${line}`), ...now.map((line) => `+${line}`)] }];
-  const gap = (count) => (count > 0 ? [{ kind: 'gap', text: counted(count, 'equal line') }] : []);
+  const gap = (count) => (count > 0 ? [{ kind: 'gap', text: counted(count, 'unchanged line') }] : []);
   const end = (hunk) => (hunk ? hunk.oldStart + hunk.oldLines : 1);
   const kinds = { ' ': 'same', '-': 'removed', '+': 'added' };
   return [
@@ -149,13 +149,13 @@ function restore(version, history, znode, done) {
   const size = version.data === null ? 'no data' : bytes(version.data.length);
   confirmChange({
     title: 'Restore this version?',
-    consequences: `${znode.path} gets the data and the rights of ${time(version.time)} (${size}). The znodes below it stay as they are.`
-      + ' If another client has changed the znode since you opened this page, nothing happens.',
+    consequences: `This resets ${znode.path} to the data (${size}) and ACL that it had on ${time(version.time)}. Its children are not affected.`
+      + ' If another client has changed the znode in the meantime, nothing is restored.',
     shell: `baton undo ${word(znode.path)} --at ${version.at} --no-children ${from(history)}`,
-    order: {
+    command: {
       name: 'undo',
       parameters: { path: znode.path, zxid: version.at, modified_zxid: znode.modified_zxid ?? '0x0' },
-      report: (result) => (result.changed ? '' : 'The znode had this state already.'),
+      report: (result) => (result.changed ? '' : 'The znode was already in this state.'),
     },
     done,
   });

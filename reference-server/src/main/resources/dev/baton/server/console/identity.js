@@ -1,4 +1,4 @@
-/** Asks the operator who they are and whether they want to change something. */
+/** Prompts the operator for credentials, and for confirmation of changes. */
 
 import { Component, render } from './lib/preact.js';
 import { change, operator } from './api.js';
@@ -14,12 +14,12 @@ function open(content) {
 
 const close = () => dialog.close();
 
-/** Opens the form for credentials. The function `done` runs after the operator has submitted it. */
+/** Opens the sign-in form, and calls `done` once the operator has submitted it. */
 export function askForIdentity(done) {
   const submit = (event) => {
     event.preventDefault();
     const { user, password, changes } = event.target.elements;
-    operator.authorization = `digest ${user.value || 'operator'}:${password.value}`;
+    operator.authorization = user.value || password.value ? `digest ${user.value || 'operator'}:${password.value}` : null;
     operator.changes = changes.checked;
     close();
     done();
@@ -27,8 +27,9 @@ export function askForIdentity(done) {
   open(html`
     <form onSubmit=${submit}>
       <h2>Sign in</h2>
-      <p>The ACLs of the ensemble decide what you may see and change. Changes need the permission ADMIN on the root znode.${' '}
-        If the server is another machine, its ACL must name you, or you are the super user.</p>
+      <p>The ensemble's ACLs determine what you can see and change. Changes require the ADMIN permission on the root znode.${' '}
+        From another machine, that ACL must name you explicitly, unless you are the super user.${' '}
+        On the server's own machine with the default ACL, leave both fields empty.</p>
       <label>User <input name="user" type="text" autocomplete="username" /></label>
       <label>Password <input name="password" type="password" autocomplete="current-password" /></label>
       <label><input name="changes" type="checkbox" defaultChecked=${operator.changes} /> Allow changes in this tab</label>
@@ -36,43 +37,49 @@ export function askForIdentity(done) {
     </form>`);
 }
 
+/** Shows why a command failed. If permission was denied, it offers to sign in and then calls `retry`. */
+export const Failure = ({ error, retry }) => html`
+  <div class="notice error">
+    <p>${error.message}</p>
+    ${error.denied && html`<p><button type="button" onClick=${() => askForIdentity(retry)}>Sign in</button></p>`}
+  </div>`;
+
 /**
- * Explains a change and executes it if the operator confirms.
+ * Explains a change and makes it if the operator confirms.
  * @param question.title a short question
- * @param question.facts pairs of a name and a value that say what the change concerns
+ * @param question.facts name-value pairs that describe what the change affects
  * @param question.consequences what happens, in one or two sentences
  * @param question.shell the same change as a command line
- * @param question.order name and parameters of the admin command; null if the servers do not have it
- * @param question.done runs after the change
+ * @param question.command the name and parameters of the admin command
+ * @param question.done called after the change
  */
 export const confirmChange = (question) => open(html`<${Confirmation} ...${question} />`);
 
 class Confirmation extends Component {
   async execute() {
-    const { order, done } = this.props;
+    const { command, done } = this.props;
     this.setState({ sent: true });
     try {
-      const result = await change(order.name, order.parameters);
-      this.setState({ answer: `Done. ${order.report?.(result) ?? ''}` });
+      const result = await change(command.name, command.parameters);
+      this.setState({ answer: `Done. ${command.report?.(result) ?? ''}` });
       done?.();
     } catch (error) {
       this.setState({ answer: error.message, sent: false });
     }
   }
 
-  render({ title, facts, consequences, shell, order }, { sent, answer }) {
-    const hint = order ? 'Sign in and allow changes to do this here.' : 'The servers of this ensemble do not have this command. Use the command line.';
+  render({ title, facts, consequences, shell }, { sent, answer }) {
     return html`
       <h2>${title}</h2>
       ${facts && list(facts)}
       <p>${consequences}</p>
-      <p class="quiet">The same on the command line:</p>
+      <p class="quiet">Equivalent command:</p>
       <${Command} text=${shell} />
       <p role="status">${answer}</p>
       <div class="row">
-        ${order && operator.changes
+        ${operator.changes
           ? html`<button type="button" class="danger" disabled=${sent} onClick=${() => this.execute()}>${title.replace('?', '')}</button>`
-          : html`<span class="quiet">${hint}</span>`}
+          : html`<span class="quiet">To do this here, sign in and allow changes.</span>`}
         <button type="button" onClick=${close}>Close</button>
       </div>`;
   }

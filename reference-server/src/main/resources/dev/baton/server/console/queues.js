@@ -1,4 +1,4 @@
-/** Reads queues of ephemeral sequential znodes as locks and elections. No access to the page, so tests can run it alone. */
+/** Interprets queues of ephemeral sequential znodes as locks and elections. This file has no access to the page. */
 
 const KINDS = [
   [/__READ__|__rlock__|__WRIT__/, 'read-write lock'],
@@ -9,10 +9,10 @@ const KINDS = [
 const READER = /__READ__|__rlock__/;
 const OWNER_MARK = 'baton-owner/1 ';
 
-/** Returns what the recipe of these znodes is called. kazoo names a writer like a plain lock, so only a reader shows the difference. */
+/** Returns the kind of recipe that created these znodes. kazoo names a writer's znode like a plain lock's, so only a reader reveals a read-write lock. */
 export const kindOf = (names) => KINDS.find(([pattern]) => names.some((name) => pattern.test(name)))?.[1] ?? 'queue';
 
-/** Returns the owner that a client has written into its znode, as an object of texts. */
+/** Parses the owner information that a client has stored in its znode. */
 export function ownerOf(data) {
   if (!data) {
     return {};
@@ -29,6 +29,14 @@ export function ownerOf(data) {
 function unescaped(text) {
   return text.replace(/%([0-9A-F]{2})/g, (_, code) => String.fromCharCode(parseInt(code, 16)));
 }
+
+/**
+ * Returns when a holder acquired its lock, or null if that is unknown. A znode only records when its client joined the
+ * queue. That is also when it acquired the lock if it was the first ever, or if the queue has not changed since.
+ * @param childrenZxid the last change to the queue, if the server reports it
+ */
+export const heldSince = (holder, childrenZxid) =>
+  (holder.name.endsWith('0000000000') || holder.fencing_token === childrenZxid ? holder.created : null);
 
 /** Returns how many participants hold the lock: the first one, or all readers before the first writer. */
 export function holderCount(names) {

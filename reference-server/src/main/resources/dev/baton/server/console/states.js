@@ -8,7 +8,7 @@ const ABSENT = ['lost', 'election', 'synchronization'];
 const changesOf = (trends) => trends.members.flatMap(({ id, changes }) => changes.map((change) => ({ id, ...change })))
   .sort((a, b) => a.time - b.time || (b.state === 'leading') - (a.state === 'leading'));
 
-/** Returns the losses and returns of other members that the leader has told this follower. `current` marks those of its present leader. */
+/** Returns the disconnects and reconnects of other members that the leader has reported to this follower. `current` marks those from its current leader. */
 export function toldByLeader(trends, self) {
   const told = [];
   let own = null;
@@ -72,7 +72,7 @@ function waitingIn(gap, part) {
 
 /**
  * Returns what happened around a moment: the gap in writes or null, the time to show, and the states of each member in it.
- * Returns null if this member has forgotten its states of that time.
+ * Returns null if this member no longer has its states from that time.
  */
 export function failOver(trends, { ids, voters, self }, moment) {
   const { tracks, gaps } = replay(trends, voters, self, trends.now);

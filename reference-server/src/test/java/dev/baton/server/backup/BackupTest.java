@@ -7,6 +7,7 @@ import dev.baton.data.Acl;
 import dev.baton.server.BatonServer;
 import dev.baton.server.PortReservation;
 import dev.baton.server.RawClient;
+import dev.baton.server.file.NewHistory;
 import dev.baton.server.file.StoredHistory;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
@@ -110,7 +111,7 @@ class BackupTest {
         assertThat(Backup.list(backups)).isEqualTo(saved.subList(7, 12));
     }
 
-    /** An operator can restore the time between two backups, also if no client has written then. */
+    /** An operator can restore to a time between two backups, even if no client wrote during that period. */
     @Test
     void aBackupContainsTheLastTransactionOfTheOneBefore() throws IOException {
         List<StoredHistory.Snapshot> snapshots = List.of();
@@ -293,7 +294,7 @@ class BackupTest {
         try (History history = History.open(data, null)) {
             Instant earliest = history.range().firstTime();
             assertThatThrownBy(() -> history.zxidAt(earliest.minusMillis(1)))
-                    .hasMessageContaining("The earliest possible time is " + earliest);
+                    .hasMessageContaining("The earliest available time is " + earliest);
             assertThat(history.zxidAt(earliest))
                     .isPositive()
                     .isGreaterThanOrEqualTo(history.range().snapshotZxid());
@@ -333,10 +334,12 @@ class BackupTest {
     void aRestoreNeedsAnEmptyDirectoryAndDifferentMembers() throws IOException {
         try (History history = History.open(data, null)) {
             PastTree tree = history.at(history.range().lastZxid());
-            assertThatThrownBy(() -> Restore.standalone(tree, data, 5)).hasMessageContaining("is not empty");
-            assertThatThrownBy(() -> Restore.ensemble(tree, "1=a:1:2,1=b:1:2", dir.resolve("new"), 5))
+            assertThatThrownBy(() -> Restore.standalone(tree, data, new NewHistory(5, 1)))
+                    .hasMessageContaining("is not empty");
+            assertThatThrownBy(
+                            () -> Restore.ensemble(tree, "1=a:1:2,1=b:1:2", dir.resolve("new"), new NewHistory(5, 1)))
                     .isInstanceOf(IllegalArgumentException.class);
-            assertThatThrownBy(() -> Restore.ensemble(tree, "1=a", dir.resolve("new"), 5))
+            assertThatThrownBy(() -> Restore.ensemble(tree, "1=a", dir.resolve("new"), new NewHistory(5, 1)))
                     .isInstanceOf(IllegalArgumentException.class);
         }
     }

@@ -18,6 +18,8 @@ import java.util.Properties;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the effect of each setting, with the complete messages. */
 class ConfigLoaderTest {
@@ -48,8 +50,8 @@ class ConfigLoaderTest {
         assertThat(loaded.options().get(OptionTable.TICK_TIME)).isEqualTo(500);
         assertThat(loaded.options().get(OptionTable.INIT_LIMIT)).isEqualTo(7);
         assertThat(loaded.warnings())
-                .containsExactly("Option dataDir: is on several lines of " + dir.resolve("zoo.cfg")
-                        + ": 1, 4. Only the last one counts. Remove the others.");
+                .containsExactly("Option dataDir: appears on several lines of " + dir.resolve("zoo.cfg")
+                        + ": 1, 4. Only the last one takes effect. Remove the others.");
     }
 
     @Test
@@ -83,7 +85,7 @@ class ConfigLoaderTest {
         assertThat(options.get(AdminOptions.ENABLED)).isFalse();
         assertThat(loaded.warnings())
                 .containsExactly(
-                        "Option admin.idleTimeout: has no effect on this server: each connection for HTTP serves one"
+                        "Option admin.idleTimeout: has no effect on this server: each HTTP connection serves one"
                                 + " request within fixed limits.",
                         "Option metricsProvider.exportJvmInfo: has no effect on this server.");
     }
@@ -100,26 +102,25 @@ class ConfigLoaderTest {
         assertThat(loaded.options().tickTime()).hasMillis(500);
         assertThat(loaded.options().get(OptionTable.FRAME_BYTES_MAX)).isEqualTo(4 << 20);
         assertThat(loaded.options().get(OptionTable.SUPER_DIGEST)).isEqualTo("super:abc");
-        assertThat(loaded.warnings()).isEmpty();
+        assertThat(loaded.warnings()).singleElement().asString().contains("zookeeper.tickTime overrides");
     }
 
     @Test
     void aWrongValueIsReportedWithKeyAndAllowedValues() {
         assertRefused(
-                "Option tickTime: value 'fast' is not allowed. Allowed: a whole number of milliseconds from 1 to"
+                "Option tickTime: value 'fast' is invalid. Expected an integer of milliseconds from 1 to"
                         + " 86400000. Default: 3000.",
                 "tickTime=fast");
         assertRefused(
-                "Option sessionSecret: value '********' is not allowed. Allowed: text of 16 bytes or more that is the"
-                        + " same on all members, or empty. Default: empty.",
+                "Option sessionSecret: value '********' is invalid. Expected text of 16 bytes or more"
+                        + " that is the same on all members, or empty. Default: empty.",
                 "sessionSecret=short");
         assertRefused(
-                "Options silenceLimit and syncLimit: silenceLimit (6 ticks) is greater than syncLimit (5 ticks). Set a"
-                        + " smaller silenceLimit, or 0 for the same value as syncLimit.",
+                "Options silenceLimit and syncLimit: silenceLimit (6 ticks) is greater than syncLimit (5"
+                        + " ticks). Set a smaller silenceLimit, or 0 to use syncLimit.",
                 "silenceLimit=6");
         assertRefused(
-                "Option clientPort: value '70000' is not allowed. Allowed: a whole number from 0 to 65535. Default:"
-                        + " 2181.",
+                "Option clientPort: value '70000' is invalid. Expected an integer from 0 to 65535." + " Default: 2181.",
                 "clientPort=70000");
     }
 
@@ -186,7 +187,7 @@ class ConfigLoaderTest {
         Files.writeString(dir.resolve("myid"), "three");
         assertRefused(
                 "File " + dir.resolve("myid")
-                        + ": value 'three' is not allowed. Allowed: a whole number, for example 1 for the entry server.1.",
+                        + ": value 'three' is invalid. Expected an integer, for example 1 for the entry server.1.",
                 "dataDir=" + dir);
     }
 
@@ -227,5 +228,33 @@ class ConfigLoaderTest {
 
     private static <T> void assertDefaultIsTaken(ServerOption<T> option) {
         assertThat(option.parse(option.format(option.defaultValue()))).isEqualTo(option.defaultValue());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2\n# rack 4\n", "2\r\n3\r\n", "+2", "002\n"})
+    void readsMyidAsApacheZooKeeperDoes(String content) throws IOException {
+        Files.writeString(dir.resolve("myid"), content);
+        assertThat(load("dataDir=" + dir, "server.1=a:1:2", "server.2=b:1:2", "server.3=c:1:2")
+                        .options()
+                        .serverId())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void warnsIfAPropertyContradictsTheFile() throws IOException {
+        system.setProperty("zookeeper.skipACL", "yes");
+        system.setProperty("zookeeper.snapCount", "500");
+        assertThat(load("skipACL=no", "snapCount=500").warnings())
+                .singleElement()
+                .asString()
+                .contains("skipACL", "In Apache ZooKeeper the file takes precedence");
+    }
+
+    @Test
+    void aLoggingConfigurationCanUseTheLogDirectory() throws IOException {
+        system.setProperty("zookeeper.log.dir", "/logs");
+        assertThat(load().warnings()).hasSize(1);
+        system.setProperty("logback.configurationFile", "/conf/logback.xml");
+        assertThat(load().warnings()).isEmpty();
     }
 }

@@ -48,6 +48,8 @@ class ContainerEnvironmentTest {
                         "autopurge.purgeInterval=0",
                         "autopurge.snapRetainCount=3",
                         "maxClientCnxns=60",
+                        "standaloneEnabled=true",
+                        "admin.enableServer=true",
                         "clientPort=2181");
         assertThat(dir.resolve("data/myid")).hasContent("1");
     }
@@ -112,12 +114,12 @@ class ContainerEnvironmentTest {
         assertThatThrownBy(() -> ContainerEnvironment.prepare(variables))
                 .isInstanceOf(InvalidOptionException.class)
                 .message()
-                .contains("Variable ZOO_TICK_TIME: value 'two' is not allowed."
-                        + " Allowed: a whole number of milliseconds from 1 to 86400000. Default: 2000.")
-                .contains("Variable ZOO_MY_ID: value '255' is not allowed."
-                        + " Allowed: a whole number from 0 whose last byte is not 255.")
-                .contains("Variable ZOO_SERVERS: value 'server.1=a:2888' is not allowed.")
-                .contains("Variable ZOO_CFG_EXTRA: value 'preAllocSize' is not allowed.");
+                .contains("Variable ZOO_TICK_TIME: value 'two' is invalid. Expected an integer of milliseconds"
+                        + " from 1 to 86400000. Default: 2000.")
+                .contains("Variable ZOO_MY_ID: value '255' is invalid. Expected a non-negative integer whose"
+                        + " lowest byte is not 255.")
+                .contains("Variable ZOO_SERVERS: value 'server.1=a:2888' is invalid.")
+                .contains("Variable ZOO_CFG_EXTRA: value 'preAllocSize' is invalid.");
         assertThat(dir.resolve("conf")).doesNotExist();
         assertThat(dir.resolve("data")).doesNotExist();
     }
@@ -168,7 +170,7 @@ class ContainerEnvironmentTest {
                 .isInstanceOf(InvalidOptionException.class)
                 .hasMessageContaining("File " + dir.resolve("conf/zoo.cfg") + " cannot be written")
                 .hasMessageContaining(
-                        "Mount a volume at ZOO_CONF_DIR, or give the user of the container write access to it.");
+                        "Mount a volume at ZOO_CONF_DIR, or give the container's user write access to it.");
     }
 
     /** The reference page has a row for each variable. */
@@ -190,5 +192,29 @@ class ContainerEnvironmentTest {
     private ServerOptions loaded() {
         Path file = ContainerEnvironment.prepare(variables).configFile();
         return ConfigLoader.load(file, new Properties(), true).options();
+    }
+
+    @Test
+    void membersWithOnlyATlsPortGetNoPlaintextPort() {
+        variables.put("ZOO_SERVERS", "server.1=a:2888:3888:PARTICIPANT server.2=b:2888:3888 server.3=c:2888:3888");
+        variables.put("ZOO_CFG_EXTRA", "secureClientPort=2281 ssl.keyStore.location=k.p12 ssl.clientAuth=none");
+        assertThat(loaded().hasPlainPort()).isFalse();
+    }
+
+    @Test
+    void aSingleServerThatIsNotStandaloneIsAnEnsembleOfOne() {
+        variables.put("ZOO_STANDALONE_ENABLED", "false");
+        ServerOptions options = loaded();
+        assertThat(options.ensembleConfig().orElseThrow().voters()).containsExactly(1L);
+        assertThat(options.clientPort()).isEqualTo(2181);
+    }
+
+    @Test
+    void acceptsACommentInMyidAndTheVariablesOfTheScripts() throws IOException {
+        Files.writeString(Files.createDirectories(dir.resolve("data")).resolve("myid"), "2\n# rack 4\n");
+        variables.put("ZOO_MY_ID", "2");
+        variables.put("ZOO_NOEXEC", "1");
+        variables.put("ZOO_LOG_FILE", "zk.log");
+        assertThat(ContainerEnvironment.prepare(variables).warnings()).isEmpty();
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each limit of load in Apache ZooKeeper is an option, or causes a warning whose reason is on the reference page. */
+/** Each of Apache ZooKeeper's load limits is either an option, or causes a warning that the reference page explains. */
 class LimitsPageTest {
     @TempDir
     Path dir;

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Checks the entries that describe an ensemble. */
 class MembersConfigTest {
     private static final String FORM =
-            "Allowed: host:quorumPort:electionPort[:participant|:observer][;[address:]clientPort]";
+            "Expected host:quorumPort:electionPort[:participant|:observer][;[address:]clientPort]";
 
     @TempDir
     Path dir;
@@ -51,7 +51,9 @@ class MembersConfigTest {
         return loaded.options().ensembleConfig().orElseThrow();
     }
 
-    /** Editors of Windows write such files. If dataDir lost its name, the server would start without its data. */
+    /**
+     * Windows editors write such files. If the mark corrupted the dataDir key, the server would start without its data.
+     */
     @Test
     void readsFilesThatBeginWithAByteOrderMark() throws IOException {
         Path data = Files.createDirectory(dir.resolve("data"));
@@ -70,14 +72,14 @@ class MembersConfigTest {
     @Test
     void refusesRepeatedEntriesOfMembersAndNamesTheirLines() {
         assertRefused(
-                "Option server.1: is on several lines of " + dir.resolve("zoo.cfg")
+                "Option server.1: appears on several lines of " + dir.resolve("zoo.cfg")
                         + ": 1, 2, 4. Give each entry its own number, and remove the others.",
                 "server.1=zoo1:2888:3888",
                 "server.1=zoo2:2888:3888",
                 "# a comment \\",
                 "zookeeper.server.1=zoo3:2888:3888");
         assertRefused(
-                "Option server.2: member 2 has another entry too. Remove one.",
+                "Option server.2: member 2 has more than one entry. Remove one.",
                 "server.02=zoo1:2888:3888",
                 "server.2=zoo2:2888:3888",
                 "server.3=zoo3:2888:3888");
@@ -149,14 +151,14 @@ class MembersConfigTest {
         assertThat(membersOf(loaded).version()).isEqualTo(0x100000000L);
         assertThat(loaded.options().clientPort()).isEqualTo(4);
         assertRefused(
-                "Option dynamicConfigFile: the main file has server, group or weight entries too."
-                        + " Move all of them to one file.",
+                "Option dynamicConfigFile: the main file also has server, group or weight entries. Move"
+                        + " all of them to one file.",
                 "dynamicConfigFile=" + dynamic,
                 "server.1=a:1:2");
         Files.writeString(dynamic, "server.1=a:1:2\ntickTime=3");
         assertRefused(
                 "Option tickTime: is not allowed in " + dynamic
-                        + ". Allowed: server, group and weight entries, and version.",
+                        + ". Expected only server, group and weight entries, and version.",
                 "dynamicConfigFile=" + dynamic);
         Files.writeString(dynamic, "server.1=a:1:2\nversion=xyz");
         assertThatThrownBy(() -> load("dynamicConfigFile=" + dynamic)).hasMessageContaining("a hexadecimal number");
@@ -175,7 +177,7 @@ class MembersConfigTest {
         assertThat(load("peerType=observer", "server.1=a:1:2", "server.2=b:1:2").warnings())
                 .containsExactly(
                         "There are 2 participants, which tolerate no more failures than 1. Use an odd number.",
-                        "Option peerType: the entry server.2 has another role and overrides it.");
+                        "Option peerType: the entry server.2 specifies a different role, which takes precedence.");
     }
 
     /** Parameters: the server's own entry, the option, and the expected address. */
@@ -201,7 +203,8 @@ class MembersConfigTest {
         } else {
             assertThat(loaded.warnings())
                     .containsExactly(
-                            "Option clientPortAddress: the entry server.2 has another address and overrides it.");
+                            "Option clientPortAddress: the entry server.2 specifies a different address, which takes"
+                                    + " precedence.");
         }
     }
 
@@ -233,7 +236,7 @@ class MembersConfigTest {
             })
     void rejectsWrongEntriesWithTheAllowedForm(String value, String allowed) {
         assertRefused(
-                "Option server.1: value '" + value + "' is not allowed. " + allowed + ".",
+                "Option server.1: value '" + value + "' is invalid. " + allowed + ".",
                 "server.1=" + value,
                 "server.2=b:1:2",
                 "server.3=c:1:2");
@@ -242,7 +245,7 @@ class MembersConfigTest {
     @Test
     void rejectsImpossibleEnsembles() {
         assertRefused(
-                "There is no participant among the server entries. Allowed: at least one.",
+                "There is no participant among the server entries. At least one is required.",
                 "server.1=a:1:2:observer",
                 "server.2=b:1:2:observer");
         assertRefused(
@@ -250,7 +253,7 @@ class MembersConfigTest {
                 "server.1=a:1:2",
                 "server.2=a:1:3");
         assertRefused(
-                "There is no entry server.2 for this server, whose number is 2. Allowed: [1, 3].",
+                "There is no entry server.2 for this server, whose ID is 2. Configured IDs: [1, 3].",
                 "server.1=a:1:2",
                 "server.3=c:1:2");
         assertRefused(
@@ -258,16 +261,13 @@ class MembersConfigTest {
                 "clientPort=7",
                 "server.1=a:1:2",
                 "server.2=b:1:2;8");
-        assertRefused(
-                "Option server.x: value 'x' is not allowed. Allowed: a whole number after the dot.", "server.x=a:1:2");
+        assertRefused("Option server.x: value 'x' is invalid. Expected an integer after the dot.", "server.x=a:1:2");
         assertThatThrownBy(() -> load("server.255=a:1:2", "server.2=b:1:2"))
-                .hasMessage(
-                        "Option server.255: the number is not allowed. Allowed: a whole number from 0, except 255, 511"
-                                + " and each further one whose last byte is 255.");
+                .hasMessage("Option server.255: the ID is invalid. Expected a non-negative integer whose lowest byte"
+                        + " is not 255 (so not 255, 511 and so on).");
         assertRefused(
-                "Options server.2 and server.258: the numbers have the same last byte, so sessions of both members would"
-                        + " have the same ids. Give one member a number that does not differ from another one by a"
-                        + " multiple of 256.",
+                "Options server.2 and server.258: the IDs have the same lowest byte, so both members"
+                        + " would generate the same session IDs. Choose IDs that do not differ by a multiple of 256.",
                 "server.2=a:1:2",
                 "server.258=b:1:2");
     }
@@ -276,16 +276,17 @@ class MembersConfigTest {
     @CsvSource(
             delimiter = '~',
             value = {
-                "group.1=1:2~Option server.3: the participant is in no group, but there are groups.",
+                "group.1=1:2~Option server.3: the participant is not in any group. If groups are used,"
+                        + " every participant must be in one.",
                 "group.1=1:2:3:4~Option group.1: there is no server.4.",
-                "group.1=1:2:3,group.2=3~Option group.2: server.3 is in another group too.",
-                "group.1=1:2:a~Option group.1: value 'a' is not allowed. Allowed: numbers of servers, separated by"
-                        + " colons.",
-                "weight.1=2~Option weight.1: a weight counts only within a group. Give every participant a group, or"
-                        + " remove the weights.",
-                "group.1=1:2:3,weight.1=0,weight.2=0,weight.3=0~All weights are 0. Allowed: at least one participant"
-                        + " with a weight.",
-                "group.1=1:2:3,weight.1=-1~Option weight.1: value '-1' is not allowed. Allowed: a whole number from 0."
+                "group.1=1:2:3,group.2=3~Option group.2: server.3 is also in another group.",
+                "group.1=1:2:a~Option group.1: value 'a' is invalid. Expected server IDs, separated by colons.",
+                "weight.1=2~Option weight.1: a weight applies only within a group. Give every"
+                        + " participant a group, or remove the weights.",
+                "group.1=1:2:3,weight.1=0,weight.2=0,weight.3=0~All weights are 0. At least one"
+                        + " participant must have a positive weight.",
+                "group.1=1:2:3,weight.1=-1~Option weight.1: value '-1' is invalid. Expected a"
+                        + " non-negative integer."
             })
     void rejectsImpossibleGroups(String entries, String message) {
         List<String> lines = new ArrayList<>(List.of("server.1=a:1:2", "server.2=b:1:2", "server.3=c:1:2"));
@@ -298,8 +299,7 @@ class MembersConfigTest {
         Files.delete(dir.resolve("myid"));
         assertRefused(
                 "File " + dir.resolve("myid")
-                        + " is missing. It must contain the number of this server in its ensemble, for"
-                        + " example 1 for the entry server.1.",
+                        + " is missing. It must contain this server's ID, for example 1 for the entry server.1.",
                 "server.1=a:1:2",
                 "server.2=b:1:2");
     }
@@ -330,21 +330,25 @@ class MembersConfigTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "Option ssl.quorum.keyStore.location: it is empty, but sslQuorum or portUnification needs it. Allowed: a file"
-                        + " with the key and the certificates of this member.|portUnification=true",
-                "Option ssl.quorum.trustStore.location: it is empty, but sslQuorum or portUnification needs it. Allowed: a"
-                        + " file with the certificates to trust.|sslQuorum=true,ssl.quorum.keyStore.location=/k.p12",
+                "Option ssl.quorum.keyStore.location: it is empty, but sslQuorum or portUnification"
+                        + " needs it. Expected a file with the key and the certificates of this"
+                        + " member.|portUnification=true",
+                "Option ssl.quorum.trustStore.location: it is empty, but sslQuorum or portUnification"
+                        + " needs it. Expected a file with the certificates to"
+                        + " trust.|sslQuorum=true,ssl.quorum.keyStore.location=/k.p12",
                 "Options quorum.auth.serverRequireSasl and quorum.auth.enableSasl: quorum.auth.serverRequireSasl is true, but"
                         + " quorum.auth.enableSasl is false. Set both to true, or both to false."
                         + "|quorum.auth.serverRequireSasl=true",
                 "Options quorum.auth.serverRequireSasl and quorum.auth.learnerRequireSasl: quorum.auth.serverRequireSasl is"
                         + " true, but quorum.auth.learnerRequireSasl is false. Set both to true, or both to false."
                         + "|quorum.auth.enableSasl=true,quorum.auth.serverRequireSasl=true",
-                "Option java.security.auth.login.config: it is empty, but quorum.auth.enableSasl needs it. Allowed: a JAAS"
-                        + " file with the sections 'QuorumServer' and 'QuorumLearner'.|quorum.auth.enableSasl=true",
-                "Option quorum.auth.kerberos.servicePrincipal: 'zkquorum' is no principal with a host. Allowed: a principal"
-                        + " like zkquorum/_HOST.|quorum.auth.enableSasl=true,java.security.auth.login.config=/jaas.conf,"
-                        + "quorum.auth.kerberos.servicePrincipal=zkquorum"
+                "Option java.security.auth.login.config: it is empty, but quorum.auth.enableSasl needs"
+                        + " it. Expected a JAAS file with the sections 'QuorumServer' and"
+                        + " 'QuorumLearner'.|quorum.auth.enableSasl=true",
+                "Option quorum.auth.kerberos.servicePrincipal: 'zkquorum' is not a principal with a"
+                        + " host. Expected a principal like"
+                        + " zkquorum/_HOST.|quorum.auth.enableSasl=true,java.security.auth.login.config=/jaas.conf,quorum.auth.kerberos.servicePrincipal=zkquoru"
+                        + "m"
             })
     void rejectsIncompleteSecurityBetweenMembers(String message, String lines) {
         List<String> all = new ArrayList<>(List.of("server.1=a:1:2", "server.2=b:1:2", "server.3=c:1:2"));
@@ -355,7 +359,7 @@ class MembersConfigTest {
     @Test
     void rejectsOtherElectionAlgorithms() {
         assertRefused(
-                "Option electionAlg: value '0' is not allowed. Allowed: a whole number from 3 to 3. Default: 3.",
+                "Option electionAlg: value '0' is invalid. Expected an integer from 3 to 3. Default: 3.",
                 "electionAlg=0");
     }
 

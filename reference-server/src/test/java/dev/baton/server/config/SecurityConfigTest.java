@@ -120,7 +120,7 @@ class SecurityConfigTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "secureClientPort=70000|a whole number from -1 to 65535. Default: -1.",
+                "secureClientPort=70000|an integer from -1 to 65535. Default: -1.",
                 "ssl.keyStore.type=BCFKS|one of (empty), JKS, PKCS12, PEM. Default: empty.",
                 "ssl.trustStore.type=bks|one of (empty), JKS, PKCS12, PEM. Default: empty.",
                 "ssl.clientAuth=maybe|one of need, want, none. Default: need.",
@@ -128,29 +128,29 @@ class SecurityConfigTest {
             })
     void aWrongValueIsReportedWithKeyAndAllowedValues(String line, String allowed) {
         String[] parts = line.split("=");
-        assertRefused("Option " + parts[0] + ": value '" + parts[1] + "' is not allowed. Allowed: " + allowed, line);
+        assertRefused("Option " + parts[0] + ": value '" + parts[1] + "' is invalid. Expected " + allowed, line);
     }
 
     @Test
     void rejectsOptionsThatContradictEachOther() {
         assertRefused(
-                "Option ssl.keyStore.location: it is empty, but secureClientPort or client.portUnification needs it."
-                        + " Allowed: a file with the server's key and certificates.",
+                "Option ssl.keyStore.location: it is empty, but secureClientPort or"
+                        + " client.portUnification needs it. Expected a file with the server's key and certificates.",
                 "secureClientPort=2281");
         assertRefused(
-                "Option ssl.trustStore.location: it is empty, but ssl.clientAuth is 'need'. Allowed: a file with the"
-                        + " certificates to trust, or ssl.clientAuth=none.",
+                "Option ssl.trustStore.location: it is empty, but ssl.clientAuth is 'need'. Expected a"
+                        + " file with the certificates to trust, or ssl.clientAuth=none.",
                 "secureClientPort=2281",
                 "ssl.keyStore.location=/k.p12");
         assertRefused(
-                "Option ssl.keyStore.location: value '/k.store' has an unknown ending. Allowed: .jks, .p12 or .pem, or"
-                        + " any ending if ssl.keyStore.type is one of JKS, PKCS12, PEM.",
+                "Option ssl.keyStore.location: value '/k.store' has an unknown file extension. Expected"
+                        + " .jks, .p12 or .pem, or any extension if ssl.keyStore.type is one of JKS, PKCS12, PEM.",
                 "secureClientPort=2281",
                 "ssl.clientAuth=none",
                 "ssl.keyStore.location=/k.store");
         assertRefused(
-                "Options secureClientPort and clientPort: both have the value 2181. Allowed: two different ports, only"
-                        + " secureClientPort, or clientPort with client.portUnification=true.",
+                "Options secureClientPort and clientPort: both have the value 2181. Use two different"
+                        + " ports, only secureClientPort, or clientPort with client.portUnification=true.",
                 "clientPort=2181",
                 "secureClientPort=2181",
                 "ssl.keyStore.location=/k.p12");
@@ -163,16 +163,16 @@ class SecurityConfigTest {
                 "X509AuthenticationProvider.clientCertIdSanExtractRegex=^spiffe://(.*)",
                 "X509AuthenticationProvider.clientCertIdSanExtractMatcherGroupIndex=2");
         assertRefused(
-                "Option X509AuthenticationProvider.clientCertIdSanMatchRegex: value '(' is not allowed. Allowed: a regular"
-                        + " expression. Default: .*.",
+                "Option X509AuthenticationProvider.clientCertIdSanMatchRegex: value '(' is invalid."
+                        + " Expected a regular expression. Default: .*.",
                 "X509AuthenticationProvider.clientCertIdSanMatchRegex=(");
         assertRefused(
-                "Option security.auth_to_local: the rule 'RULE:x' is invalid. Allowed: DEFAULT, and rules like"
-                        + " RULE:[1:$1@$0](.*@EXAMPLE.COM)s/@.*//.",
+                "Option security.auth_to_local: the rule 'RULE:x' is invalid. Expected DEFAULT or rules"
+                        + " such as RULE:[1:$1@$0](.*@EXAMPLE.COM)s/@.*//.",
                 "security.auth_to_local=RULE:x");
         assertRefused(
-                "Option java.security.auth.login.config: it is empty, but authProvider enables SASL. Allowed: a JAAS"
-                        + " file whose section 'Server' lists the users.",
+                "Option java.security.auth.login.config: it is empty, but authProvider enables SASL."
+                        + " Expected a JAAS file whose section 'Server' lists the users.",
                 "authProvider.1=" + SASL);
     }
 
@@ -205,8 +205,9 @@ class SecurityConfigTest {
                 .containsExactly("Option ssl.quorum.keyStore.location: has no effect because neither sslQuorum nor"
                         + " portUnification is set.");
         assertThat(load("ssl.sslProvider=OPENSSL").warnings())
-                .containsExactly("Option ssl.sslProvider: has no effect on this server: the server always uses the TLS"
-                        + " of the JDK, which has the same protocols and cipher suites.");
+                .containsExactly(
+                        "Option ssl.sslProvider: has no effect on this server: the server always uses the JDK's"
+                                + " TLS implementation, which has the same protocols and cipher suites.");
         assertThat(load("ssl.hostnameVerification=true").warnings())
                 .containsExactly("Option ssl.hostnameVerification: has no effect on this server.");
     }

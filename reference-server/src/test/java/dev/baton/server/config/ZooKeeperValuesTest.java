@@ -58,7 +58,7 @@ class ZooKeeperValuesTest {
         LoadedConfig loaded = load(key + "=" + value);
 
         assertThat(String.valueOf(printed(loaded, option(key)))).isEqualTo(used);
-        assertThat(loaded.warnings()).noneMatch(warning -> warning.contains("is not allowed"));
+        assertThat(loaded.warnings()).noneMatch(warning -> warning.contains("is invalid"));
     }
 
     /** The last column is the nearest sensible value. */
@@ -88,10 +88,10 @@ class ZooKeeperValuesTest {
         assertThat(String.valueOf(printed(loaded, option(key)))).isEqualTo(used);
         assertThat(loaded.warnings())
                 .anyMatch(warning -> warning.startsWith("Option " + key + ": value '" + value
-                        + "' is not allowed, so the server uses " + used + ". Allowed: "));
+                        + "' is invalid, so the server uses " + used + ". Expected "));
     }
 
-    /** Apache ZooKeeper gives these texts a safe meaning, which must not become the opposite. */
+    /** Apache ZooKeeper interprets these values as the safe setting, so Baton must not read them as the opposite. */
     @Test
     void otherWordsForYesAndNoMeanTheSame() throws IOException {
         LoadedConfig loaded = load("forceSync=false", "skipACL=true", "enforceQuota=yes", "extendedTypesEnabled=1");

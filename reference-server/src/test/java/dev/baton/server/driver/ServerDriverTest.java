@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Checks which inputs share a turn, when a turn publishes its outputs, and which errors end the server. */
+/** Checks which inputs share a turn, when a turn publishes its outputs, and which errors halt the server. */
 class ServerDriverTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final int SNAPSHOT_EVERY = 100;
@@ -52,7 +52,7 @@ class ServerDriverTest {
             new RecoveredState(new DataTree(), 0, 0, 0, 0, 0));
     private final ServerDriver driver = new ServerDriver(executor, server, storage, completions, () -> 0, halts::add);
 
-    /** Reports every operation as durable at once, unless the test does that. */
+    /** Reports every operation as durable immediately, unless the test takes over. */
     private static final class MemoryStorage implements Storage {
         private final StorageListener listener;
         private final List<Integer> handOvers = new CopyOnWriteArrayList<>();

@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * Uses real files until a simulated crash. After that step it does nothing. A step opens, renames or deletes a file, or
- * syncs a directory. This class stores the names in the directory at the last sync, because a crash can lose all later
+ * Uses real files until a simulated crash, and does nothing after that step. A step opens, renames or deletes a file,
+ * or syncs a directory. Remembers the directory entries as of the last sync, because a crash can lose all later
  * changes.
  */
 final class CrashingFiles implements FileOpener {

@@ -20,11 +20,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Damages a log in many ways. Recovery must never drop an acknowledged transaction in silence, and it must accept
- * everything that a power cut leaves.
+ * Corrupts a log in many ways. Recovery must never silently drop an acknowledged transaction, and must accept anything
+ * that a power cut can leave behind.
  */
 class DamagedLogTest {
     private static final int CASES =
@@ -111,9 +112,9 @@ class DamagedLogTest {
 
     /** The zeros of the lost sector merge with zeros of the record on both sides, so they begin at no border. */
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aLostSectorBesideZerosIsTornIfTheEndIsMissingToo(boolean endIsMissing, @TempDir Path other)
-            throws IOException {
+    @CsvSource({"3, false, true", "3, true, true", "400, true, true", "400, false, false"})
+    void aLostSectorBesideZerosIsTornUnlessItLooksLikeData(
+            int zerosAfterSector, boolean endIsMissing, boolean isTorn, @TempDir Path other) throws IOException {
         byte[] data = new byte[2_000];
         data[0] = 0x7f;
         int dataAt = LogFormat.HEADER_BYTES
@@ -121,6 +122,7 @@ class DamagedLogTest {
                 + new String(Entries.create(1, data, 0), StandardCharsets.ISO_8859_1).indexOf(0x7f);
         Arrays.fill(data, 0, SECTOR - 2 - dataAt, (byte) 1);
         Arrays.fill(data, SECTOR - dataAt, SECTOR - dataAt + 100, (byte) 1);
+        data[2 * SECTOR - dataAt + zerosAfterSector] = 1;
         Recorder recorder = new Recorder();
         FileStorage storage = new FileStorage(Disks.options(other).withPreallocBytes(0), recorder);
         storage.recover();
@@ -135,7 +137,7 @@ class DamagedLogTest {
         Arrays.fill(torn, SECTOR, 2 * SECTOR, (byte) 0);
         Files.write(file, torn);
 
-        if (endIsMissing) {
+        if (isTorn) {
             assertThat(Disks.recover(other).lastZxid()).isZero();
         } else {
             assertThatThrownBy(() -> Disks.recover(other)).hasMessageContaining("log.1 is damaged");
@@ -257,7 +259,7 @@ class DamagedLogTest {
 
         assertThatThrownBy(() -> new HistoryRewriter(files, Disks.options(dir)).cut(last() - 1, false))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("cannot be cut");
+                .hasMessageContaining("cannot be truncated");
         assertThat(log).hasBinaryContent(damaged);
     }
 }

@@ -48,10 +48,7 @@ final class Disks {
         }
     }
 
-    /**
-     * Appends the entries from 1 to {@code last} with a sync after each one, then ends as a crash does. Returns the log
-     * file.
-     */
+    /** Appends entries 1 to {@code last}, syncing after each, and then simulates a crash. Returns the log file. */
     static Path write(Path dir, long last) {
         Recorder recorder = new Recorder();
         FileStorage storage = new FileStorage(options(dir), recorder);

@@ -197,8 +197,8 @@ class FileStorageTest {
                 .singleElement()
                 .satisfies(e -> assertThat(e)
                         .hasMessage("The server cannot use " + dir.resolve("version-2")
-                                + ": java.io.IOException: No space left on device."
-                                + " Free space on its disk, or inodes (df -i), and start the server again."));
+                                + ": java.io.IOException: No space left on device. Free space on its disk, or inodes (df"
+                                + " -i), and restart the server."));
         assertThat(recorder.persisted).endsWith(3L);
         assertThat(Disks.recover(dir).lastZxid()).isEqualTo(3);
     }
@@ -237,7 +237,7 @@ class FileStorageTest {
         assertThat(recorder.persisted).containsExactly(1L);
     }
 
-    /** An earlier version continued with the next part after an error. Then the snapshot lacked some znodes. */
+    /** Regression test: the writer continued with the next part after an error, so the snapshot lacked some znodes. */
     @Test
     void aSnapshotOfWhichAPartMetAnErrorIsNeverPublished() throws IOException {
         FaultyDisk disk = new FaultyDisk();

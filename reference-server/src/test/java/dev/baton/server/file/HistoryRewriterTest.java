@@ -345,7 +345,7 @@ class HistoryRewriterTest {
         Files.writeString(Disks.versionDir(dir).resolve("currentEpoch"), "");
         assertThatThrownBy(() -> Disks.recover(dir))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("should hold a number and holds ''");
+                .hasMessageContaining("should contain a number but contains ''");
     }
 
     @Test

@@ -202,7 +202,7 @@ class RecoveryTest {
         assertThatThrownBy(() -> Disks.recover(dir))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("log.1 is damaged")
-                .hasMessageContaining("goes on in");
+                .hasMessageContaining("continues in");
     }
 
     @Test
@@ -224,6 +224,7 @@ class RecoveryTest {
 
         assertThatThrownBy(() -> Disks.recover(dir))
                 .isInstanceOf(StorageException.class)
+                .hasMessageContaining("so that it resynchronizes from the others")
                 .hasMessageContaining("snapshot.trust.empty=true");
         assertThat(Disks.recover(Disks.options(dir).withTrustEmpty(true)).lastZxid())
                 .isEqualTo(3);

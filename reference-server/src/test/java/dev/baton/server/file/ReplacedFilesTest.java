@@ -114,7 +114,7 @@ class ReplacedFilesTest {
         assertThat(file.load()).isNull();
         List<EnsembleRecord> records = List.of(
                 EnsembleRecord.NONE,
-                EnsembleRecord.NONE.withId(new EnsembleId(-5, 3)).servingAlone(77),
+                EnsembleRecord.NONE.withId(new EnsembleId(-5, 3)).asStandalone(77),
                 new EnsembleRecord(
                         new EnsembleId(9, EnsembleId.CONFIRMED),
                         EnsembleRecord.NOT_ALONE,

@@ -39,7 +39,7 @@ class BatonServerMainTest {
         assertThat(out.toString())
                 .contains("Usage: baton-server")
                 .contains("--print-config")
-                .containsPattern("2 +wrong");
+                .containsPattern("2 +invalid");
         assertThat(run("--version")).isZero();
         assertThat(out.toString()).contains("baton-server dev");
     }
@@ -59,12 +59,12 @@ class BatonServerMainTest {
         Path file = Files.writeString(dir.resolve("zoo.cfg"), "clientPort=x\n");
 
         assertThat(run(file.toString())).isEqualTo(2);
-        assertThat(err.toString()).contains("Option clientPort: value 'x' is not allowed.");
+        assertThat(err.toString()).contains("Option clientPort: value 'x' is invalid.");
         assertThat(run("--no-such-option")).isEqualTo(2);
         assertThat(run(dir.resolve("none.cfg").toString())).isEqualTo(2);
     }
 
-    /** The JVM ends with 3 when it has no memory left, and must start again. */
+    /** The JVM exits with 3 when it runs out of memory, and must be restarted. */
     @Test
     void systemdStartsTheServerAgainExceptForWrongConfigurationOrData() throws IOException {
         assertThat(Path.of("../tools/distribution/src/files/systemd/baton.service"))
@@ -72,7 +72,7 @@ class BatonServerMainTest {
                 .contains("\nRestart=always\n", "\nRestartPreventExitStatus=2 4\n");
     }
 
-    /** systemd does not start a server again that ended with 4. */
+    /** systemd does not restart a server that exited with 4. */
     @Test
     void aStartOnAFullDiskExitsWithOne() {
         IOException full = new IOException("No space left on device");
@@ -98,7 +98,7 @@ class BatonServerMainTest {
         }
     }
 
-    /** Otherwise the main thread can end the process of a failed server with 0, before another one ends it with 1. */
+    /** Otherwise the main thread could exit a failed server with 0 before another thread exits with 1. */
     @Test
     void theMainThreadWaitsUntilTheReasonIsHandled() throws InterruptedException {
         CountDownLatch returned = new CountDownLatch(1);

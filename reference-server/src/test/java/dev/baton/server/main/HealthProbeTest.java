@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.server.BatonServer;
+import dev.baton.server.PortReservation;
 import dev.baton.server.TestServers;
+import dev.baton.server.config.ConfigLoader;
 import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.SecurityOptions;
 import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Properties;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,8 +38,8 @@ class HealthProbeTest {
             config = config(server.clientPort());
             awaitHealth(config, true, "Mode: standalone");
         }
-        assertSilent(config, "the server does not answer: ");
-        assertSilent(dir.resolve("none.cfg"), "the server does not answer: Configuration file");
+        assertSilent(config, "the server is not responding: ");
+        assertSilent(dir.resolve("none.cfg"), "the server is not responding: Configuration file");
     }
 
     @Test
@@ -45,7 +50,7 @@ class HealthProbeTest {
                 .with(OptionTable.FOUR_LETTER_WORDS, List.of("ruok"));
         try (BatonServer server = BatonServer.start(options)) {
             Path config = config(server.clientPort());
-            await().atMost(LIMIT).until(() -> HealthProbe.check(config).serves());
+            await().atMost(LIMIT).until(() -> check(config).serves());
         }
     }
 
@@ -61,7 +66,7 @@ class HealthProbeTest {
             awaitHealth(
                     config(other.getLocalPort()),
                     false,
-                    "the server does not serve clients; it answered 'HTTP/1.1 400'");
+                    "the server is not serving clients; it answered 'HTTP/1.1 400'");
         }
     }
 
@@ -77,7 +82,7 @@ class HealthProbeTest {
     /** Repeats the check, which gives a server only two seconds to answer. */
     private static void awaitHealth(Path config, boolean serves, String text) {
         HealthProbe.Health expected = new HealthProbe.Health(serves, text);
-        await().atMost(LIMIT).until(() -> HealthProbe.check(config), expected::equals);
+        await().atMost(LIMIT).until(() -> check(config), expected::equals);
     }
 
     @Test
@@ -91,13 +96,50 @@ class HealthProbeTest {
                             "secureClientPortAddress=127.0.0.1",
                             "ssl.keyStore.location=any.p12",
                             "ssl.clientAuth=none"));
-            assertThat(HealthProbe.check(config).serves()).isTrue();
+            assertThat(check(config).serves()).isTrue();
         }
-        assertSilent(config, "the server does not answer: ");
+        assertSilent(config, "the server is not responding: ");
+    }
+
+    @Test
+    void withAClientCertificateAServerWithOnlyATlsPortTellsItsMode() throws IOException {
+        String pem = "src/test/resources/tls/member.pem";
+        ServerOptions stores =
+                ServerOptions.DEFAULT.with(SecurityOptions.KEY_STORE, pem).with(SecurityOptions.TRUST_STORE, pem);
+        try (PortReservation port = PortReservation.open()) {
+            Path config = Files.write(
+                    dir.resolve("zoo.cfg"),
+                    List.of(
+                            "dataDir=" + dir.resolve("data").toString().replace('\\', '/'),
+                            "admin.enableServer=false",
+                            "secureClientPort=" + port.port(),
+                            "secureClientPortAddress=127.0.0.1",
+                            "ssl.keyStore.location=" + pem,
+                            "ssl.trustStore.location=" + pem));
+            BatonServer server = BatonServer.start(
+                    ConfigLoader.load(config, new Properties(), true).options());
+            try {
+                List<String> lines = new CopyOnWriteArrayList<>();
+                await().atMost(LIMIT)
+                        .until(
+                                () -> HealthProbe.check(config, () -> stores, lines::add)
+                                        .text(),
+                                "Mode: standalone"::equals);
+                assertThat(lines)
+                        .containsOnly(
+                                "Client port found: " + port.port() + ". Client address: 127.0.0.1. Client SSL: true.");
+            } finally {
+                server.close();
+            }
+        }
+    }
+
+    private static HealthProbe.Health check(Path config) {
+        return HealthProbe.check(config, null, line -> {});
     }
 
     private static void assertSilent(Path config, String problem) {
-        HealthProbe.Health health = HealthProbe.check(config);
+        HealthProbe.Health health = check(config);
         assertThat(health.serves()).isFalse();
         assertThat(health.text()).startsWith(problem);
     }

@@ -293,7 +293,7 @@ class ClientAcceptorTest {
         assertThatThrownBy(() -> RawClient.session(server.clientPort()).close()).isInstanceOf(IOException.class);
     }
 
-    /** Kubernetes ends a pod that does not answer its probes. */
+    /** Kubernetes kills a pod that does not answer its probes. */
     @Test
     void probesFromThisMachineAreAnsweredAlthoughAllConnectionsAreInUse() throws IOException {
         server = BatonServer.start(

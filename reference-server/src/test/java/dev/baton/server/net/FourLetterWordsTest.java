@@ -72,7 +72,9 @@ class FourLetterWordsTest {
                     .matches(
                             "Zookeeper version: [A-Za-z0-9.\\-]+, built on \\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d UTC\\nLatency min/avg/max: \\d+/[\\d.]+/\\d+\\n"
                                     + "Received: \\d+\\nSent: \\d+\\nConnections: \\d+\\nOutstanding: 0\\nZxid: 0x2\\n"
-                                    + "Mode: standalone\\nNode count: " + ZNODES + "\\n");
+                                    + "Mode: standalone\\nNode count: " + ZNODES + "\\n"
+                                    // The disk of the build machine can be slow or nearly full.
+                                    + "(Conditions:( disk-low| disk-slow)+\\n)?");
             assertThat(ask(server, "stat"))
                     .contains("\nClients:\n " + peer + "[1](queued=0,recved=")
                     .contains(")\n\nLatency min/avg/max:");
@@ -83,7 +85,7 @@ class FourLetterWordsTest {
             assertThat(ask(server, "wchs")).isEqualTo("1 connections watching 1 paths\nTotal watches:1\n");
             assertThat(ask(server, "wchc")).isEqualTo(id + "\n\t/eph4lw\n\n");
             assertThat(ask(server, "wchp")).isEqualTo("/eph4lw\n\t" + id + "\n\n");
-            // The server can answer before it has counted the ends of the earlier connections.
+            // The server can answer before it has counted the earlier connections as closed.
             await().pollDelay(Duration.ZERO)
                     .untilAsserted(() -> assertThat(ask(server, "dump"))
                             .matches("(?s)SessionTracker dump:\\nSession Sets \\(1\\)/\\(1\\):\\n1 expire at .+:\\n\\t"

@@ -96,7 +96,7 @@ class NameLookupTest {
         awaitAddress("member", null);
         addresses.put("member", FAILS + ": Temporary failure in name resolution");
         awaitAddress("member", last);
-        // Java repeats a failure without its reason.
+        // The JDK rethrows a cached lookup failure without its reason.
         addresses.put("member", FAILS);
         assertThat(find("member").join()).isEqualTo(last);
         addresses.put("member", FAILS + ": Name or service not known");

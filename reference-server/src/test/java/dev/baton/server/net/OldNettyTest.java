@@ -12,11 +12,11 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Starts the server without classes of Netty. Spring Boot 3.5 brings Netty 4.1, which lacks some of them. */
+/** Starts the server with some Netty classes missing, as under Spring Boot 3.5, which brings Netty 4.1. */
 class OldNettyTest {
     /**
-     * Loads the class path again, without a class of Netty 4.2 and without the native transports. They would load their
-     * libraries a second time, and the end of those would break the other tests.
+     * Reloads the class path without one Netty 4.2 class and without the native transports. Those would load their
+     * native libraries a second time, and unloading them would break the other tests.
      */
     private static final class OldNetty extends URLClassLoader {
         OldNetty() {
@@ -37,7 +37,7 @@ class OldNettyTest {
 
         @Override
         protected Class<?> findClass(String name) throws ClassNotFoundException {
-            if (name.matches("io\\.netty\\.channel\\.(IoHandler|epoll\\..*|uring\\..*)")) {
+            if (name.matches("io\\.netty\\.channel\\.(IoHandler|epoll\\..*)")) {
                 throw new ClassNotFoundException(name);
             }
             return super.findClass(name);

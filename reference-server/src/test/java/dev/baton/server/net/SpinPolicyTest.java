@@ -11,7 +11,7 @@ class SpinPolicyTest {
     private final SpinPolicy spin = new SpinPolicy(SPIN_NANOS);
     private long nowNanos;
 
-    /** Waits for work that a certain poll would find. Each poll takes 1 ns. Returns the number of polls. */
+    /** Waits for work that the given poll would find. Each poll takes 1 ns. Returns the number of polls. */
     private int await(int findingPoll) {
         int polls = 0;
         while (polls < findingPoll && spin.polls(nowNanos++)) {
@@ -51,6 +51,26 @@ class SpinPolicyTest {
         }
 
         assertThat(spins).isBetween(1, 6400 / 16);
+    }
+
+    @Test
+    void pingsThatOftenArriveCloseTogetherDoNotKeepTheLoopAwake() {
+        int spins = 0;
+        for (int i = 0; i < 3200; i++) {
+            spins += waitsWithPolls(1, 3) + waitsWithPolls(1, NEVER);
+        }
+
+        assertThat(spins).isLessThan(6400 / 16);
+    }
+
+    @Test
+    void aBusyClientThatIsSometimesLateKeepsTheLoopAwake() {
+        int spins = 0;
+        for (int i = 0; i < 100; i++) {
+            spins += waitsWithPolls(9, 3) + waitsWithPolls(1, NEVER);
+        }
+
+        assertThat(spins).isEqualTo(1000);
     }
 
     @Test

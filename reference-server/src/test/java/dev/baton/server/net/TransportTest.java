@@ -16,36 +16,34 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.uring.IoUring;
 import io.netty.handler.logging.LoggingHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks that a server uses the transport that its options select. */
+/** Checks that the transport releases ports and connections. */
 @Timeout(120)
 class TransportTest {
     private static final int STARTS = 2;
     private static final int ROUNDS = 50;
+    private static final int RESETS = 300;
 
     @TempDir
     Path dir;
 
-    @ParameterizedTest
-    @CsvSource({"true, IoUringServerSocketChannel", "false, EpollServerSocketChannel"})
-    void aServerUsesTheTransportAndReleasesItsPortWhenItEnds(boolean ioUring, String socketClass) throws IOException {
-        // This call sets the properties of Netty, so it comes first.
-        Transport best = Transport.best(ioUring);
-        assumeTrue(ioUring ? IoUring.isAvailable() : Epoll.isAvailable(), "this machine has only " + best);
+    @Test
+    void aServerUsesEpollOnLinuxAndReleasesItsPortWhenItStops() throws IOException {
+        assumeTrue(Epoll.isAvailable(), "this machine has no epoll");
         List<String> sockets = new CopyOnWriteArrayList<>();
         FaultHooks hooks = new FaultHooks() {
             @Override
@@ -55,8 +53,7 @@ class TransportTest {
         };
         int port = 0;
         for (int start = 0; start < STARTS; start++) {
-            ServerOptions options =
-                    TestServers.options(dir).with(OptionTable.IO_URING, ioUring).withClientPort(port);
+            ServerOptions options = TestServers.options(dir).withClientPort(port);
             try (BatonServer server = hooks.install(() -> BatonServer.start(options));
                     RawClient client = RawClient.session(server.clientPort())) {
                 port = server.clientPort();
@@ -66,7 +63,38 @@ class TransportTest {
             }
         }
 
-        assertThat(sockets).hasSize(STARTS).containsOnly(socketClass);
+        assertThat(sockets).hasSize(STARTS).containsOnly("EpollServerSocketChannel");
+    }
+
+    @Test
+    void connectionsResetDuringTheHandshakeDoNotUseUpTheLimitOfTheirAddress() throws IOException {
+        int limit = 10;
+        // The handshake timeout would also release the connections, so it must be longer than the test.
+        ServerOptions options = TestServers.options(dir)
+                .with(OptionTable.MAX_CLIENT_CNXNS, limit)
+                .with(OptionTable.HANDSHAKE_TIMEOUT, 3_600_000);
+        byte[] handshake = ByteBuffer.allocate(49).putInt(45).array();
+        try (BatonServer server = BatonServer.start(options)) {
+            for (int i = 0; i < RESETS; i++) {
+                try (Socket socket = new Socket("127.0.0.1", server.clientPort())) {
+                    socket.setSoLinger(true, 0);
+                    socket.getOutputStream().write(handshake, 0, 1 + i % (handshake.length - 1));
+                } catch (SocketException refused) {
+                    // The server has not seen the earlier resets yet, and has closed this connection.
+                }
+            }
+
+            List<RawClient> clients = new ArrayList<>();
+            try {
+                while (clients.size() < limit) {
+                    clients.add(RawClient.awaitSession(server.clientPort()));
+                }
+            } finally {
+                for (RawClient client : clients) {
+                    client.close();
+                }
+            }
+        }
     }
 
     @Test

@@ -59,4 +59,9 @@ class OptionMapperTest {
         keep("a:1:2;a2:4");
         assertThat(servedAfterAStart(told)).isEqualTo(new Endpoint("a2", 4));
     }
+
+    @Test
+    void aMemberAcceptsTheOversizedTransactionThatAnEarlierVersionCouldLogWithTheSameHeap() {
+        assertThat(OptionMapper.packetBytesMax(1L << 30, 0xFFFFF)).isGreaterThan(200_000_000);
+    }
 }

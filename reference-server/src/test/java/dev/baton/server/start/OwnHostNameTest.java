@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.server.CapturedLog;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOptions;
 import java.io.InterruptedIOException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Checks the wait for the own host name with a clock that the test moves. */
+/** Checks how a server waits for its own host name to resolve, using a manual clock. */
 @Isolated("It reads the log of all servers.")
 class OwnHostNameTest {
     private final AtomicLong nanos = new AtomicLong(-1);
@@ -37,5 +42,23 @@ class OwnHostNameTest {
                 .isInstanceOf(InterruptedIOException.class)
                 .hasMessageContaining("no address");
         assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    void aNameThatResolvesToLoopbackIsAProblemOnlyIfOtherMachinesNeedIt() {
+        ServerOptions remote = firstOf("localhost", "192.0.2.77");
+        assertThat(OwnHostName.loopbackProblem(remote))
+                .contains("localhost resolves to the loopback address", "/etc/hosts", "quorumListenOnAllIPs=true");
+        assertThat(OwnHostName.loopbackProblem(remote.with(OptionTable.QUORUM_LISTEN_ON_ALL_IPS, true)))
+                .isNull();
+        assertThat(OwnHostName.loopbackProblem(firstOf("localhost", "127.0.0.1")))
+                .isNull();
+        assertThat(OwnHostName.loopbackProblem(firstOf("192.0.2.76", "192.0.2.77")))
+                .isNull();
+    }
+
+    private static ServerOptions firstOf(String first, String second) {
+        return ServerOptions.DEFAULT.withEnsembleConfig(
+                EnsembleConfig.of(List.of(EnsembleMember.of(1, first, 1, 2), EnsembleMember.of(2, second, 3, 4))), 1);
     }
 }

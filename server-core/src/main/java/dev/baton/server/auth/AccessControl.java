@@ -4,19 +4,22 @@ import dev.baton.data.Acl;
 import dev.baton.data.AclId;
 import dev.baton.data.Perms;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides by access control lists.
+ * Evaluates access control lists (ACLs).
  *
  * @protocol client-wire.md#10-acls
  */
 public final class AccessControl {
-    /** The most entries that a list may have after {@code auth} is replaced. A longer list is invalid. */
+    /** The maximum number of entries in an ACL after {@code auth} is expanded. A longer ACL is invalid. */
     private static final int ACL_ENTRIES_MAX = 16_384;
 
     private static final int IP_RANGES_CACHED_MAX = 4_096;
@@ -26,20 +29,60 @@ public final class AccessControl {
     private static final String SASL_SUPER_USER = "super";
     private static final String MASKED_SECRET = ":x";
 
+    private static final int SHORT_LIST_MAX = 8;
+
+    /** The maximum length of an ID in an ACL. No connection can have a longer identity, so it could never match. */
+    private static final int ID_CHARS_MAX = Authenticator.IDENTITY_CHARS_MAX;
+
+    private record Question(int perms, Identities who) {}
+
     private final AuthPolicy policy;
     private final Map<String, IpRange> ipRanges = new LinkedHashMap<>();
+
+    /**
+     * Cached results, keyed by ACL identity. The tree interns ACLs, and comparing their entries would cost as much as
+     * the cache saves.
+     */
+    private IdentityHashMap<List<Acl>, Map<Question, Boolean>> answers = new IdentityHashMap<>();
+
+    private long comparedCount;
 
     public AccessControl(AuthPolicy policy) {
         this.policy = policy;
     }
 
-    /** Returns whether a list grants at least one of the permissions. A null or empty list grants everything. */
+    /** Returns whether an ACL grants at least one of the permissions. A null or empty ACL grants everything. */
     public boolean allows(@Nullable List<Acl> acl, int perms, Identities who) {
         if (policy.skipAcl() || acl == null || acl.isEmpty() || who.isSuper()) {
             return true;
         }
+        if (acl.size() <= SHORT_LIST_MAX) {
+            return grants(acl, perms, who);
+        }
+        // Cache the result: one request can name a znode tens of thousands of times, and an ACL can have thousands of
+        // entries.
+        return answers.computeIfAbsent(acl, list -> new HashMap<>())
+                .computeIfAbsent(new Question(perms, who), question -> grants(acl, perms, who));
+    }
+
+    /**
+     * Clears the cached results for long ACLs, which keep those ACLs in memory. The server calls this in every turn.
+     */
+    public void forgetAnswers() {
+        if (!answers.isEmpty()) {
+            answers = new IdentityHashMap<>();
+        }
+    }
+
+    /** Returns the number of entries that were compared with identities so far, as a measure of the work done. */
+    public long comparedCount() {
+        return comparedCount;
+    }
+
+    private boolean grants(List<Acl> acl, int perms, Identities who) {
         for (int i = 0; i < acl.size(); i++) {
             Acl entry = acl.get(i);
+            comparedCount++;
             if ((entry.perms() & perms) != 0 && matches(entry.id(), who)) {
                 return true;
             }
@@ -48,8 +91,8 @@ public final class AccessControl {
     }
 
     /**
-     * Returns whether a list grants at least one of the permissions to an identity that it names. What a list grants to
-     * everyone does not count. The super user has all permissions.
+     * Returns whether an ACL grants at least one of the permissions to a specific identity of the caller, ignoring what
+     * it grants to everyone. The super user has all permissions.
      */
     public boolean allowsByName(List<Acl> acl, int perms, Identities who) {
         return who.isSuper()
@@ -60,10 +103,10 @@ public final class AccessControl {
     }
 
     /**
-     * Returns the list in its stored form: without duplicates, and with the connection's proved identities in place of
-     * {@code auth}.
+     * Returns an ACL in its stored form: without duplicates, and with {@code auth} expanded to the connection's
+     * authenticated identities.
      *
-     * @return null if the list is not one that a client may set
+     * @return null if the ACL is not one that a client may set
      */
     public @Nullable List<Acl> normalize(@Nullable List<Acl> acl, Identities who) {
         if (acl == null || acl.isEmpty()) {
@@ -73,15 +116,16 @@ public final class AccessControl {
             return acl.equals(Acl.OPEN) ? Acl.OPEN : acl;
         }
         List<Acl> normal = new ArrayList<>(acl.size());
-        for (Acl entry : new LinkedHashSet<>(acl)) {
-            if (!addNormal(entry, who, normal) || normal.size() > ACL_ENTRIES_MAX) {
+        Set<Acl> seen = new TreeSet<>(AclOrder::compare);
+        for (Acl entry : acl) {
+            if (seen.add(entry) && (!addNormal(entry, who, normal) || normal.size() > ACL_ENTRIES_MAX)) {
                 return null;
             }
         }
         return List.copyOf(normal);
     }
 
-    /** Returns the list for a client that may not administer the znode: without the hashes of passwords. */
+    /** Returns an ACL with the password hashes masked, for a client without the admin permission. */
     public List<Acl> masked(List<Acl> acl) {
         List<Acl> masked = new ArrayList<>(acl.size());
         for (Acl entry : acl) {
@@ -96,13 +140,16 @@ public final class AccessControl {
         return masked;
     }
 
-    /** Returns whether a client may see the list with the hashes of passwords. Other clients get {@link #masked}. */
+    /** Returns whether a client may see the password hashes in an ACL. Other clients get {@link #masked}. */
     public boolean seesSecrets(@Nullable List<Acl> acl, Identities who) {
         return allows(acl, Perms.ADMIN, who);
     }
 
     private boolean addNormal(Acl entry, Identities who, List<Acl> normal) {
         AclId id = entry.id();
+        if (id.id().length() > ID_CHARS_MAX) {
+            return false;
+        }
         if (id.scheme().equals(WORLD)) {
             normal.add(entry);
             return id.id().equals(ANYONE);

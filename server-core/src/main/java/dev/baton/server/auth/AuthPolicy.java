@@ -6,14 +6,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The operator's settings for access control.
  *
- * @param skipAcl whether lists are kept but not checked
- * @param superDigest {@code user:base64} of the digest identity that may do everything, or null for none
- * @param digestAlgorithm algorithm of digest identities as {@link java.security.MessageDigest} names it
- * @param superX509 subject of the client certificate that may do everything, or null for none
- * @param sasl settings for users that SASL has proved
- * @param requiredSchemes a client must have an identity of one of these schemes before its first request; empty if
- *     clients need none
- * @param schemes the schemes that the server has. No list can name another one, and no client can have an identity of it
+ * @param skipAcl whether ACLs are stored but not enforced
+ * @param superDigest the super user's digest identity as {@code user:base64}, or null for none
+ * @param digestAlgorithm the {@link java.security.MessageDigest} algorithm for digest identities
+ * @param superX509 the subject of the super user's client certificate, or null for none
+ * @param sasl the settings for SASL-authenticated users
+ * @param requiredSchemes a client must authenticate with one of these schemes before it sends its first request; empty
+ *     if authentication is optional
+ * @param schemes the enabled schemes. No other scheme can appear in an ACL or in a client's identities
  */
 public record AuthPolicy(
         boolean skipAcl,
@@ -27,12 +27,11 @@ public record AuthPolicy(
             new AuthPolicy(false, null, "SHA1", null, SaslPolicy.DEFAULTS, Set.of(), Schemes.DEFAULTS);
 
     /**
-     * The settings for users that SASL has proved.
+     * The settings for SASL-authenticated users.
      *
-     * @param superUsers users that may do everything
-     * @param anyUser the id that stands for all users in lists, or null for none
-     * @param failureAllowed whether a client that has not proved its user keeps its connection, unless the scheme is
-     *     required
+     * @param superUsers the users that have all permissions
+     * @param anyUser the ID that matches every SASL user in an ACL, or null for none
+     * @param failureAllowed whether a client that fails to authenticate stays connected, unless SASL is required
      */
     public record SaslPolicy(
             Set<String> superUsers, @Nullable String anyUser, boolean failureAllowed) {
@@ -40,11 +39,11 @@ public record AuthPolicy(
     }
 
     /**
-     * The schemes that the server has.
+     * The enabled authentication schemes.
      *
      * @param names their names; the driver checks the credentials for those that are not in {@link AuthScheme}
-     * @param ensembleNames the names that clients may give to this ensemble in the scheme {@code ensemble}; empty for all
-     *     names
+     * @param ensembleNames the names accepted for this ensemble in the {@code ensemble} scheme; empty to accept any
+     *     name
      */
     public record Schemes(Set<String> names, Set<String> ensembleNames) {
         public static final Schemes DEFAULTS = of("digest", "ip");
@@ -74,12 +73,12 @@ public record AuthPolicy(
         return new AuthPolicy(skipAcl, superDigest, digestAlgorithm, superX509, sasl, requiredSchemes, changed);
     }
 
-    /** Returns whether clients must prove a user with SASL. */
+    /** Returns whether clients must authenticate with SASL. */
     public boolean isSaslRequired() {
         return requiredSchemes.contains(AuthScheme.SASL.schemeName());
     }
 
-    /** Returns the available scheme with this name, or null. Those of providers are not among them. */
+    /** Returns the enabled built-in scheme with this name, or null. Provider schemes are not included. */
     @Nullable
     AuthScheme scheme(String name) {
         return schemes.names().contains(name) ? AuthScheme.of(name) : null;

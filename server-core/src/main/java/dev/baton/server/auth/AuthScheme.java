@@ -5,20 +5,20 @@ import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The schemes of identities that connections can have and lists can name. {@code world} and {@code auth} are missing
- * here, since they are only notations in lists. {@code super} is missing, since no list contains it.
+ * The built-in schemes for the identities of connections and ACL entries. {@code world} and {@code auth} are not
+ * included because they are only ACL notation, and {@code super} because it never appears in an ACL.
  *
  * @protocol client-wire.md#10-acls
  */
 enum AuthScheme {
-    /** {@code user:hash}, proved by the password. */
+    /** {@code user:hash}, authenticated by password. */
     DIGEST("digest", true) {
         @Override
         boolean isValid(String id) {
             return id.split(":").length == 2;
         }
     },
-    /** The remote address; lists may name a range of them. */
+    /** The remote address. An ACL may specify an address range. */
     IP("ip", false) {
         @Override
         boolean isValid(String id) {
@@ -36,7 +36,7 @@ enum AuthScheme {
             }
         }
     },
-    /** A principal in the syntax of Kerberos: {@code service/host@realm}, the last two optional. */
+    /** A Kerberos-style principal, {@code service/host@realm}, where host and realm are optional. */
     SASL("sasl", true) {
         @Override
         boolean isValid(String id) {
@@ -48,14 +48,14 @@ enum AuthScheme {
             return id.indexOf('@', at + 1) < 0 && (slash < 0 || slash < at && id.indexOf('/', slash + 1) < 0);
         }
     },
-    /** The empty id, proved by a multiple of the number in the znode {@code /key}. */
+    /** A scheme with an empty ID, granted to clients that send a multiple of the number in the znode {@code /key}. */
     KEY("key", true) {
         @Override
         boolean isValid(String id) {
             return true;
         }
     },
-    /** The name of the ensemble that a client expects. It grants nothing, and no list may contain it. */
+    /** The name of the ensemble that a client expects. It grants nothing and may not appear in an ACL. */
     ENSEMBLE("ensemble", false) {
         @Override
         boolean isValid(String id) {
@@ -91,12 +91,12 @@ enum AuthScheme {
         return schemeName.equals(scheme);
     }
 
-    /** Returns whether identities of this scheme prove a user. Such identities replace {@code auth} in a list. */
+    /** Returns whether identities of this scheme are authenticated users, which {@code auth} in an ACL expands to. */
     boolean isAuthenticated() {
         return authenticated;
     }
 
-    /** Returns whether a list may name this id. */
+    /** Returns whether this ID is valid in an ACL. */
     abstract boolean isValid(String id);
 
     AclId id(String value) {

@@ -10,19 +10,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Grants identities: those that the transport has proved, and those that clients claim in auth packets.
+ * Grants identities to connections, based on transport authentication and on auth packets.
  *
  * @protocol client-wire.md#10-acls
  */
 public final class Authenticator {
+    /** The maximum total length of a connection's identities, which are sent to the leader with each of its writes. */
+    static final int IDENTITY_CHARS_MAX = 16 << 10;
+
     private final AuthPolicy policy;
     private final int identitiesMax;
     private final Supplier<byte @Nullable []> key;
     private final MessageDigest digest;
 
     /**
-     * @param identitiesMax the most identities that a connection may have; beyond that, auth fails
-     * @param key returns the content of the znode {@code /key}, or null if there is none
+     * @param identitiesMax the maximum number of identities per connection, beyond which authentication fails
+     * @param key supplies the data of the znode {@code /key}, or null if there is none
      */
     public Authenticator(AuthPolicy policy, int identitiesMax, Supplier<byte @Nullable []> key) {
         this.policy = policy;
@@ -31,11 +34,11 @@ public final class Authenticator {
         try {
             digest = MessageDigest.getInstance(policy.digestAlgorithm());
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalArgumentException("no digest algorithm is called " + policy.digestAlgorithm(), e);
+            throw new IllegalArgumentException("unknown digest algorithm " + policy.digestAlgorithm(), e);
         }
     }
 
-    /** Returns the identities of a new connection: its address and what its transport has proved. */
+    /** Returns the identities of a new connection: its address and those authenticated by the transport. */
     public Identities initial(IpAddress address, List<AclId> transportIds) {
         Identities who = Identities.ofAddress(address);
         for (AclId id : transportIds) {
@@ -48,10 +51,10 @@ public final class Authenticator {
     }
 
     /**
-     * Returns the identities of a connection after an auth packet. The digest scheme never fails: a wrong password
-     * makes an identity that no list names.
+     * Returns the identities of a connection after an auth packet. The digest scheme never rejects a password: a wrong
+     * one just yields an identity that matches no ACL.
      *
-     * @return null if the packet fails, which ends the connection
+     * @return null if authentication fails, in which case the connection is closed
      */
     public @Nullable Identities authenticate(Identities who, String scheme, byte @Nullable [] proof) {
         AuthScheme known = policy.scheme(scheme);
@@ -70,7 +73,10 @@ public final class Authenticator {
     }
 
     private @Nullable Identities bounded(@Nullable Identities more) {
-        return more == null || more.ids().size() > identitiesMax ? null : more;
+        if (more == null || more.ids().size() > identitiesMax) {
+            return null;
+        }
+        return more.ids().stream().mapToLong(id -> id.id().length()).sum() > IDENTITY_CHARS_MAX ? null : more;
     }
 
     /**
@@ -112,7 +118,7 @@ public final class Authenticator {
     /**
      * Returns the identities of a connection after a provider has checked an auth packet.
      *
-     * @return null if the provider has refused it, or if there are too many identities; both end the connection
+     * @return null if the provider rejected it or there are too many identities, in which case the connection is closed
      */
     public @Nullable Identities withProvider(Identities who, ProviderAnswer answer) {
         Identities more = who;
@@ -123,16 +129,19 @@ public final class Authenticator {
     }
 
     /**
-     * Returns the identities of a connection after a SASL exchange that has proved a user.
+     * Returns the identities of a connection after successful SASL authentication.
      *
-     * @return null if it has too many identities, which ends the connection
+     * @return null if there are too many identities, which counts as an authentication failure
      */
     public @Nullable Identities withSasl(Identities who, String user) {
         Identities more = who.with(AuthScheme.SASL.id(user));
         return bounded(policy.sasl().superUsers().contains(user) ? more.withSuper() : more);
     }
 
-    /** Any number is a multiple if {@code /key} does not exist, has no data, or contains 0. */
+    /**
+     * Checks credentials for the {@code key} scheme. Any number passes if {@code /key} is missing, has no data, or
+     * contains 0.
+     */
     private boolean isMultipleOfKey(byte @Nullable [] proof) {
         byte[] expected = key.get();
         if (expected == null) {

@@ -1,4 +1,7 @@
 package dev.baton.server.auth;
 
-/** The result of a proof that the driver has checked, since the check may need random numbers or other computers. */
+/**
+ * The result of checking a client's credentials. The driver does the check, since it may need randomness or network
+ * access.
+ */
 public sealed interface CheckedProof permits SaslStep, ProviderAnswer {}

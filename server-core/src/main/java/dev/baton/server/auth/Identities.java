@@ -6,19 +6,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The identities that a connection has proved, in the order in which they were granted, each once. Immutable. */
+/** The distinct identities of a connection, in the order in which they were granted. Immutable. */
 public final class Identities {
-    /** Scheme of the identity that may do everything. Only the operator's configuration grants it. */
+    /** The scheme of the super user identity, which only the operator's configuration can grant. */
     public static final String SUPER_SCHEME = "super";
 
     private static final AclId SUPER = new AclId(SUPER_SCHEME, "");
     private static final IpAddress NO_ADDRESS = IpAddress.of(new byte[4]);
 
-    /** The server itself, for the transactions that it starts. The server checks no list against it. */
+    /** The identities for transactions that the server initiates itself. They are never checked against an ACL. */
     public static final Identities SERVER = ofAddress(NO_ADDRESS);
 
     /**
-     * Null if another member sent these identities. Then one of the ids contains the address, and few lists need it.
+     * The remote address, or null if another member forwarded these identities. The address is then parsed from the IDs
+     * on demand, since few ACLs need it.
      */
     private final @Nullable IpAddress address;
 
@@ -56,7 +57,7 @@ public final class Identities {
         return new Identities(address, List.copyOf(more));
     }
 
-    /** Returns these identities and the right to do everything. */
+    /** Returns these identities plus that of the super user. */
     public Identities withSuper() {
         return with(SUPER);
     }

@@ -3,7 +3,7 @@ package dev.baton.server.auth;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** An IPv4 or IPv6 address as bytes. Parsing and printing use no name service. */
+/** An IPv4 or IPv6 address. Parsing and formatting never use DNS. */
 public final class IpAddress {
     private static final int V4_BYTES = 4;
     private static final int V6_BYTES = 16;
@@ -25,10 +25,7 @@ public final class IpAddress {
         return new IpAddress(bytes.clone());
     }
 
-    /**
-     * Returns the address that a text denotes, or null. The text is a dotted quad, or hex groups with at most one
-     * {@code ::}.
-     */
+    /** Parses a dotted quad, or hex groups with at most one {@code ::}. Returns null if the text is invalid. */
     public static @Nullable IpAddress parse(String text) {
         byte[] parsed = text.indexOf(':') >= 0 ? parseV6(text) : parseV4(text);
         return parsed == null ? null : new IpAddress(parsed);
@@ -86,7 +83,7 @@ public final class IpAddress {
         return parsed;
     }
 
-    /** Parses hex groups that single colons separate. A negative {@code count} allows any number of groups. */
+    /** Parses colon-separated hex groups. A negative {@code count} allows any number of groups. */
     private static byte @Nullable [] groups(String text, int count) {
         if (text.isEmpty()) {
             return count < 0 ? new byte[0] : null;

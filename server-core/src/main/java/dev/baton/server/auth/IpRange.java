@@ -2,7 +2,7 @@ package dev.baton.server.auth;
 
 import org.jspecify.annotations.Nullable;
 
-/** An address, or all addresses that share its first bits. */
+/** A single address or a CIDR range. */
 record IpRange(IpAddress address, int bits) {
     private static final int DIGITS_MAX = 3;
 

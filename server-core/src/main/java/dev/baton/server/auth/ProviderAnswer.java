@@ -4,9 +4,9 @@ import dev.baton.data.AclId;
 import java.util.List;
 
 /**
- * The answer of a provider to an auth packet.
+ * An authentication provider's result for an auth packet.
  *
- * @param scheme name of the provider's scheme
- * @param ids the identities that the client has proved; if there are none, the connection ends
+ * @param scheme the name of the provider's scheme
+ * @param ids the authenticated identities; if there are none, the connection is closed
  */
 public record ProviderAnswer(String scheme, List<AclId> ids) implements CheckedProof {}

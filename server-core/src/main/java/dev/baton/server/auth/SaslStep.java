@@ -3,17 +3,17 @@ package dev.baton.server.auth;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of a client's token in the driver's SASL mechanism.
+ * The result of evaluating a client's token with the driver's SASL mechanism.
  *
- * @param token the next token for the client, null for none
- * @param user the user that the client has proved to be, or claims to be if {@code failed}; null if there is none yet
- * @param failed whether the exchange ended without a user, which ends the connection
+ * @param token the next token for the client, or null for none
+ * @param user the authenticated user, or the claimed user if {@code failed}; null if there is none yet
+ * @param failed whether authentication failed
  */
 public record SaslStep(byte @Nullable [] token, @Nullable String user, boolean failed) implements CheckedProof {
-    /** The client could not prove its user, and its name is unknown. */
+    /** Authentication failed, and the user name is unknown. */
     public static final SaslStep FAILED = failed(null);
 
-    /** Ends the exchange: the client could not prove that it is this user. */
+    /** Completes the exchange with a failure to authenticate as this user. */
     public static SaslStep failed(@Nullable String claimedUser) {
         return new SaslStep(null, claimedUser, true);
     }
@@ -23,7 +23,7 @@ public record SaslStep(byte @Nullable [] token, @Nullable String user, boolean f
         return new SaslStep(token, null, false);
     }
 
-    /** Ends the exchange: the client has proved that it is this user. */
+    /** Completes the exchange with the client authenticated as this user. */
     public static SaslStep proved(byte @Nullable [] token, String user) {
         return new SaslStep(token, user, false);
     }

@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * One version of an ensemble's configuration: its members, and how they decide. Immutable. Two configurations are equal
- * if they have the same {@link #text()}.
+ * One version of an ensemble's configuration: its members and how they form a quorum. Instances are immutable, and
+ * equal if they have the same {@link #text()}.
  *
- * @param members every member, by its number
- * @param groups voters by group, empty if a plain majority decides
- * @param weights weight of a voter in its group; a voter without an entry has weight 1
- * @param version zxid of the change that introduced it, 0 for one from a file
+ * @param members all members, by server ID
+ * @param groups the voters by group, or empty for a simple majority quorum
+ * @param weights the weight of each voter in its group; a voter without an entry has weight 1
+ * @param version the zxid of the change that introduced this configuration, or 0 if it came from a file
  * @protocol quorum-wire.md#9-config-text
  */
 public record EnsembleConfig(
@@ -33,7 +33,7 @@ public record EnsembleConfig(
     private static final int HEX = 16;
     private static final long WEIGHT_MAX = 999_999_999;
 
-    /** @throws IllegalArgumentException if these values are no valid ensemble. The message has the allowed values. */
+    /** @throws IllegalArgumentException if these values do not describe a valid ensemble */
     public EnsembleConfig {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
         groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
@@ -51,7 +51,7 @@ public record EnsembleConfig(
     }
 
     /**
-     * Returns a configuration with these members and version 0, in which a majority of the voters decides.
+     * Returns a configuration with these members, version 0 and a simple majority quorum.
      *
      * @throws IllegalArgumentException if the members cannot form an ensemble
      */
@@ -62,10 +62,10 @@ public record EnsembleConfig(
     }
 
     /**
-     * Reads a configuration of lines {@code key=value}, in any order. Empty lines and lines that begin with {@code #}
+     * Parses a configuration from {@code key=value} lines in any order. Empty lines and lines that start with {@code #}
      * are ignored.
      *
-     * @throws IllegalArgumentException with the error and the allowed values
+     * @throws IllegalArgumentException if the text is not a valid configuration
      */
     public static EnsembleConfig parse(String text) {
         Builder builder = new Builder();
@@ -82,7 +82,10 @@ public record EnsembleConfig(
         return builder.build();
     }
 
-    /** A reader of single entries, for a file with other options. After a wrong entry, it takes further ones. */
+    /**
+     * Builds a configuration one entry at a time, for files that also contain other options. It remains usable after an
+     * invalid entry.
+     */
     public static final class Builder {
         private final SortedMap<Long, EnsembleMember> members = new TreeMap<>();
         private final SortedMap<Long, SortedSet<Long>> groups = new TreeMap<>();
@@ -100,7 +103,7 @@ public record EnsembleConfig(
         /**
          * Adds a server, group or weight entry, or sets the version.
          *
-         * @throws IllegalArgumentException with the error and the allowed values
+         * @throws IllegalArgumentException if the key or value is invalid, or the server already has an entry
          */
         public void add(String key, String value) {
             if (key.equals(VERSION)) {
@@ -108,17 +111,18 @@ public record EnsembleConfig(
                 return;
             }
             if (!isMemberKey(key)) {
-                throw new IllegalArgumentException("Option " + key
-                        + ": is not part of a configuration. Allowed: server, group and weight entries, and version.");
+                throw new IllegalArgumentException(
+                        "Option " + key
+                                + ": is not part of a configuration. Expected only server, group and weight entries, and version.");
             }
-            long number = number(key, key.substring(key.indexOf('.') + 1), "a whole number after the dot");
+            long number = number(key, key.substring(key.indexOf('.') + 1), "an integer after the dot");
             if (key.startsWith(GROUP)) {
                 groups.put(number, ids(key, value));
             } else if (key.startsWith(WEIGHT)) {
-                weights.put(number, number(key, value, "a whole number from 0"));
+                weights.put(number, number(key, value, "a non-negative integer"));
             } else if (members.put(number, EnsembleMember.parse(number, value)) != null) {
                 throw new IllegalArgumentException(
-                        "Option " + key + ": member " + number + " has another entry too. Remove one.");
+                        "Option " + key + ": member " + number + " has more than one entry. Remove one.");
             }
         }
 
@@ -130,7 +134,7 @@ public record EnsembleConfig(
         /**
          * Returns the configuration.
          *
-         * @throws IllegalArgumentException if the entries are no valid ensemble
+         * @throws IllegalArgumentException if the entries do not describe a valid ensemble
          */
         public EnsembleConfig build() {
             return new EnsembleConfig(members, groups, weights, version);
@@ -140,7 +144,7 @@ public record EnsembleConfig(
     private static SortedSet<Long> ids(String key, String value) {
         SortedSet<Long> ids = new TreeSet<>();
         for (String part : value.split(":", -1)) {
-            ids.add(number(key, part, "numbers of servers, separated by colons"));
+            ids.add(number(key, part, "server IDs, separated by colons"));
         }
         return ids;
     }
@@ -148,7 +152,7 @@ public record EnsembleConfig(
     private static long number(String key, String text, String allowed) {
         if (!text.trim().matches(EnsembleMember.ID_FORM)) {
             throw new IllegalArgumentException(
-                    "Option " + key + ": value '" + text + "' is not allowed. Allowed: " + allowed + ".");
+                    "Option " + key + ": value '" + text + "' is invalid. Expected " + allowed + ".");
         }
         return Long.parseLong(text.trim());
     }
@@ -158,19 +162,20 @@ public record EnsembleConfig(
             return Long.parseUnsignedLong(value, HEX);
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException(
-                    "Option version: value '" + value + "' is not allowed. Allowed: a hexadecimal number.", e);
+                    "Option version: value '" + value + "' is invalid. Expected a hexadecimal number.", e);
         }
     }
 
-    /** Returns the same configuration with another version. */
+    /** Returns a copy with a different version. */
     public EnsembleConfig withVersion(long other) {
         return new EnsembleConfig(members, groups, weights, other);
     }
 
     /**
-     * Returns a copy in which a quorum is a majority of the groups, each with a majority of its weight.
+     * Returns a copy with hierarchical quorums: a quorum is a majority of the groups, each represented by a majority of
+     * its weight.
      *
-     * @throws IllegalArgumentException if the groups do not fit the members
+     * @throws IllegalArgumentException if the groups do not match the members
      */
     public EnsembleConfig withGroups(SortedMap<Long, SortedSet<Long>> newGroups, SortedMap<Long, Long> newWeights) {
         return new EnsembleConfig(members, newGroups, newWeights, version);
@@ -182,15 +187,15 @@ public record EnsembleConfig(
     }
 
     /**
-     * Returns the member with a number.
+     * Returns the member with the given server ID.
      *
-     * @throws IllegalArgumentException if there is none; the message lists the numbers that exist
+     * @throws IllegalArgumentException if there is no such member
      */
     public EnsembleMember member(long serverId) {
         EnsembleMember member = members.get(serverId);
         if (member == null) {
             throw new IllegalArgumentException(
-                    "There is no entry server." + serverId + ". Allowed: " + members.keySet() + ".");
+                    "There is no entry server." + serverId + ". Configured IDs: " + members.keySet() + ".");
         }
         return member;
     }
@@ -200,24 +205,24 @@ public record EnsembleConfig(
         return members().values().stream().anyMatch(member -> member.addresses().size() > 1);
     }
 
-    /** Returns whether a server is a member that votes. */
+    /** Returns whether a server is a voting member. */
     public boolean isVoter(long serverId) {
         EnsembleMember member = members.get(serverId);
         return member != null && member.voter();
     }
 
-    /** Returns whether a server is a member that does not vote. */
+    /** Returns whether a server is a non-voting member. */
     public boolean isObserver(long serverId) {
         EnsembleMember member = members.get(serverId);
         return member != null && !member.voter();
     }
 
-    /** Returns the members that vote, ascending. */
+    /** Returns the server IDs of the voters, in ascending order. */
     public SortedSet<Long> voters() {
         return with(true);
     }
 
-    /** Returns the members that do not vote, ascending. */
+    /** Returns the server IDs of the observers, in ascending order. */
     public SortedSet<Long> observers() {
         return with(false);
     }
@@ -231,8 +236,8 @@ public record EnsembleConfig(
     }
 
     /**
-     * Returns the entries as lines of a configuration file, without the version. If there are groups, the lines name
-     * every voter's weight.
+     * Returns the entries as lines of a configuration file, without the version. If there are groups, every voter's
+     * weight is listed.
      */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
@@ -253,10 +258,10 @@ public record EnsembleConfig(
     }
 
     /**
-     * Checks the numbers of the members of an ensemble. No two may have the same last byte, since their members would
-     * give their sessions the same ids.
+     * Validates the server IDs of an ensemble. No two may have the same low byte, because those members could generate
+     * the same session IDs.
      *
-     * @throws IllegalArgumentException with the numbers that are not allowed
+     * @throws IllegalArgumentException if an ID is not allowed or collides with another
      */
     public static void checkServerIds(Collection<Long> ids) {
         SortedMap<Integer, Long> seen = new TreeMap<>();
@@ -265,8 +270,8 @@ public record EnsembleConfig(
             Long other = seen.put(EnsembleMember.lastByte(id), id);
             if (other != null) {
                 throw new IllegalArgumentException("Options server." + other + " and server." + id
-                        + ": the numbers have the same last byte, so sessions of both members would have the same ids."
-                        + " Give one member a number that does not differ from another one by a multiple of 256.");
+                        + ": the IDs have the same lowest byte, so both members would generate the same session"
+                        + " IDs. Choose IDs that do not differ by a multiple of 256.");
             }
         }
     }
@@ -288,7 +293,7 @@ public record EnsembleConfig(
         }
         if (!voter) {
             throw new IllegalArgumentException(
-                    "There is no participant among the server entries. Allowed: at least one.");
+                    "There is no participant among the server entries. At least one is required.");
         }
     }
 
@@ -298,12 +303,12 @@ public record EnsembleConfig(
             SortedMap<Long, Long> weights) {
         if (groups.isEmpty() && !weights.isEmpty()) {
             throw new IllegalArgumentException("Option weight." + weights.firstKey()
-                    + ": a weight counts only within a group. Give every participant a group, or remove the weights.");
+                    + ": a weight applies only within a group. Give every participant a group, or remove the weights.");
         }
         weights.forEach((id, weight) -> {
             if (weight < 0 || weight > WEIGHT_MAX) {
                 throw new IllegalArgumentException("Option weight." + id + ": value '" + weight
-                        + "' is not allowed. Allowed: a whole number from 0 to " + WEIGHT_MAX + ".");
+                        + "' is invalid. Expected an integer from 0 to " + WEIGHT_MAX + ".");
             }
         });
         Set<Long> grouped = new HashSet<>();
@@ -313,19 +318,21 @@ public record EnsembleConfig(
             }
             if (!grouped.add(id)) {
                 throw new IllegalArgumentException(
-                        "Option group." + group + ": server." + id + " is in another group too.");
+                        "Option group." + group + ": server." + id + " is also in another group.");
             }
         }));
         long total = 0;
         for (EnsembleMember member : members.values()) {
             if (!groups.isEmpty() && member.voter() && !grouped.contains(member.serverId())) {
-                throw new IllegalArgumentException("Option server." + member.serverId()
-                        + ": the participant is in no group, but there are groups.");
+                throw new IllegalArgumentException(
+                        "Option server." + member.serverId()
+                                + ": the participant is not in any group. If groups are used, every participant must be in one.");
             }
             total += member.voter() ? weights.getOrDefault(member.serverId(), 1L) : 0;
         }
         if (!groups.isEmpty() && total == 0) {
-            throw new IllegalArgumentException("All weights are 0. Allowed: at least one participant with a weight.");
+            throw new IllegalArgumentException(
+                    "All weights are 0. At least one participant must have a positive weight.");
         }
     }
 }

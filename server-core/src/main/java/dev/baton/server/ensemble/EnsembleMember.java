@@ -9,26 +9,29 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * One member, from a {@code server.N} line of the configuration. Immutable.
+ * An ensemble member, as described by a {@code server.N} line of the configuration. Immutable.
  *
- * @param serverId its number, the N: from 0, with a last byte that is not 255
- * @param addresses where the other members reach it: one for each of its networks. The constructor sorts them
+ * @param serverId the N in {@code server.N}, which must not be negative or have a low byte of 255
+ * @param addresses the addresses at which the other members reach it, one per network. The constructor sorts them
  * @param voter whether it votes
- * @param clientHost address for clients, empty for all addresses. The constructor turns {@code 0.0.0.0} into empty
- * @param clientPort port for clients, or {@link #NO_PORT} if the line has none
+ * @param clientHost the address for clients, or empty for all addresses. The constructor replaces {@code 0.0.0.0} with
+ *     an empty string
+ * @param clientPort the client port, or {@link #NO_PORT} if the line has none
  * @protocol quorum-wire.md#9-config-text
  */
 public record EnsembleMember(long serverId, List<Address> addresses, boolean voter, String clientHost, int clientPort) {
-    /** The value of {@code clientPort} if the line has no port for clients. */
+    /** The value of {@code clientPort} if the line has no client port. */
     public static final int NO_PORT = -1;
 
-    /** The largest number of addresses of one member. */
+    /** The maximum number of addresses per member. */
     public static final int ADDRESSES_MAX = 8;
 
-    /** The form of a member's number in texts. Each such text fits into a long. */
+    /** A regular expression for a server ID. Every match fits into a {@code long}. */
     public static final String ID_FORM = "\\d{1,18}";
 
-    /** The last byte that no number may have. Owners of znodes with a time to live begin with it, unlike sessions. */
+    /**
+     * The low byte that no server ID may have. Session IDs start with that byte, and 255 marks the owner of a TTL node.
+     */
     private static final int TTL_BYTE = 255;
 
     private static final int PORT_MAX = 65_535;
@@ -36,17 +39,17 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
     private static final String ALL_ADDRESSES = "0.0.0.0";
     private static final String FORM = "host:quorumPort:electionPort[:participant|:observer][;[address:]clientPort]";
 
-    /** Members of Apache ZooKeeper also sort the addresses by host when they write an entry. */
+    /** Apache ZooKeeper also sorts the addresses by host when it writes an entry. */
     private static final Comparator<Address> ORDER = Comparator.comparing(Address::host)
             .thenComparingInt(Address::quorumPort)
             .thenComparingInt(Address::electionPort);
 
     /**
-     * The place of a member in one network.
+     * A member's address in one network.
      *
-     * @param host the host name or address for the other members; IPv6 addresses without brackets
-     * @param quorumPort the port for learners
-     * @param electionPort the port for votes
+     * @param host the host name or IP address that other members connect to; IPv6 addresses have no brackets
+     * @param quorumPort the port that learners connect to
+     * @param electionPort the port for leader election
      */
     public record Address(String host, int quorumPort, int electionPort) {
         /** Returns {@code host:electionPort}, with an IPv6 address in brackets. */
@@ -60,22 +63,22 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
         }
     }
 
-    /** @throws IllegalArgumentException if no member can have this number, or this number of addresses */
+    /** @throws IllegalArgumentException if the server ID or the number of addresses is invalid */
     public EnsembleMember {
         checkServerId(serverId);
         if (addresses.isEmpty() || addresses.size() > ADDRESSES_MAX) {
             throw new IllegalArgumentException("Option server." + serverId + ": the entry has " + addresses.size()
-                    + " addresses. Allowed: 1 to " + ADDRESSES_MAX + ".");
+                    + " addresses. Expected 1 to " + ADDRESSES_MAX + ".");
         }
         addresses = addresses.stream().sorted(ORDER).toList();
-        // Members with the same text are equal.
+        // Normalize the client address, so that members with the same server.N line are equal.
         clientHost = clientPort == NO_PORT || clientHost.equals(ALL_ADDRESSES) ? "" : clientHost;
     }
 
     /**
-     * Returns a voter that takes its client port from the options of its server.
+     * Returns a voter that takes its client port from its server's options.
      *
-     * @throws IllegalArgumentException if no member can have this number
+     * @throws IllegalArgumentException if the server ID is invalid
      */
     public static EnsembleMember of(long serverId, String host, int quorumPort, int electionPort) {
         return new EnsembleMember(serverId, List.of(new Address(host, quorumPort, electionPort)), true, "", NO_PORT);
@@ -86,12 +89,12 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
         return addresses.get(0).host();
     }
 
-    /** Returns the port for learners of the first address. */
+    /** Returns the quorum port of the first address. */
     public int quorumPort() {
         return addresses.get(0).quorumPort();
     }
 
-    /** Returns the port for votes of the first address. */
+    /** Returns the election port of the first address. */
     public int electionPort() {
         return addresses.get(0).electionPort();
     }
@@ -101,39 +104,39 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
         return addresses.stream().map(Address::host).toList();
     }
 
-    /** Returns a copy that follows the leader without a vote. */
+    /** Returns a copy that is an observer. */
     public EnsembleMember asObserver() {
         return new EnsembleMember(serverId, addresses, false, clientHost, clientPort);
     }
 
-    /** Returns a copy that accepts clients at a port of one address. An empty address means all addresses. */
+    /** Returns a copy that accepts clients on the given address and port. An empty address means all addresses. */
     public EnsembleMember withClientAddress(String address, int port) {
         return new EnsembleMember(serverId, addresses, voter, address, port);
     }
 
-    /** Throws an IllegalArgumentException if no member can have this number. */
+    /** Throws an IllegalArgumentException if the server ID is invalid. */
     static void checkServerId(long serverId) {
         if (!isAllowed(serverId)) {
             throw new IllegalArgumentException("Option server." + serverId
-                    + ": the number is not allowed. Allowed: a whole number from 0, except 255, 511 and each further"
-                    + " one whose last byte is 255.");
+                    + ": the ID is invalid. Expected a non-negative integer whose lowest byte is not 255 (so"
+                    + " not 255, 511 and so on).");
         }
     }
 
-    /** Returns whether a member can have this number. */
+    /** Returns whether a server ID is valid. */
     public static boolean isAllowed(long serverId) {
         return serverId >= 0 && lastByte(serverId) != TTL_BYTE;
     }
 
-    /** Returns the last byte of a member's number. The ids of the member's sessions begin with it. */
+    /** Returns the low byte of a server ID, which is the top byte of that member's session IDs. */
     public static int lastByte(long serverId) {
         return (int) (serverId & 0xFF);
     }
 
     /**
-     * Reads the value of a line.
+     * Parses the value of a {@code server.N} line.
      *
-     * @throws IllegalArgumentException with the line, the value and the allowed format
+     * @throws IllegalArgumentException if the server ID or the value is invalid
      */
     public static EnsembleMember parse(long serverId, String value) {
         int semicolon = value.indexOf(';');
@@ -145,7 +148,7 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
             if (parts.size() < ADDRESS_PARTS
                     || parts.size() > ADDRESS_PARTS + 1
                     || parts.get(0).isEmpty()) {
-                throw refused(serverId, value, "Allowed: " + FORM);
+                throw refused(serverId, value, "Expected " + FORM);
             }
             if (parts.size() > ADDRESS_PARTS) {
                 votes.add(isVoter(serverId, value, parts.get(ADDRESS_PARTS)));
@@ -159,7 +162,7 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
         List<String> client =
                 semicolon < 0 ? List.of() : split(value.substring(semicolon + 1).trim());
         if (client.size() > 2 || client.stream().anyMatch(part -> part.contains("|"))) {
-            throw refused(serverId, value, "Allowed: " + FORM);
+            throw refused(serverId, value, "Expected " + FORM);
         }
         return new EnsembleMember(
                 serverId,
@@ -192,7 +195,7 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
         return switch (role.toLowerCase(Locale.ROOT)) {
             case "participant" -> true;
             case "observer" -> false;
-            default -> throw refused(serverId, value, "Allowed: " + FORM);
+            default -> throw refused(serverId, value, "Expected " + FORM);
         };
     }
 
@@ -203,19 +206,19 @@ public record EnsembleMember(long serverId, List<Address> addresses, boolean vot
                 return port;
             }
         } catch (NumberFormatException e) {
-            throw refused(serverId, value, "Allowed: " + FORM + " with ports from 0 to " + PORT_MAX);
+            throw refused(serverId, value, "Expected " + FORM + " with ports from 0 to " + PORT_MAX);
         }
-        throw refused(serverId, value, "Allowed: " + FORM + " with ports from 0 to " + PORT_MAX);
+        throw refused(serverId, value, "Expected " + FORM + " with ports from 0 to " + PORT_MAX);
     }
 
     private static IllegalArgumentException refused(long serverId, String value, String allowed) {
         return new IllegalArgumentException(
-                "Option server." + serverId + ": value '" + value + "' is not allowed. " + allowed + ".");
+                "Option server." + serverId + ": value '" + value + "' is invalid. " + allowed + ".");
     }
 
     /**
-     * Returns the value as members send it to each other. It always contains the role. It contains the address for
-     * clients if there is a port.
+     * Returns the value of the {@code server.N} line as members send it to each other. It always includes the role, and
+     * includes the client address if there is a client port.
      */
     public String text() {
         String client = clientPort == NO_PORT

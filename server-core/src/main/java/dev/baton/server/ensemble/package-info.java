@@ -1,7 +1,7 @@
 /**
- * The configuration of an ensemble. Members send its text to each other. {@code /zookeeper/config} and dynamic
- * configuration files contain the same text. This package only has values. An application that embeds a member passes
- * them to the options of the server.
+ * The configuration of an ensemble. Members exchange it as text, and {@code /zookeeper/config} and dynamic
+ * configuration files contain the same text. This package contains only value types, which an application that embeds a
+ * member passes to the server's options.
  *
  * @see dev.baton.server.ensemble.EnsembleConfig
  */

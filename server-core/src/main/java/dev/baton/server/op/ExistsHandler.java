@@ -7,8 +7,8 @@ import dev.baton.server.watch.WatchManager;
 import dev.baton.wire.op.Exists;
 
 /**
- * Returns the stat. This is the only read that registers its watch even if the znode is missing. The watch then waits
- * for the creation.
+ * Returns the stat. This is the only read that sets a watch even if the znode does not exist, in which case the watch
+ * fires when it is created.
  */
 final class ExistsHandler implements Handler<Exists.Request> {
     private final ZnodeReader reader;

@@ -8,7 +8,7 @@ import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.GetAcl;
 import java.util.List;
 
-/** Returns the access control list. Only clients that may change the list get the hashes of passwords. */
+/** Returns the ACL. Password hashes are masked unless the client has the admin permission. */
 final class GetAclHandler implements Handler<GetAcl.Request> {
     private final ZnodeReader reader;
 
@@ -23,8 +23,14 @@ final class GetAclHandler implements Handler<GetAcl.Request> {
         if (node != null && refusal == OK) {
             List<Acl> acl = reader.aclOf(node);
             boolean all = reader.access().seesSecrets(acl, who);
+            WireWriter entries = new WireWriter();
+            entries.writeRecords(all ? acl : reader.access().masked(acl));
+            reply.worked((long) ReplyBuilder.ZNODE_WORK * acl.size());
+            if (!reply.reserve(entries.size())) {
+                return NO_ROOM;
+            }
             WireWriter body = reply.body();
-            body.writeRecords(all ? acl : reader.access().masked(acl));
+            body.writeBytes(entries.array(), 0, entries.size());
             node.writeStat(body);
         }
         return refusal;

@@ -18,7 +18,9 @@ final class GetAllChildrenNumberHandler implements Handler<GetAllChildrenNumber.
         int refusal = reader.refusal(node, who);
         if (node != null && refusal == OK) {
             boolean root = node.parent() == null;
-            reply.body().writeInt(root ? reader.tree().nodeCount() - 1 : node.descendantCount());
+            int count = root ? reader.tree().nodeCount() - 1 : node.descendantCount();
+            reply.worked(root ? 0 : (long) ReplyBuilder.ZNODE_WORK * count);
+            reply.body().writeInt(count);
         }
         return refusal;
     }

@@ -3,17 +3,18 @@ package dev.baton.server.op;
 import dev.baton.server.auth.Identities;
 import dev.baton.server.tree.Znode;
 import dev.baton.server.watch.WatchManager;
-import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.GetChildren;
 import dev.baton.wire.op.GetChildren2;
 
 /** Returns the names of the children, with or without the stat of the parent. */
 final class GetChildrenHandler {
     private final ZnodeReader reader;
+    private final ChildListWriter lists;
     private final WatchManager watches;
 
-    GetChildrenHandler(ZnodeReader reader, WatchManager watches) {
+    GetChildrenHandler(ZnodeReader reader, ChildListWriter lists, WatchManager watches) {
         this.reader = reader;
+        this.lists = lists;
         this.watches = watches;
     }
 
@@ -30,13 +31,15 @@ final class GetChildrenHandler {
         Znode node = reader.find(path);
         int refusal = reader.refusal(node, who);
         if (node != null && refusal == Handler.OK) {
+            if (!reply.reserve(lists.measure(node, reply))) {
+                return Handler.NO_ROOM;
+            }
             if (watch) {
                 watches.watchChildren(path, requester.watcher());
             }
-            WireWriter body = reply.body();
-            node.writeChildNames(body);
+            lists.write(node, reply);
             if (stat) {
-                node.writeStat(body);
+                node.writeStat(reply.body());
             }
         }
         return refusal;

@@ -21,6 +21,9 @@ final class GetDataHandler implements Handler<GetData.Request> {
         Znode node = reader.find(request.path());
         int refusal = reader.refusal(node, who);
         if (node != null && refusal == OK) {
+            if (!reply.reserve(node.dataLength())) {
+                return NO_ROOM;
+            }
             if (request.watch()) {
                 watches.watchData(request.path(), requester.watcher());
             }

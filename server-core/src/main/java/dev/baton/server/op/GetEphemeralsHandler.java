@@ -17,7 +17,15 @@ final class GetEphemeralsHandler implements Handler<GetEphemerals.Request> {
 
     @Override
     public int handle(GetEphemerals.Request request, Requester requester, Identities who, ReplyBuilder reply) {
-        List<String> paths = tree.ephemeralsOf(requester.sessionId());
+        long session = requester.sessionId();
+        long count = tree.ephemeralCountOf(session);
+        long pathBytes = tree.ephemeralPathBytesOf(session);
+        // Filtering needs all paths in memory, so the prefix does not make the request any cheaper.
+        if (!reply.reserve(count * Integer.BYTES + pathBytes)) {
+            return NO_ROOM;
+        }
+        reply.worked(count * ReplyBuilder.ZNODE_WORK + pathBytes);
+        List<String> paths = tree.ephemeralsOf(session);
         String prefix = request.prefixPath();
         boolean all = prefix == null || prefix.isBlank() || prefix.strip().equals(ZnodePath.ROOT);
         if (!all) {
@@ -29,7 +37,11 @@ final class GetEphemeralsHandler implements Handler<GetEphemerals.Request> {
             }
             paths = chosen;
         }
-        reply.body().writeStrings(paths);
+        reply.body().writeInt(paths.size());
+        for (String path : paths) {
+            reply.body().writeString(path);
+            reply.elementWritten();
+        }
         return OK;
     }
 }

@@ -13,10 +13,16 @@ interface Handler<R extends OpRequest> {
     int OK = 0;
 
     /**
+     * The result if {@link ReplyBuilder#reserve} found no memory for the reply. The handler has changed nothing, and
+     * may be called again.
+     */
+    int NO_ROOM = ReplyBuilder.NO_ROOM;
+
+    /**
      * Executes a request and writes the body of the reply.
      *
      * @param who the connection's identities when it sent the request
-     * @return {@link #OK}, or the error; after an error the caller ignores the body
+     * @return {@link #OK}, {@link #NO_ROOM} or the error; after an error the caller ignores the body
      */
     int handle(R request, Requester requester, Identities who, ReplyBuilder reply);
 }

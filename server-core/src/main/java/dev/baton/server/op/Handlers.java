@@ -22,6 +22,8 @@ import dev.baton.wire.op.Sync;
 
 /** The handlers of the operations that need no transaction, by operation code. */
 public final class Handlers {
+    private static final long UTF8_BYTES_MAX = 3;
+
     private final ExistsHandler exists;
     private final GetDataHandler getData;
     private final GetChildrenHandler getChildren;
@@ -31,15 +33,17 @@ public final class Handlers {
     private final MultiReadHandler multiRead;
     private final WatchHandlers watch;
 
-    public Handlers(DataTree tree, AccessControl access, WatchManager watches) {
+    /** @param cachedChildrenMin the minimum number of children for replies to share one encoded list */
+    public Handlers(DataTree tree, AccessControl access, WatchManager watches, int cachedChildrenMin) {
+        ChildListWriter lists = new ChildListWriter(tree, cachedChildrenMin);
         ZnodeReader reader = new ZnodeReader(tree, access);
         exists = new ExistsHandler(reader, watches);
         getData = new GetDataHandler(reader, watches);
-        getChildren = new GetChildrenHandler(reader, watches);
+        getChildren = new GetChildrenHandler(reader, lists, watches);
         getAcl = new GetAclHandler(reader);
         count = new GetAllChildrenNumberHandler(reader);
         getEphemerals = new GetEphemeralsHandler(tree);
-        multiRead = new MultiReadHandler(reader);
+        multiRead = new MultiReadHandler(reader, lists);
         watch = new WatchHandlers(watches);
     }
 
@@ -47,7 +51,7 @@ public final class Handlers {
      * Executes a request of kind read, sync or local.
      *
      * @param who the connection's identities when it sent the request
-     * @return 0, or the error for the reply's header
+     * @return 0, {@link ReplyBuilder#NO_ROOM}, or the error for the reply's header
      */
     public int handle(OpRequest request, Requester requester, Identities who, ReplyBuilder reply) {
         return switch (request.op()) {
@@ -81,17 +85,29 @@ public final class Handlers {
                     AUTH,
                     SASL,
                     CREATE_SESSION,
-                    CLOSE_SESSION -> throw new IllegalArgumentException(request.op() + " is not answered here");
+                    CLOSE_SESSION -> throw new IllegalArgumentException(request.op() + " has no read handler");
         };
     }
 
     private static int whoAmI(Identities who, ReplyBuilder reply) {
+        if (!reply.reserve(who.ids().stream()
+                .mapToLong(id -> 2L * Integer.BYTES
+                        + UTF8_BYTES_MAX * (id.scheme().length() + id.id().length()))
+                .sum())) {
+            return Handler.NO_ROOM;
+        }
         reply.body().writeRecords(who.describe());
         return Handler.OK;
     }
 
-    /** Ignores the path. When this method runs, the server has applied everything that the session must see. */
+    /**
+     * Replies to a sync by echoing its path. The server calls this only after it has applied everything that the
+     * session must see.
+     */
     private static int sync(Sync.Request request, ReplyBuilder reply) {
+        if (!reply.reserve(UTF8_BYTES_MAX * request.path().length())) {
+            return Handler.NO_ROOM;
+        }
         reply.body().writeString(request.path());
         return Handler.OK;
     }

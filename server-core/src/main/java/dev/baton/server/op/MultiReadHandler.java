@@ -1,5 +1,6 @@
 package dev.baton.server.op;
 
+import dev.baton.data.Stat;
 import dev.baton.server.auth.Identities;
 import dev.baton.server.tree.Znode;
 import dev.baton.wire.io.WireWriter;
@@ -8,38 +9,75 @@ import dev.baton.wire.op.GetData;
 import dev.baton.wire.op.MultiRead;
 import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.OpRequest;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes several reads on one state of the tree. Each read succeeds or fails separately, and none registers a watch.
  */
 final class MultiReadHandler implements Handler<MultiRead.Request> {
-    private final ZnodeReader reader;
+    /** The fixed size of one result: its header, plus its error code or the length of its data. */
+    private static final int RESULT_BYTES = 13;
 
-    MultiReadHandler(ZnodeReader reader) {
+    // A multiRead runs uninterrupted and can repeat a znode, so cap its running time regardless of the heap size.
+    private static final int REPLY_BYTES_MAX = 256 << 20;
+    private static final long CHILDREN_MAX = 2_000_000;
+
+    private final ZnodeReader reader;
+    private final ChildListWriter lists;
+
+    MultiReadHandler(ZnodeReader reader, ChildListWriter lists) {
         this.reader = reader;
+        this.lists = lists;
     }
 
     @Override
     public int handle(MultiRead.Request request, Requester requester, Identities who, ReplyBuilder reply) {
-        WireWriter body = reply.body();
-        for (OpRequest op : request.ops()) {
+        List<OpRequest> ops = request.ops();
+        @Nullable Znode[] readable = new Znode[ops.size()];
+        int[] refusals = new int[ops.size()];
+        long bytesMax = Math.min(reply.bytesMax(), REPLY_BYTES_MAX);
+        long bytes = 0;
+        long children = 0;
+        for (int i = 0; i < ops.size(); i++) {
+            OpRequest op = ops.get(i);
             boolean wantsData = op.op() == OpCode.GET_DATA;
-            String path = wantsData ? ((GetData.Request) op).path() : ((GetChildren.Request) op).path();
-            Znode node = reader.find(path);
-            int refusal = reader.refusal(node, who);
-            if (node == null || refusal != OK) {
-                MultiResults.error(body, refusal);
+            Znode node = reader.find(wantsData ? ((GetData.Request) op).path() : ((GetChildren.Request) op).path());
+            refusals[i] = reader.refusal(node, who);
+            bytes += RESULT_BYTES;
+            if (node != null && refusals[i] == OK) {
+                readable[i] = node;
+                bytes += wantsData ? node.dataLength() + (long) Stat.BYTES : lists.measure(node, reply);
+                // Count the children of cached lists too, so that hitting the limit doesn't depend on the cache.
+                children += wantsData ? 0 : node.childCount();
+            }
+            if (bytes > bytesMax || children > CHILDREN_MAX && i > 0) {
+                // Fail as soon as a limit is exceeded: measuring the rest of the reply could take as long as building
+                // it.
+                return ReplyBuilder.TOO_LARGE;
+            }
+        }
+        if (!reply.reserve(bytes)) {
+            return NO_ROOM;
+        }
+        for (int i = 0; i < ops.size(); i++) {
+            reply.elementWritten();
+            WireWriter body = reply.body();
+            OpRequest op = ops.get(i);
+            Znode node = readable[i];
+            if (node == null) {
+                MultiResults.error(body, refusals[i]);
                 continue;
             }
             MultiResults.success(body, op.op().code());
-            if (wantsData) {
+            if (op.op() == OpCode.GET_DATA) {
                 node.writeData(body);
                 node.writeStat(body);
             } else {
-                node.writeChildNames(body);
+                lists.write(node, reply);
             }
         }
-        MultiResults.end(body);
+        MultiResults.end(reply.body());
         return OK;
     }
 }

@@ -7,7 +7,7 @@ import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.MultiResult;
 import dev.baton.wire.op.OpCode;
 
-/** Writes the frames of results in the reply to a multi, without intermediate objects. */
+/** Writes the results in the reply to a multi, without intermediate objects. */
 public final class MultiResults {
     private MultiResults() {}
 
@@ -21,20 +21,22 @@ public final class MultiResults {
             switch (sub.type()) {
                 case CREATE -> {
                     success(out, OpCode.CREATE.code());
-                    out.writeString(Verify.notNull(sub.path(), "a create without a path"));
+                    out.writeString(Verify.notNull(sub.path(), "the result of a create must have a path"));
                 }
                 case CREATE2, CREATE_CONTAINER, CREATE_TTL -> {
                     success(out, OpCode.CREATE2.code());
-                    out.writeString(Verify.notNull(sub.path(), "a create without a path"));
-                    Verify.notNull(sub.stat(), "a change without a stat").writeTo(out);
+                    out.writeString(Verify.notNull(sub.path(), "the result of a create must have a path"));
+                    Verify.notNull(sub.stat(), "the result of a change must have a stat")
+                            .writeTo(out);
                 }
                 case SET_DATA -> {
                     success(out, OpCode.SET_DATA.code());
-                    Verify.notNull(sub.stat(), "a change without a stat").writeTo(out);
+                    Verify.notNull(sub.stat(), "the result of a change must have a stat")
+                            .writeTo(out);
                 }
                 case DELETE, CHECK -> success(out, sub.type().code());
                 case CREATE_SESSION, CLOSE_SESSION, SET_ACL, MULTI, RECONFIG, DELETE_CONTAINER, ERROR ->
-                    Verify.that(false, "an operation in a multi that cannot be there");
+                    Verify.that(false, "a multi must contain only supported operations");
             }
         }
         end(out);

@@ -14,8 +14,8 @@ import dev.baton.wire.op.SetWatches2;
 import java.util.List;
 
 /**
- * The operations on watches. They need no znode and check no access control list. The server checks the list when it
- * delivers an event.
+ * Handles the watch operations. They do not require the znode to exist and do not check its ACL, which is checked when
+ * an event is delivered.
  */
 final class WatchHandlers {
     private static final int MARSHALLING_ERROR = ErrorCode.MARSHALLING_ERROR.code();
@@ -32,7 +32,7 @@ final class WatchHandlers {
         if (mode == null) {
             return MARSHALLING_ERROR;
         }
-        watches.watchAlways(request.path(), requester.watcher(), mode);
+        watches.watchPersistent(request.path(), requester.watcher(), mode);
         reply.body().writeInt(Handler.OK);
         return Handler.OK;
     }
@@ -63,10 +63,10 @@ final class WatchHandlers {
         Watcher watcher = requester.watcher();
         restore(request.relativeZxid(), request.dataWatches(), request.existWatches(), request.childWatches(), watcher);
         for (String path : request.persistentWatches()) {
-            watches.watchAlways(path, watcher, AddWatchMode.PERSISTENT);
+            watches.watchPersistent(path, watcher, AddWatchMode.PERSISTENT);
         }
         for (String path : request.persistentRecursiveWatches()) {
-            watches.watchAlways(path, watcher, AddWatchMode.PERSISTENT_RECURSIVE);
+            watches.watchPersistent(path, watcher, AddWatchMode.PERSISTENT_RECURSIVE);
         }
         return Handler.OK;
     }

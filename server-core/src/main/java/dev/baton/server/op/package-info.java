@@ -1,7 +1,7 @@
 /**
- * Replies to clients. Each operation that needs only the tree or the watches has a handler. One class writes the
- * replies to writes, whose transactions are already applied. Both write the body straight into the connection's
- * channel. The server decides when a client's request has its turn.
+ * Builds replies to clients. Each operation that needs only the tree or the watches has a handler, and
+ * {@code MultiResults} writes the results of a multi that has already been applied. Both write directly into the
+ * connection's channel. The server decides when a request is executed.
  */
 @NullMarked
 package dev.baton.server.op;

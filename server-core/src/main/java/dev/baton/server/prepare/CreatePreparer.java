@@ -7,6 +7,8 @@ import dev.baton.data.CreateMode;
 import dev.baton.data.ErrorCode;
 import dev.baton.data.Perms;
 import dev.baton.server.auth.AccessControl;
+import dev.baton.server.tree.Quotas;
+import dev.baton.server.tree.SequenceCounter;
 import dev.baton.server.tree.StoredStat;
 import dev.baton.server.tree.ZnodeLifetime;
 import dev.baton.server.txn.CreateContainerTxn;
@@ -17,6 +19,7 @@ import dev.baton.wire.op.CreateRequest;
 import dev.baton.wire.op.OpCode;
 import dev.baton.wire.path.ZnodePath;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Prepares the four create operations. The order of the checks decides which error a client sees. */
@@ -24,13 +27,23 @@ final class CreatePreparer {
     private final PendingChanges pending;
     private final AccessControl access;
     private final QuotaChecker quotas;
-    private final boolean extendedTypes;
+    private final TreeLimit treeLimit;
+    private final PrepareOptions options;
+    private final BiConsumer<TxnContext, String> onLimit;
 
-    CreatePreparer(PendingChanges pending, AccessControl access, QuotaChecker quotas, boolean extendedTypes) {
+    CreatePreparer(
+            PendingChanges pending,
+            AccessControl access,
+            QuotaChecker quotas,
+            TreeLimit treeLimit,
+            PrepareOptions options,
+            BiConsumer<TxnContext, String> onLimit) {
         this.pending = pending;
         this.access = access;
         this.quotas = quotas;
-        this.extendedTypes = extendedTypes;
+        this.treeLimit = treeLimit;
+        this.options = options;
+        this.onLimit = onLimit;
     }
 
     Txn prepare(CreateRequest request, TxnContext context) {
@@ -60,6 +73,21 @@ final class CreatePreparer {
         int created = parent.live().cversion();
         String path = mode.isSequential() ? SequenceNames.append(wanted, created) : wanted;
         refused = refusalOf(path, parent, request.data());
+        if (refused == null
+                && mode.isEphemeral()
+                && pending.closingBytesOf(context.sessionId()) + path.length() > options.ephemeralBytesMax()) {
+            // The leader cannot refuse to close a session, so it must not let one grow too large to close.
+            onLimit.accept(
+                    context,
+                    "refusing an ephemeral znode: deleting this session's ephemeral znodes would already take "
+                            + options.ephemeralBytesMax()
+                            + " bytes. Use more sessions or shorter paths, or increase the heap");
+            refused = ErrorCode.QUOTA_EXCEEDED;
+        }
+        boolean mayUseReserve = mode.isEphemeral() || mode == CreateMode.CONTAINER || path.startsWith(Quotas.ROOT);
+        if (refused == null && treeLimit.refuses(mayUseReserve, context)) {
+            refused = ErrorCode.QUOTA_EXCEEDED;
+        }
         return refused != null ? error(refused) : create(path, request, mode, acl, parent, context);
     }
 
@@ -67,13 +95,13 @@ final class CreatePreparer {
     private @Nullable ErrorCode refusalOf(CreateMode mode, CreateRequest request, TxnContext context) {
         long ttl = request.ttlMillis();
         if (mode.isTtl()) {
-            if (!extendedTypes) {
+            if (!options.extendedTypes()) {
                 return ErrorCode.UNIMPLEMENTED;
             }
             return ttl < 1 || ttl > ZnodeLifetime.TTL_MILLIS_MAX ? ErrorCode.BAD_ARGUMENTS : null;
         }
-        // In Apache ZooKeeper, a TTL operation without a TTL mode passes the checks if its TTL is negative. It then
-        // fails when a server applies it.
+        // Apache ZooKeeper accepts a TTL operation without a TTL mode if the TTL is negative, and then fails when
+        // applying it. Reject it here instead.
         if (ttl >= 0 || request.op() == OpCode.CREATE_TTL) {
             return ErrorCode.BAD_ARGUMENTS;
         }
@@ -102,9 +130,16 @@ final class CreatePreparer {
             TxnContext context) {
         StoredStat before = parent.live();
         int parentCversion = before.cversion() + 1;
+        int requested = SequenceCounter.requestedBy(path);
+        if (requested > before.cversion() && access.allows(parent.acl(), Perms.ADMIN, context.who())) {
+            // The path is a SequenceCounter marker, so advance the parent's counter to the requested value. The
+            // transaction carries that value, so followers and log replay need not know about markers.
+            parentCversion = requested;
+        }
         Txn txn;
         long owner;
-        // The operation decides, not the mode: a plain create with the container's flag makes a plain znode.
+        // The operation determines the type, not the mode: a plain create with the container flag creates a plain
+        // znode.
         if (request.op() == OpCode.CREATE_CONTAINER) {
             owner = ZnodeLifetime.CONTAINER_OWNER;
             txn = new CreateContainerTxn(path, request.data(), acl, parentCversion);
@@ -118,7 +153,7 @@ final class CreatePreparer {
         long zxid = context.zxid();
         long now = context.wallMillis();
         pending.create(zxid, path, new StoredStat(zxid, zxid, now, now, 0, 0, 0, owner, zxid), request.data(), acl);
-        // After an overflow, applying the transaction neither takes over the count nor changes the parent's pzxid.
+        // Mirror TxnApplier: once the parent's cversion has overflowed, a create updates neither it nor the pzxid.
         boolean counts = parentCversion > before.cversion();
         StoredStat after = counts ? StatChanges.withChildChange(before, parentCversion, zxid) : before;
         pending.update(zxid, parent, after, parent.childCount() + 1);

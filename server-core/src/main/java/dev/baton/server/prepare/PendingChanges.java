@@ -17,13 +17,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tree as it will be when all proposals are applied. It is an overlay of the znodes that proposals change, with the
- * digest of the whole tree. A rollback undoes all changes of the transaction in preparation.
+ * The tree as it will be once all proposals are applied: an overlay of the znodes that proposals change, plus the
+ * digest of the whole tree. A rollback undoes all changes of the transaction being prepared.
  */
 final class PendingChanges {
+    private static final int CLOSING_BYTES_PER_EPHEMERAL = 512;
+
     private final DataTree tree;
     private final ZnodeDigest digests = new ZnodeDigest();
-    /** The order must be defined, since the quotas iterate over this map. */
+    /**
+     * The znodes changed by proposals, by path. PendingQuotas iterates over this map, so its order must be
+     * deterministic.
+     */
     private final Map<String, PendingZnode> overlay = new LinkedHashMap<>();
 
     private final Map<Long, Set<String>> ephemerals = new HashMap<>();
@@ -100,7 +105,7 @@ final class PendingChanges {
 
     /** Records a new stat and a new number of children of a znode. */
     void update(long zxid, PendingZnode node, StoredStat stat, int childCount) {
-        change(zxid, node.path(), stat, node.content(), node.acl(), childCount);
+        changeStat(zxid, node, stat, node.acl(), childCount);
     }
 
     void setData(long zxid, PendingZnode node, StoredStat stat, byte @Nullable [] data) {
@@ -108,7 +113,7 @@ final class PendingChanges {
     }
 
     void setAcl(long zxid, PendingZnode node, StoredStat stat, List<Acl> acl) {
-        change(zxid, node.path(), stat, node.content(), acl, node.childCount());
+        changeStat(zxid, node, stat, acl, node.childCount());
     }
 
     /** Records the deletion of a znode. */
@@ -133,8 +138,8 @@ final class PendingChanges {
     }
 
     /**
-     * Ends the transaction in preparation. The caller passes the result to {@link #applied} when the tree contains the
-     * changes.
+     * Completes the transaction being prepared. The caller passes the result to {@link #applied} once the tree contains
+     * the changes.
      */
     Sealed seal(long zxid) {
         Sealed sealed = new Sealed(zxid, List.copyOf(open));
@@ -159,6 +164,16 @@ final class PendingChanges {
     }
 
     /**
+     * Estimates the heap needed to close a session. The paths of its pending znodes are ignored, since the proposal
+     * limit bounds them.
+     */
+    long closingBytesOf(long sessionId) {
+        long count = tree.ephemeralCountOf(sessionId)
+                + (long) ephemerals.getOrDefault(sessionId, Set.of()).size();
+        return count * CLOSING_BYTES_PER_EPHEMERAL + tree.ephemeralPathBytesOf(sessionId);
+    }
+
+    /**
      * Returns the paths of the ephemeral znodes that a session will own: first those in the tree, then pending ones,
      * each in their order.
      */
@@ -180,15 +195,19 @@ final class PendingChanges {
     }
 
     private void change(long zxid, String path, StoredStat stat, Content content, List<Acl> acl, int childCount) {
-        byte[] bytes = content.inTree() ? dataInTree(path) : content.bytes();
-        long nodeDigest = digests.of(path.equals(ZnodePath.ROOT) ? "" : path, bytes, stat);
+        long nodeDigest = digests.of(path.equals(ZnodePath.ROOT) ? "" : path, content.bytes(), stat);
         change(new PendingZnode(zxid, path, stat, content, acl, childCount, nodeDigest));
+    }
+
+    private void changeStat(long zxid, PendingZnode node, StoredStat stat, List<Acl> acl, int childCount) {
+        long nodeDigest = digests.withStat(node.path(), node.digest(), node.live(), stat);
+        change(new PendingZnode(zxid, node.path(), stat, node.content(), acl, childCount, nodeDigest));
     }
 
     private void change(PendingZnode after) {
         PendingZnode pending = overlay.get(after.path());
         PendingZnode before = pending != null ? pending : fromTree(after.path());
-        // From here on, a rollback undoes the change, even if the next lines fail.
+        // Record the change first, so that a rollback undoes it even if one of the updates below throws.
         Change change = new Change(before, after);
         open.add(change);
         overlay.put(after.path(), after);
@@ -214,14 +233,6 @@ final class PendingChanges {
                 tree.acls().get(node.aclRef()),
                 node.childCount(),
                 node.digest());
-    }
-
-    private byte @Nullable [] dataInTree(String path) {
-        Znode node = tree.find(path);
-        if (node == null) {
-            throw new IllegalStateException("not in the tree: " + path);
-        }
-        return node.data();
     }
 
     /**

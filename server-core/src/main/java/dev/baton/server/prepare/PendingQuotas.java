@@ -11,12 +11,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The quotas as they will be when all proposals are applied. Proposals can define, change and remove quotas, and they
- * change what is used.
+ * The quotas as they will be once all proposals are applied. Proposals can create, change and remove quotas, and they
+ * change the usage.
  *
- * <p>For each proposed change, this class notes what it adds to the statistics of a quota. The future use is the sum of
- * the tree's statistics and these notes, whichever part of the proposals is applied. While no proposal changes a
- * definition, the tree determines the quota that counts. Without any quota, a change costs a few comparisons.
+ * <p>For each proposed change, this class records a delta to the quota's statistics. The future usage is the tree's
+ * statistics plus these deltas, no matter how many of the proposals have been applied. As long as no proposal changes a
+ * quota definition, the tree determines which quota applies. Without any quotas, a change costs a few comparisons.
  */
 final class PendingQuotas {
     private static final String DEFINITIONS = Quotas.ROOT + "/";
@@ -32,9 +32,9 @@ final class PendingQuotas {
     private int definitionChangeCount;
 
     /**
-     * What changes add to the statistics of a quota.
+     * The delta that changes make to a quota's statistics.
      *
-     * @param changeCount number of changes; the sum is removed with its last change
+     * @param changeCount the number of changes; the entry is removed with its last change
      */
     record Use(String quotaPath, long count, long bytes, int changeCount) {
         private Use plus(Use other, int sign) {
@@ -47,8 +47,8 @@ final class PendingQuotas {
     }
 
     /**
-     * @param overlay a map with a defined order
-     * @param enforced whether callers will use {@link #enclosing}; if not, this class notes nothing
+     * @param overlay the znodes changed by proposals, in a map with a deterministic iteration order
+     * @param enforced whether callers will use {@link #enclosing}; if not, no changes are recorded
      */
     PendingQuotas(DataTree tree, Map<String, PendingZnode> overlay, boolean enforced) {
         this.tree = tree;
@@ -70,7 +70,7 @@ final class PendingQuotas {
                 : new Quota(quota.path(), quota.limits(), sum(used, pending.count, pending.bytes));
     }
 
-    /** Notes a change that the overlay already contains. The caller passes the result to {@link #forget}. */
+    /** Records a change that the overlay already contains. The caller passes the result to {@link #forget}. */
     @Nullable
     Use note(PendingZnode before, PendingZnode after) {
         if (!enforced) {
@@ -109,8 +109,8 @@ final class PendingQuotas {
     }
 
     /**
-     * Returns the use that a change of the statistics znode itself defines. The server counts when this znode is
-     * created. Afterwards, a client can write any value into it.
+     * Returns the delta caused by a change to the statistics znode itself. The server counts the subtree when this
+     * znode is created, but a client can later write any value to it.
      */
     private @Nullable Use useOfDefinition(PendingZnode before, PendingZnode after) {
         String quotaPath = Quotas.ofStatistics(after.path());
@@ -147,7 +147,7 @@ final class PendingQuotas {
         return total;
     }
 
-    /** Returns the nearest quota at or above a path, with what the tree uses of it. */
+    /** Returns the nearest quota at or above a path, with its usage in the tree. */
     private @Nullable Quota nearest(String path) {
         if (definitionChangeCount == 0) {
             return tree.quotas().enclosing(path);

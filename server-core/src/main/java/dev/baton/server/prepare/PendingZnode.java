@@ -27,7 +27,7 @@ record PendingZnode(
     /**
      * The data of a znode.
      *
-     * @param inTree whether no proposal changes it, so that it need not be held here
+     * @param inTree whether the data is unchanged by proposals, and so is read from the tree instead of stored here
      */
     record Content(boolean inTree, byte @Nullable [] bytes, int length) {
         static final Content NONE = new Content(false, null, 0);

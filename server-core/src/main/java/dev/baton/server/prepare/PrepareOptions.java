@@ -1,15 +1,17 @@
 package dev.baton.server.prepare;
 
 /**
- * Settings that decide about requests, in addition to the state.
+ * The settings that affect how requests are validated.
  *
  * @param extendedTypes whether clients can create TTL nodes
  * @param enforceQuota whether the server enforces hard quotas
- * @param reconfigEnabled whether clients may change the configuration of the ensemble; a standalone server never allows
- *     it
- * @param votersMin the fewest voters that a configuration may have
- * @param multiOpsMax the most operations of a multi; the server refuses a longer one
+ * @param reconfigEnabled whether clients may reconfigure the ensemble; a standalone server never allows it
+ * @param votersMin the minimum number of voters in a configuration
+ * @param multiOpsMax the maximum number of operations in a multi
  * @param multiAddress whether a new configuration may give a member several addresses
+ * @param txnBytesMax the size of the largest transaction that every member accepts
+ * @param ephemeralBytesMax the maximum heap that closing one session may need
+ * @param treeBytesMax the heap that the tree may use before writes that grow it are rejected
  */
 public record PrepareOptions(
         boolean extendedTypes,
@@ -17,4 +19,7 @@ public record PrepareOptions(
         boolean reconfigEnabled,
         int votersMin,
         int multiOpsMax,
-        boolean multiAddress) {}
+        boolean multiAddress,
+        int txnBytesMax,
+        long ephemeralBytesMax,
+        long treeBytesMax) {}

@@ -18,10 +18,10 @@ final class ReconfigParser {
     private ReconfigParser() {}
 
     /**
-     * Reads a complete list of members, with entries separated by commas or newlines. The last byte of a new member's
-     * number must differ from those of all present members.
+     * Parses a complete member list, with entries separated by commas or newlines. The low byte of a new member's
+     * server ID must differ from those of all current members.
      *
-     * @throws IllegalArgumentException if the text is no such list
+     * @throws IllegalArgumentException if the text is not a valid list
      */
     static EnsembleConfig absolute(EnsembleConfig present, String newMembers, long version) {
         EnsembleConfig next =
@@ -30,35 +30,36 @@ final class ReconfigParser {
     }
 
     /**
-     * Checks the numbers of both lists together, since a removed member still has clients during the change. Also
-     * checks that the members will read the same configuration from its text. A host with a line break would give them
-     * another.
+     * Validates the server IDs of both lists together, since a removed member still has clients during the change. Also
+     * checks that the configuration survives a round trip through its text, which a host name with a line break would
+     * not.
      */
     private static EnsembleConfig checked(EnsembleConfig present, EnsembleConfig next) {
         SortedSet<Long> all = new TreeSet<>(present.members().keySet());
         all.addAll(next.members().keySet());
         EnsembleConfig.checkServerIds(all);
         if (!EnsembleConfig.parse(next.text()).equals(next)) {
-            throw new IllegalArgumentException("a host has characters that change the text of the configuration");
+            throw new IllegalArgumentException("a host name contains characters that are not valid in a configuration");
         }
         return next;
     }
 
     /**
-     * Returns the present list with some members removed and others added. Unknown numbers in {@code leaving} have no
-     * effect. A joining member replaces the one with the same number. The last byte of a new member's number must
-     * differ from those of all present members.
+     * Returns the current list with some members removed and others added. Unknown IDs in {@code leaving} are ignored,
+     * and a joining member replaces the one with the same ID. The low byte of a new member's ID must differ from those
+     * of all current members.
      *
      * @param joining {@code server.N=...} entries with all three ports, separated by commas
-     * @param leaving numbers, separated by commas
-     * @throws NumberFormatException if a member in {@code joining} or {@code leaving} has no number
-     * @throws IllegalArgumentException if the present list has groups, an entry has a wrong format, or two members
-     *     would share an address
+     * @param leaving server IDs, separated by commas
+     * @throws NumberFormatException if a server ID in {@code joining} or {@code leaving} is not a number
+     * @throws IllegalArgumentException if the current list has groups, an entry is malformed, or two members would
+     *     share an address
      */
     static EnsembleConfig incremental(
             EnsembleConfig present, @Nullable String joining, @Nullable String leaving, long version) {
         if (!present.groups().isEmpty()) {
-            throw new IllegalArgumentException("with groups, all members have to be given");
+            throw new IllegalArgumentException(
+                    "an ensemble with groups cannot be reconfigured incrementally: specify all members");
         }
         SortedMap<Long, EnsembleMember> next = new TreeMap<>(present.members());
         for (String id : parts(leaving)) {
@@ -102,18 +103,18 @@ final class ReconfigParser {
                         .toArray(String[]::new);
     }
 
-    /** @throws NumberFormatException if the member has no number. Clients get another error code for this */
+    /** @throws NumberFormatException if the server ID is not a number, which clients see as a different error code */
     private static EnsembleMember joiner(String entry) {
         int equals = entry.indexOf('=');
         String key = equals < 0 ? entry : entry.substring(0, equals).trim();
         if (equals < 0 || !key.startsWith(SERVER)) {
-            throw new IllegalArgumentException("'" + entry + "' is no server entry");
+            throw new IllegalArgumentException("'" + entry + "' is not a server entry");
         }
         long id = Long.parseLong(key.substring(SERVER.length()));
         EnsembleMember joiner =
                 EnsembleMember.parse(id, entry.substring(equals + 1).trim());
         if (joiner.clientPort() == EnsembleMember.NO_PORT) {
-            throw new IllegalArgumentException(entry + " has no port for clients");
+            throw new IllegalArgumentException(entry + " has no client port");
         }
         return joiner;
     }

@@ -80,7 +80,7 @@ final class ReconfigPreparer {
     /** Prepares a transaction with the active configuration, for a leader that activated it without a transaction. */
     Txn activeConfiguration(TxnContext context) {
         EnsembleConfig active = Verify.notNull(ensemble, "a member").ensembleConfig();
-        PendingZnode node = Verify.notNull(pending.find(DataTree.CONFIG_PATH), "a reserved znode");
+        PendingZnode node = Verify.notNull(pending.find(DataTree.CONFIG_PATH), "the configuration znode must exist");
         return write(active.withVersion(context.zxid()), node, context);
     }
 

@@ -1,6 +1,6 @@
 package dev.baton.server.prepare;
 
-/** Makes the suffix of sequential znodes: the parent's count of creations, ten characters wide. */
+/** Formats the suffix of a sequential znode: the parent's count of created children, padded to ten characters. */
 final class SequenceNames {
     private static final int WIDTH = 10;
 

@@ -1,10 +1,12 @@
 package dev.baton.server.prepare;
 
 import dev.baton.data.Acl;
+import dev.baton.data.AclId;
 import dev.baton.data.ErrorCode;
 import dev.baton.data.Perms;
 import dev.baton.server.auth.AccessControl;
 import dev.baton.server.tree.DataTree;
+import dev.baton.server.tree.Quotas;
 import dev.baton.server.tree.StoredStat;
 import dev.baton.server.tree.ZnodeLifetime;
 import dev.baton.server.txn.CheckVersionTxn;
@@ -21,6 +23,7 @@ import dev.baton.server.txn.TxnDigest;
 import dev.baton.server.txn.TxnEntry;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
+import dev.baton.server.verify.Verify;
 import dev.baton.wire.op.Check;
 import dev.baton.wire.op.CreateRequest;
 import dev.baton.wire.op.Delete;
@@ -47,17 +50,24 @@ public final class TxnPreparer {
     private static final int ANY_VERSION = -1;
     private static final Set<String> RESERVED = Set.of("/", "/zookeeper", "/zookeeper/quota", "/zookeeper/config");
 
+    /** The maximum number of writes to quota statistics in one multi. Each can make the server recount a subtree. */
+    private static final int STATISTICS_WRITES_MAX = 16;
+
     private final PrepareOptions options;
+    private final TxnSize size;
+    private final BiConsumer<TxnContext, String> onLimit;
     private final PendingChanges pending;
     private final AccessControl access;
     private final QuotaChecker quotas;
+    private final TreeLimit treeLimit;
     private final CreatePreparer creates;
     private final ReconfigPreparer reconfigurations;
-    private final BiConsumer<TxnContext, RuntimeException> onDefect;
+    private final BiConsumer<TxnContext, RuntimeException> onInternalError;
 
     /**
-     * @param ensemble the state for checks of a reconfiguration, null for a standalone server
-     * @param onDefect receives the reason if a defect makes {@link #prepare} fail
+     * @param ensemble the state for validating a reconfiguration, or null for a standalone server
+     * @param onInternalError receives the exception if {@link #prepare} fails with an internal error
+     * @param onLimit receives the reason if a write is rejected because it exceeds a server limit
      */
     public TxnPreparer(
             DataTree tree,
@@ -65,29 +75,46 @@ public final class TxnPreparer {
             PrepareOptions options,
             QuotaListener quotaListener,
             @Nullable EnsembleView ensemble,
-            BiConsumer<TxnContext, RuntimeException> onDefect) {
+            BiConsumer<TxnContext, RuntimeException> onInternalError,
+            BiConsumer<TxnContext, String> onLimit) {
+        this.size = new TxnSize(options.txnBytesMax());
+        this.onLimit = onLimit;
         this.options = options;
         this.pending = new PendingChanges(tree, options.enforceQuota());
         this.access = access;
         this.quotas = new QuotaChecker(pending.quotas(), options.enforceQuota(), quotaListener);
-        this.creates = new CreatePreparer(pending, access, quotas, options.extendedTypes());
+        this.treeLimit = new TreeLimit(tree, options.treeBytesMax(), onLimit);
+        this.creates = new CreatePreparer(pending, access, quotas, treeLimit, options, onLimit);
         this.reconfigurations = new ReconfigPreparer(pending, access, options, ensemble);
-        this.onDefect = onDefect;
+        this.onInternalError = onInternalError;
     }
 
     /**
-     * Prepares a client's write. If a defect of this server makes that fail, this method undoes all changes and refuses
-     * only this write. Otherwise the client could send it to one member after another, and stop all of them.
+     * Prepares a client's write. On an internal error, rolls back all changes and rejects only this write. Otherwise
+     * the client could retry it on one member after another and crash them all.
      *
-     * @param request one of a kind for which {@link OpCode#isWrite()} holds, except closeSession
+     * @param request a request for which {@link OpCode#isWrite()} is true, other than closeSession
      */
     public PreparedTxn prepare(OpRequest request, TxnContext context) {
         Txn txn;
         try {
-            txn = request.op() == OpCode.MULTI ? multi((Multi.Request) request, context) : single(request, context);
+            if (request.op() == OpCode.MULTI) {
+                txn = multi((Multi.Request) request, context);
+            } else {
+                txn = single(request, context);
+                size.add(txn);
+            }
+            if (!size.fits()) {
+                pending.rollback();
+                onLimit.accept(
+                        context,
+                        "refusing a write: its transaction would exceed " + options.txnBytesMax()
+                                + " bytes. Split it, use shorter ACLs, or increase jute.maxbuffer on all members");
+                txn = error(ErrorCode.BAD_ARGUMENTS);
+            }
         } catch (RuntimeException e) {
             pending.rollback();
-            onDefect.accept(context, e);
+            onInternalError.accept(context, e);
             txn = error(ErrorCode.MARSHALLING_ERROR);
         }
         TxnType type = txn.kind() == Txn.Kind.ERROR
@@ -104,31 +131,36 @@ public final class TxnPreparer {
         return seal(TxnType.ERROR, error(code), context);
     }
 
-    /** Prepares the start of a session. The context contains its id. */
+    /** Prepares the creation of a session, whose ID is in the context. */
     public PreparedTxn createSession(int timeoutMillis, TxnContext context) {
         return seal(TxnType.CREATE_SESSION, new CreateSessionTxn(timeoutMillis), context);
     }
 
     /**
-     * Prepares the end of a session and the deletion of all its ephemeral znodes, including those of proposals. The
+     * Prepares closing a session and deleting all its ephemeral znodes, including those that are only proposed. The
      * caller must not prepare anything for this session afterwards.
      */
     public PreparedTxn closeSession(TxnContext context) {
         List<String> paths = pending.ephemeralsOf(context.sessionId());
+        int listed = 0;
         for (String path : paths) {
             remove(path, context);
+            size.addEphemeral(path);
+            listed += size.fits() ? 1 : 0;
         }
-        return seal(TxnType.CLOSE_SESSION, new CloseSessionTxn(paths), context);
+        // The list may be truncated to fit. Members also delete the session's znodes that it omits.
+        return seal(TxnType.CLOSE_SESSION, new CloseSessionTxn(paths.subList(0, listed)), context);
     }
 
     /**
      * Prepares the deletion of a container or TTL node if it is still due after all proposals.
      *
+     * @param nowMillis the time that decides whether it is due
      * @param neverUsedMillis age from which a container that never had a child is due; 0 for never
      * @return null if it is not due; then no zxid is used
      */
-    public @Nullable PreparedTxn reap(String path, long neverUsedMillis, TxnContext context) {
-        if (!isReapable(path, neverUsedMillis, context)) {
+    public @Nullable PreparedTxn reap(String path, long nowMillis, long neverUsedMillis, TxnContext context) {
+        if (!isReapable(path, nowMillis, neverUsedMillis)) {
             return null;
         }
         remove(path, context);
@@ -140,7 +172,28 @@ public final class TxnPreparer {
         return seal(TxnType.RECONFIG, reconfigurations.activeConfiguration(context), context);
     }
 
-    /** Forgets everything that was prepared and not applied, and starts from the present tree. */
+    /**
+     * Prepares a transaction that removes the ADMIN permission that the root znode grants to everyone.
+     *
+     * @return null if it does not grant it; then no zxid is used
+     */
+    public @Nullable PreparedTxn protectRoot(TxnContext context) {
+        PendingZnode root = Verify.notNull(pending.find("/"), "the root znode must exist");
+        // An empty ACL grants everything.
+        List<Acl> current = root.acl().isEmpty() ? Acl.OPEN : root.acl();
+        List<Acl> acl = current.stream()
+                .map(entry ->
+                        entry.id().equals(AclId.ANYONE) ? new Acl(entry.perms() & ~Perms.ADMIN, entry.id()) : entry)
+                .toList();
+        if (acl.equals(current)) {
+            return null;
+        }
+        int aversion = root.live().aversion() + 1;
+        pending.setAcl(context.zxid(), root, StatChanges.withAcl(root.live(), aversion), acl);
+        return seal(TxnType.SET_ACL, new SetAclTxn("/", acl, aversion), context);
+    }
+
+    /** Discards everything that was prepared but not applied, and starts over from the current tree. */
     public void restart() {
         pending.restart();
     }
@@ -166,12 +219,21 @@ public final class TxnPreparer {
         TxnHeader header =
                 new TxnHeader(context.sessionId(), context.cxid(), context.zxid(), context.wallMillis(), type);
         TxnDigest digest = type == TxnType.ERROR ? null : new TxnDigest(TxnDigest.VERSION, pending.digest());
-        return new PreparedTxn(new TxnEntry(header, txn, digest), pending.seal(context.zxid()));
+        long extraHeapBytes = size.extraHeapBytes();
+        size.reset();
+        return new PreparedTxn(new TxnEntry(header, txn, digest), pending.seal(context.zxid()), extraHeapBytes);
     }
 
     private Txn multi(Multi.Request request, TxnContext context) {
         List<OpRequest> ops = request.ops();
         if (ops.size() > options.multiOpsMax()) {
+            return error(ErrorCode.BAD_ARGUMENTS);
+        }
+        if (ops.stream().filter(TxnPreparer::writesStatistics).count() > STATISTICS_WRITES_MAX) {
+            onLimit.accept(
+                    context,
+                    "refusing a multi: it updates quota statistics more than " + STATISTICS_WRITES_MAX
+                            + " times. Split it");
             return error(ErrorCode.BAD_ARGUMENTS);
         }
         List<SubTxn> subs = new ArrayList<>(ops.size());
@@ -184,8 +246,20 @@ public final class TxnPreparer {
                 pending.rollback();
             }
             subs.add(new SubTxn(isError ? TxnType.ERROR : TxnType.of(op.op().code()), txn));
+            size.add(txn);
+            if (!size.fits()) {
+                // The transaction is already too large, so skip the remaining operations. The caller rejects the multi.
+                break;
+            }
         }
         return new MultiTxn(subs);
+    }
+
+    private static boolean writesStatistics(OpRequest op) {
+        String path = op instanceof CreateRequest create
+                ? create.path()
+                : op instanceof SetData.Request set ? set.path() : "";
+        return path.startsWith(Quotas.ROOT) && Quotas.ofStatistics(path) != null;
     }
 
     private Txn single(OpRequest request, TxnContext context) {
@@ -217,7 +291,9 @@ public final class TxnPreparer {
                     ADD_WATCH,
                     WHO_AM_I,
                     CREATE_SESSION,
-                    CLOSE_SESSION -> throw new IllegalArgumentException(request.op() + " is not prepared here");
+                    CLOSE_SESSION ->
+                throw new IllegalArgumentException(
+                        request.op() + " cannot be turned into a transaction by this method");
         };
     }
 
@@ -270,6 +346,9 @@ public final class TxnPreparer {
         if (!matches(request.version(), stat.version())) {
             return error(ErrorCode.BAD_VERSION);
         }
+        if (moreBytes > 0 && treeLimit.refuses(node.isEphemeral() || path.startsWith(Quotas.ROOT), context)) {
+            return error(ErrorCode.QUOTA_EXCEEDED);
+        }
         int version = stat.version() + 1;
         StoredStat after = StatChanges.withData(stat, version, context.zxid(), context.wallMillis());
         pending.setData(context.zxid(), node, after, data);
@@ -296,6 +375,10 @@ public final class TxnPreparer {
         if (!matches(request.version(), aversion)) {
             return error(ErrorCode.BAD_VERSION);
         }
+        // The open ACL takes no memory, and lets an operator delete znodes even when the reserve is used up.
+        if (!acl.equals(Acl.OPEN) && treeLimit.refuses(true, context)) {
+            return error(ErrorCode.QUOTA_EXCEEDED);
+        }
         pending.setAcl(context.zxid(), node, StatChanges.withAcl(node.live(), aversion + 1), acl);
         return new SetAclTxn(path, acl, aversion + 1);
     }
@@ -320,13 +403,13 @@ public final class TxnPreparer {
     }
 
     /** Returns whether the server must delete a container or TTL node. */
-    private boolean isReapable(String path, long neverUsedMillis, TxnContext context) {
+    private boolean isReapable(String path, long nowMillis, long neverUsedMillis) {
         PendingZnode node = pending.find(path);
         if (node == null || node.childCount() > 0) {
             return false;
         }
         StoredStat stat = node.live();
-        long idleMillis = context.wallMillis() - stat.mtime();
+        long idleMillis = nowMillis - stat.mtime();
         return switch (ZnodeLifetime.of(stat.ephemeralOwner())) {
             case CONTAINER -> stat.cversion() > 0 || neverUsedMillis > 0 && idleMillis > neverUsedMillis;
             case TTL -> idleMillis > ZnodeLifetime.ttlMillis(stat.ephemeralOwner());

@@ -9,9 +9,11 @@ import java.util.TreeSet;
 import java.util.function.LongPredicate;
 
 /**
- * A majority of the groups. Each of them agrees by a majority of its weight. Groups without any weight do not count.
+ * A quorum that consists of a majority of the groups, each represented by a majority of its weight. Groups with zero
+ * total weight do not count.
  *
- * @param groups for each group the weights of its voters; no voter is in two groups; at least one group has weight
+ * @param groups the weights of the voters in each group. No voter may be in two groups, and at least one group must
+ *     have weight
  * @protocol quorum-wire.md#9-config-text
  */
 public record HierarchicalQuorum(SortedMap<Long, SortedMap<Long, Long>> groups) implements QuorumVerifier {

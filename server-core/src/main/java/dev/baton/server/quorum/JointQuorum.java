@@ -6,8 +6,8 @@ import java.util.TreeSet;
 import java.util.function.LongPredicate;
 
 /**
- * A quorum of the present configuration together with a quorum of the next one. While a new configuration is proposed
- * and not yet committed, every decision needs both.
+ * A quorum of the current configuration together with a quorum of the next one. While a new configuration is proposed
+ * but not yet committed, every decision needs both.
  */
 public record JointQuorum(QuorumVerifier present, QuorumVerifier next) implements QuorumVerifier {
     @Override
@@ -18,8 +18,8 @@ public record JointQuorum(QuorumVerifier present, QuorumVerifier next) implement
     }
 
     /**
-     * Returns the smaller of the two weights that are not zero. A voter with weight in only one configuration may be
-     * elected, too.
+     * Returns the smaller of the voter's non-zero weights. A voter with weight in only one configuration can still be
+     * elected.
      */
     @Override
     public long weight(long sid) {

@@ -9,7 +9,7 @@ import java.util.function.LongUnaryOperator;
 
 /** Decides which sets of voters are a quorum. Immutable. */
 public sealed interface QuorumVerifier permits MajorityQuorum, HierarchicalQuorum, JointQuorum {
-    /** The result of {@link #highestBacked} if no quorum has reached any value. */
+    /** The result of {@link #highestOnQuorum} if no quorum has reached any value. */
     long NOTHING = Long.MIN_VALUE;
 
     /** Returns the quorums of a configuration: majorities of its voters, or of its groups if it has any. */
@@ -33,7 +33,7 @@ public sealed interface QuorumVerifier permits MajorityQuorum, HierarchicalQuoru
     /** Returns all voters, ascending. Voters with weight zero take part, but their votes do not count. */
     SortedSet<Long> voters();
 
-    /** Returns the weight of a voter. It is 0 for a member that cannot be elected or is no voter. */
+    /** Returns the weight of a voter, or 0 for a member that cannot be elected or is not a voter. */
     long weight(long serverId);
 
     /** Returns whether the voters that {@code agrees} accepts are a quorum. The method tests only voters. */
@@ -51,7 +51,7 @@ public sealed interface QuorumVerifier permits MajorityQuorum, HierarchicalQuoru
      * @param valueOf the value of a voter; {@link #NOTHING} for one that has none
      * @return {@link #NOTHING} if there is no such value
      */
-    default long highestBacked(LongUnaryOperator valueOf) {
+    default long highestOnQuorum(LongUnaryOperator valueOf) {
         long highest = NOTHING;
         for (long voter : voters()) {
             long candidate = valueOf.applyAsLong(voter);

@@ -1,12 +1,11 @@
 /**
- * The arithmetic of quorums: which sets of voters may decide. The values are immutable, and do not depend on a
- * protocol.
+ * Quorum arithmetic: which sets of voters may make a decision. The types are immutable and independent of any protocol.
  *
- * <p>The protocol relies on three properties of every kind of quorum. Two quorums of one kind share a voter. A superset
- * of a quorum is a quorum. The empty set is no quorum.
+ * <p>The protocol relies on three properties of every quorum system: any two quorums share a voter, a superset of a
+ * quorum is a quorum, and the empty set is not a quorum.
  *
- * <p>A {@link dev.baton.server.quorum.JointQuorum} shares a voter with every quorum of both configurations. This makes
- * a change of the configuration safe.
+ * <p>A {@link dev.baton.server.quorum.JointQuorum} shares a voter with every quorum of both configurations, which is
+ * what makes reconfiguration safe.
  */
 @NullMarked
 package dev.baton.server.quorum;

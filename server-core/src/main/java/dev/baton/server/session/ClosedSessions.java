@@ -4,26 +4,26 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * The ids of the ensemble's sessions that have ended while this member leads. Where members may have local sessions, an
- * unknown id does not show whether a session lives. This class identifies those that have ended.
+ * The IDs of the global sessions that were closed while this member was the leader. With local sessions enabled, an
+ * unknown ID could be either closed or local to a learner, and this class tells the two apart.
  *
- * <p>A lagging learner may answer pings in time, so it can miss the end of a session for an unlimited time. This member
- * therefore keeps the ids while it leads. Their number is bounded, and this class first forgets the sessions that ended
- * longest ago.
+ * <p>A lagging learner may still answer pings in time, so there is no bound on how late it learns that a session was
+ * closed. The IDs are therefore kept for as long as this member leads, up to a maximum number, beyond which the oldest
+ * are evicted.
  */
 public final class ClosedSessions {
-    /** The ids then take about 7 MB. */
+    /** This many IDs take about 7 MB. */
     public static final int COUNT_MAX = 100_000;
 
     private final int countMax;
     private final Set<Long> ids = new LinkedHashSet<>();
 
-    /** @param countMax the most ids to keep */
+    /** @param countMax the maximum number of IDs to keep */
     public ClosedSessions(int countMax) {
         this.countMax = countMax;
     }
 
-    /** Adds a session that has ended. */
+    /** Adds a closed session. */
     public void add(long id) {
         ids.add(id);
         if (ids.size() > countMax) {
@@ -36,8 +36,8 @@ public final class ClosedSessions {
     }
 
     /**
-     * Forgets all ids when this member no longer leads. With the next leader, all learners begin with a history that
-     * contains these ends.
+     * Forgets all IDs when this member stops leading. Under the next leader, every learner starts from a history in
+     * which these sessions are closed.
      */
     public void clear() {
         ids.clear();

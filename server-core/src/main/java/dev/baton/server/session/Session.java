@@ -8,20 +8,28 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the type of the connection to the session's client
  */
 public final class Session<C> {
+    /**
+     * The owner of a session whose client has not connected since this member became the leader. Server IDs are never
+     * negative.
+     */
+    public static final long NO_OWNER = -1;
+
     private final long id;
     private int timeoutMillis;
     private @Nullable C connection;
+    private @Nullable String lastClient;
     private boolean closing;
     private boolean local;
-    private long owner;
+    private long owner = NO_OWNER;
+    private int moveCount;
 
-    /** The time of the last message from the client. The bucket is updated later. */
+    /** The time of the last message from the client. The session moves to a later expiry bucket only lazily. */
     long heardNanos;
 
     /** Whether the next report to the leader contains this session. */
     boolean touched;
 
-    /** The bucket that holds the session. Entries in other buckets are obsolete. */
+    /** The expiry bucket that holds this session. Entries for it in other buckets are stale. */
     long bucketNanos;
 
     Session(long id, int timeoutMillis, boolean local, long heardNanos) {
@@ -40,7 +48,7 @@ public final class Session<C> {
         return timeoutMillis;
     }
 
-    /** Returns the present connection of the session, or null if there is none. */
+    /** Returns the session's current connection, or null if there is none. */
     public @Nullable C connection() {
         return connection;
     }
@@ -49,11 +57,20 @@ public final class Session<C> {
         connection = owner;
     }
 
+    /** Returns the address of the session's latest connection to this member, or null if it has had none. */
+    public @Nullable String lastClient() {
+        return lastClient;
+    }
+
+    public void setLastClient(String address) {
+        lastClient = address;
+    }
+
     public void detach() {
         connection = null;
     }
 
-    /** Returns whether the transaction that ends the session is on its way. The session accepts no more requests. */
+    /** Returns whether the session is being closed, in which case it accepts no more requests. */
     public boolean closing() {
         return closing;
     }
@@ -63,22 +80,28 @@ public final class Session<C> {
     }
 
     /**
-     * Returns whether only this member knows the session. Such a session begins and ends without a transaction, and
-     * owns no ephemeral znode.
+     * Returns whether only this member knows the session. A local session is created and closed without transactions,
+     * and owns no ephemeral znodes.
      */
     public boolean local() {
         return local;
     }
 
-    /**
-     * Returns the member that last received a message of the session, or 0 if there was none since this member leads.
-     */
+    /** Returns the member that last received a message of the session, or {@link #NO_OWNER}. */
     public long owner() {
         return owner;
     }
 
     public void setOwner(long member) {
+        if (owner != NO_OWNER && owner != member) {
+            moveCount++;
+        }
         owner = member;
+    }
+
+    /** Returns how often the session has moved from one member to another. */
+    public int moveCount() {
+        return moveCount;
     }
 
     void upgradeToGlobal() {

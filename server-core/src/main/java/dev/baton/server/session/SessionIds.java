@@ -1,7 +1,7 @@
 package dev.baton.server.session;
 
 /**
- * Makes ids for new sessions. The top byte is the last byte of the server's number. Then follow 40 bits of a millisecond
+ * Generates session IDs. The top byte is the low byte of the server ID. It is followed by 40 bits of a millisecond
  * clock, which is read once, and a counter.
  *
  * @protocol client-wire.md#3-connect
@@ -14,14 +14,14 @@ public final class SessionIds {
     private long next;
 
     /**
-     * @param serverId last byte of the server's number, 0 to 254; 255 marks owners of TTL nodes
-     * @param startMillis the time of a clock that has advanced since the last start
+     * @param serverId the low byte of the server ID, 0 to 254; 255 marks the owners of TTL nodes
+     * @param startMillis the time of a clock that has advanced since the previous startup
      */
     public SessionIds(int serverId, long startMillis) {
         next = (long) serverId << SERVER_ID_SHIFT | startMillis << CLOCK_SHIFT_LEFT >>> CLOCK_SHIFT_RIGHT;
     }
 
-    /** Returns the last byte of the number of the server that made an id. */
+    /** Returns the low byte of the ID of the server that generated a session ID. */
     public static int serverIdOf(long sessionId) {
         return (int) (sessionId >>> SERVER_ID_SHIFT);
     }

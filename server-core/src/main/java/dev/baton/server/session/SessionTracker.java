@@ -10,17 +10,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All live sessions and their deadlines. A deadline is the time of the client's last message plus the timeout, rounded
- * up to the next whole tick. Sessions therefore end in batches and never early.
+ * Tracks all live sessions and their deadlines. A deadline is the time of the client's last message plus the session
+ * timeout, rounded up to the next tick, so sessions expire in batches and never early.
  *
- * <p>Where a leader decides about expiry, the tracker of a learner collects the sessions whose clients sent something.
- * The learner reports them to the leader. It also has a deadline for each of these sessions, after twice the timeout.
- * If the session still exists then, its client uses another member.
+ * <p>On a learner, the tracker collects the active sessions so that they can be reported to the leader, which decides
+ * on expiry. The learner also keeps a deadline of twice the timeout for each session. If the session still exists by
+ * then, its client has moved to another member.
  *
- * <p>A message from a client changes only one field: the session stays in its bucket. When the bucket is due, the
- * tracker calculates the real deadline and moves the session to a later bucket or expires it.
+ * <p>A message from a client updates only one field, and the session stays in its bucket. When the bucket is due, the
+ * tracker computes the real deadline and either moves the session to a later bucket or expires it.
  *
- * @param <C> the type of the connections of sessions
+ * @param <C> the type of a session's connection
  * @protocol client-wire.md#8-sessions
  */
 public final class SessionTracker<C> {
@@ -79,12 +79,12 @@ public final class SessionTracker<C> {
         return Collections.unmodifiableCollection(byId.values());
     }
 
-    /** Adds a session that the ensemble knows. The id must be new. */
+    /** Adds a global session. The ID must be new. */
     public Session<C> open(long id, int timeoutMillis, long nowNanos) {
         return add(new Session<>(id, timeoutMillis, false, nowNanos));
     }
 
-    /** Adds a session that only this member knows. The id must be new. */
+    /** Adds a local session. The ID must be new. */
     public Session<C> openLocal(long id, int timeoutMillis, long nowNanos) {
         localCount++;
         return add(new Session<>(id, timeoutMillis, true, nowNanos));
@@ -92,13 +92,13 @@ public final class SessionTracker<C> {
 
     private Session<C> add(Session<C> session) {
         if (byId.putIfAbsent(session.id(), session) != null) {
-            throw new IllegalStateException("session 0x" + Long.toHexString(session.id()) + " exists already");
+            throw new IllegalStateException("session 0x" + Long.toHexString(session.id()) + " already exists");
         }
         enter(session);
         return session;
     }
 
-    /** Makes a local session a session of the ensemble. This also counts as a message from its client. */
+    /** Upgrades a local session to a global one, and renews it. */
     public void upgradeToGlobal(Session<C> session, long nowNanos) {
         localCount--;
         session.upgradeToGlobal();
@@ -114,7 +114,7 @@ public final class SessionTracker<C> {
         }
     }
 
-    /** Changes the timeout of a session and counts it from now. */
+    /** Changes a session's timeout and restarts it. */
     public void renegotiate(Session<C> session, int timeoutMillis, long nowNanos) {
         session.heardNanos = nowNanos;
         session.renegotiate(timeoutMillis);
@@ -123,7 +123,7 @@ public final class SessionTracker<C> {
         }
     }
 
-    /** Removes a session that has ended. */
+    /** Removes a closed or expired session. */
     public void remove(Session<C> session) {
         session.markClosing();
         if (byId.remove(session.id()) != null && session.local()) {
@@ -131,7 +131,7 @@ public final class SessionTracker<C> {
         }
     }
 
-    /** Returns the time at which this session expires if its client sends nothing before. */
+    /** Returns when this session expires unless its client sends something first. */
     public long deadlineNanos(Session<C> session) {
         return deadlineNanos(session, 1);
     }
@@ -141,7 +141,7 @@ public final class SessionTracker<C> {
         return (Math.floorDiv(end, tickNanos) + 1) * tickNanos;
     }
 
-    /** Returns the time at which {@link #pollExpired} returns this session if its client sends nothing before. */
+    /** Returns when {@link #pollExpired} will return this session unless its client sends something first. */
     private long dueNanos(Session<C> session) {
         return deadlineNanos(session, collecting && !session.local() ? 2 : 1);
     }
@@ -171,7 +171,7 @@ public final class SessionTracker<C> {
         return null;
     }
 
-    /** Extends a session that {@link #pollExpired} returned by a whole timeout. */
+    /** Grants another full timeout to a session that {@link #pollExpired} returned. */
     public void postpone(Session<C> session, long nowNanos) {
         session.heardNanos = nowNanos;
         enter(session);

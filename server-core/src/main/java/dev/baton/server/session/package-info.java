@@ -1,7 +1,7 @@
 /**
- * Sessions: ids, passwords and deadlines. This package decides which sessions live and until when. It does not know the
- * bytes of connections or the znodes. A session ends only by a transaction, unless it is local to this member. This
- * package reports when an end is due.
+ * Session IDs, passwords and deadlines. This package tracks which sessions are alive and reports when they are due to
+ * expire, but knows nothing about connection I/O or znodes. A session is closed only by a transaction, unless it is
+ * local to this member.
  */
 @NullMarked
 package dev.baton.server.session;

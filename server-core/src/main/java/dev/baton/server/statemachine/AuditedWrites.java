@@ -23,42 +23,45 @@ import org.jspecify.annotations.Nullable;
 final class AuditedWrites {
     private AuditedWrites() {}
 
-    /** Reports a write for which the server has a reply, if a listener wants that. */
-    static void report(ServerOutbox out, long sessionId, QueuedRequest write, ApplyResult result) {
-        if (!out.isAudited() || write.request == null) {
+    /** Reports an answered write, if auditing is enabled. */
+    static void report(ServerOutbox out, long sessionId, Identities who, OpRequest write, ApplyResult result) {
+        if (!out.isAudited()) {
             return;
         }
+        // All operations of a multi share these strings, which can be long.
+        Author author = new Author(
+                sessionId,
+                who.describe().stream().map(ClientInfo::user).collect(Collectors.joining(",")),
+                who.address().toString());
         boolean ok = result.err() == 0;
-        List<OpRequest> parts = write.request instanceof Multi.Request multi ? multi.ops() : List.of(write.request);
+        List<OpRequest> parts = write instanceof Multi.Request multi ? multi.ops() : List.of(write);
         for (OpRequest part : parts) {
-            ServerEvents.AuditedWrite described = describe(sessionId, write.who, part, ok);
+            ServerEvents.AuditedWrite described = describe(author, part, ok);
             if (described != null) {
                 out.report(events -> events.writeAudited(described));
             }
         }
     }
 
-    private static ServerEvents.@Nullable AuditedWrite describe(
-            long sessionId, Identities who, OpRequest request, boolean ok) {
+    private static ServerEvents.@Nullable AuditedWrite describe(Author author, OpRequest request, boolean ok) {
         if (request instanceof CreateRequest create) {
-            return write(sessionId, who, "create", create.path(), typeOf(create), textOf(create.acl()), ok);
+            return author.wrote("create", create.path(), typeOf(create), textOf(create.acl()), ok);
         } else if (request instanceof Delete.Request delete) {
-            return write(sessionId, who, "delete", delete.path(), "", "", ok);
+            return author.wrote("delete", delete.path(), "", "", ok);
         } else if (request instanceof SetData.Request change) {
-            return write(sessionId, who, "setData", change.path(), "", "", ok);
+            return author.wrote("setData", change.path(), "", "", ok);
         } else if (request instanceof SetAcl.Request change) {
-            return write(sessionId, who, "setAcl", change.path(), "", textOf(change.acl()), ok);
+            return author.wrote("setAcl", change.path(), "", textOf(change.acl()), ok);
         } else if (request instanceof Reconfig.Request) {
-            return write(sessionId, who, "reconfig", "", "", "", ok);
+            return author.wrote("reconfig", "", "", "", ok);
         }
         return null;
     }
 
-    private static ServerEvents.AuditedWrite write(
-            long sessionId, Identities who, String operation, String path, String type, String acl, boolean ok) {
-        String users = who.describe().stream().map(ClientInfo::user).collect(Collectors.joining(","));
-        return new ServerEvents.AuditedWrite(
-                sessionId, users, who.address().toString(), operation, path, type, acl, ok);
+    private record Author(long sessionId, String users, String address) {
+        ServerEvents.AuditedWrite wrote(String operation, String path, String type, String acl, boolean ok) {
+            return new ServerEvents.AuditedWrite(sessionId, users, address, operation, path, type, acl, ok);
+        }
     }
 
     private static String typeOf(CreateRequest create) {
@@ -70,7 +73,7 @@ final class AuditedWrites {
         return "";
     }
 
-    /** Returns an ACL as {@code scheme:id:permissions}. Ids of the digest scheme contain a hash, which stays out. */
+    /** Formats an ACL as {@code scheme:id:permissions}, omitting the password hash of digest IDs. */
     private static String textOf(@Nullable List<Acl> acl) {
         return acl == null
                 ? ""

@@ -12,8 +12,8 @@ import dev.baton.wire.op.OpCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replies to auth and SASL packets on receipt, so that their replies may overtake those of requests in the queue. It
- * also refuses the requests of clients that must authenticate first.
+ * Handles auth and SASL packets as soon as they arrive, so their replies may overtake those of queued requests. Also
+ * rejects requests from clients that must authenticate first.
  *
  * @protocol client-wire.md#10-acls
  */
@@ -37,7 +37,7 @@ final class ClientAuthenticator {
         if (authenticator.isForeignEnsemble(auth.scheme(), auth.auth())) {
             context.counters.ensembleRefusedCount++;
             failed(connection, auth.scheme(), null);
-            context.connections.end(connection, false, CloseReason.FOREIGN_ENSEMBLE);
+            context.connections.closeNow(connection, CloseReason.FOREIGN_ENSEMBLE);
             return;
         }
         if (authenticator.namesEnsemble(auth.scheme(), auth.auth())) {
@@ -81,20 +81,20 @@ final class ClientAuthenticator {
         failed(connection, SASL, step.user());
         if (policy.isSaslRequired()) {
             replies.sasl(connection, xid, ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH, null);
-            context.connections.end(connection, true, CloseReason.AUTH_REQUIRED);
+            context.connections.closeAfterFlush(connection, CloseReason.AUTH_REQUIRED);
         } else if (policy.sasl().failureAllowed()) {
             replies.sasl(connection, xid, ErrorCode.OK, null);
         } else {
             replies.sasl(connection, xid, ErrorCode.AUTH_FAILED, null);
-            context.connections.end(connection, true, CloseReason.AUTH_FAILED);
+            context.connections.closeAfterFlush(connection, CloseReason.AUTH_FAILED);
         }
     }
 
     /**
-     * Returns whether the client may send requests. If it may not, this method replies to its request and ends the
-     * connection, as Apache ZooKeeper does.
+     * Returns whether the client may send requests. If not, replies with an error and closes the connection, as Apache
+     * ZooKeeper does.
      *
-     * @param op null for an unknown operation
+     * @param op the operation, or null if it is unknown
      */
     boolean admits(ClientConnection connection, int xid, @Nullable OpCode op) {
         if (authenticator.isSufficient(connection.identities)) {
@@ -111,7 +111,7 @@ final class ClientAuthenticator {
     private void refuse(
             ClientConnection connection, int xid, ErrorCode error, @Nullable OpCode op, CloseReason reason) {
         replies.header(connection, xid, 0, error.code(), op, context.nowNanos);
-        context.connections.end(connection, true, reason);
+        context.connections.closeAfterFlush(connection, reason);
     }
 
     private void failed(ClientConnection connection, String scheme, @Nullable String user) {

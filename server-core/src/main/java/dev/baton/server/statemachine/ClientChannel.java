@@ -4,23 +4,35 @@ import dev.baton.wire.io.WireWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's view of a client's connection: the remote client, and the bytes that the server sends to it. The network
- * layer makes it and may use a subclass that has the network channel. The server's thread owns it from
- * {@link Server#opened} to {@link Server#closed}.
+ * The server's view of a client connection: the remote client and the bytes to send to it. The network layer creates
+ * it, and may use a subclass that wraps the network channel. The server thread owns it from {@link Server#opened} to
+ * {@link Server#closed}.
  */
 public class ClientChannel {
     private final long id;
     private final RemoteClient peer;
     private final WireWriter out = new WireWriter(0);
 
-    /** The server's state of this connection; null before it is opened and after it is closed. */
+    /** The server's state for this connection; null before it is opened and after it is closed. */
     @Nullable
     ClientConnection connection;
 
     /** Whether this channel is in the outbox's list of dirty channels. */
     boolean dirty;
 
-    /** @param id unique among the channels of a server, for logs */
+    /** Whether this channel is in the outbox's list of channels to resume. */
+    boolean resuming;
+
+    /** The unsent bytes that {@link ReplyMemory} last saw, or 0 if there were too few to count. */
+    long countedBytes;
+
+    /** The part of the counted bytes that belongs to a large reply. */
+    long largeBytes;
+
+    /** When {@link ReplyMemory} last saw the client reading. */
+    long progressNanos;
+
+    /** @param id an ID for logging, unique among the server's channels */
     public ClientChannel(long id, RemoteClient peer) {
         this.id = id;
         this.peer = peer;
@@ -43,12 +55,31 @@ public class ClientChannel {
     }
 
     /**
-     * Returns the number of bytes that the client has not taken. They are in {@link #out()} and, in a subclass with a
-     * network channel, in that channel. If the server has paused a connection and this number falls below
-     * {@link ServerLimits#outboundBytesLow()}, the network layer calls {@link Server#drained}.
+     * Returns the number of bytes not yet sent to the client: those in {@link #out()} and, in a subclass, those
+     * buffered in the network channel. The network layer calls {@link Server#drained} when this falls below
+     * {@link ServerLimits#outboundBytesLow()} on a paused connection.
      */
     public long outboundBytes() {
         return out.size();
+    }
+
+    /**
+     * Tells a subclass that {@link #out()} ends with a complete frame, so that it can move a large output elsewhere
+     * before the next frame makes the writer copy it. It must not send anything before the end of the turn.
+     */
+    protected void frameAdded() {}
+
+    /**
+     * Appends part of a frame after all other output. A subclass may keep the array instead of copying it, but must not
+     * modify it, because other channels may share it.
+     */
+    protected void append(byte[] piece) {
+        out.writeBytes(piece, 0, piece.length);
+    }
+
+    /** Discards all unsent bytes. The server closes the connection in the same turn. */
+    protected void discard() {
+        out.clear(0);
     }
 
     /** Returns whether the client uses TLS. */
@@ -56,8 +87,8 @@ public class ClientChannel {
         return false;
     }
 
-    /** Returns whether the server itself uses this channel, for a command of an operator. */
-    public boolean isOfOperator() {
+    /** Returns whether this is an internal channel that runs an operator command. */
+    public boolean isInternal() {
         return false;
     }
 

@@ -10,10 +10,8 @@ import dev.baton.wire.op.OpCode;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The server's state of a {@link ClientChannel}: its identities, its session, and the requests that wait for replies.
- */
-final class ClientConnection implements Requester, Watcher.Sink {
+/** The server's state for a {@link ClientChannel}: its identities, its session and its unanswered requests. */
+final class ClientConnection implements Requester, Watcher.Sink, Proposer.Writer {
     /** The stages of a connection. */
     enum State {
         /** The server has received nothing. */
@@ -30,15 +28,17 @@ final class ClientConnection implements Requester, Watcher.Sink {
     static final int PAUSED_IN_FLIGHT = 1;
 
     static final int PAUSED_OUTBOUND = 1 << 1;
-    static final int PAUSED_PROPOSALS = 1 << 2;
-
-    /** The reasons that the client did not cause. */
-    private static final int HELD_BACK = PAUSED_IN_FLIGHT | PAUSED_PROPOSALS;
 
     final ClientChannel channel;
     final long number;
     final long establishedMillis;
     final ArrayDeque<QueuedRequest> queue = new ArrayDeque<>(1);
+
+    /** The queued writes that have not been proposed yet. */
+    final ArrayDeque<QueuedRequest> unproposed = new ArrayDeque<>(1);
+
+    final FairQueue.Ticket<Proposer.Writer> writeTicket = new FairQueue.Ticket<>(this);
+    final FairQueue.Ticket<ClientConnection> readTicket = new FairQueue.Ticket<>(this);
     private final WatchManager watches;
     private final EventWriter events;
     private @Nullable Watcher watcher;
@@ -59,13 +59,27 @@ final class ClientConnection implements Requester, Watcher.Sink {
     /** The timeout that the handshake negotiated, until the session is created. */
     int timeoutMillis;
 
-    /** Whether the queue contains an operation that ends the connection. The server ignores all later requests. */
+    /** Whether the queue contains an operation that will close the connection. All later requests are ignored. */
     boolean finishing;
 
     int pauseReasons;
-    boolean blocked;
-    int unproposedCount;
-    long waitingReadBytes;
+
+    /**
+     * Whether the session was resumed on this connection, so that writes from its previous connection may still be in
+     * flight.
+     */
+    boolean followsWrites;
+
+    /** The size of the reply for which the oldest queued request is waiting in {@link ReplyMemory}, or 0. */
+    long awaitedBytes;
+
+    /** The size of the queued requests, excluding proposed writes, which the {@link Proposer} limits. */
+    long requestBytes;
+
+    /** Running totals of the estimated cost of the reads that have entered and left the queue. */
+    private long enqueuedReadBytes;
+
+    private long dequeuedReadBytes;
 
     long receivedCount;
     long sentCount;
@@ -104,11 +118,11 @@ final class ClientConnection implements Requester, Watcher.Sink {
     }
 
     /**
-     * Returns whether this server has stopped reading because it still owes replies. It then hears nothing from the
-     * client.
+     * Returns whether the server has stopped reading because too many of the client's requests are unanswered, in which
+     * case it receives no pings either. Returns false if the client caused the backlog by not reading its replies.
      */
     boolean readingPaused() {
-        return (pauseReasons & HELD_BACK) != 0;
+        return pauseReasons == PAUSED_IN_FLIGHT;
     }
 
     @Override
@@ -122,6 +136,11 @@ final class ClientConnection implements Requester, Watcher.Sink {
             watcher = watches.open(this);
         }
         return watcher;
+    }
+
+    /** Estimates the heap used by this connection's watches. */
+    long watchBytes() {
+        return watcher == null ? 0 : watcher.sizeBytes();
     }
 
     /** Removes all watches of this connection. */
@@ -144,12 +163,31 @@ final class ClientConnection implements Requester, Watcher.Sink {
 
     void enqueue(QueuedRequest request) {
         queue.add(request);
-        waitingReadBytes += request.replyBytes;
+        requestBytes += request.bytes;
+        enqueuedReadBytes += request.replyBytes;
+        request.readBytesUpTo = enqueuedReadBytes;
+        if (request.kind == QueuedRequest.Kind.WRITE) {
+            unproposed.add(request);
+        }
     }
 
     QueuedRequest dequeue() {
         QueuedRequest first = queue.remove();
-        waitingReadBytes -= first.replyBytes;
+        requestBytes -= first.proposed ? 0 : first.bytes;
+        dequeuedReadBytes += first.replyBytes;
         return first;
+    }
+
+    /** Marks the first write that was not proposed yet as proposed. */
+    void markProposed(long nowNanos) {
+        QueuedRequest write = unproposed.remove();
+        write.proposed = true;
+        write.proposedNanos = nowNanos;
+        requestBytes -= write.bytes;
+    }
+
+    /** Returns the estimated cost of the reads queued ahead of a write. */
+    long readBytesBefore(QueuedRequest write) {
+        return write.readBytesUpTo - dequeuedReadBytes;
     }
 }

@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** All connections. This class pauses and ends them. */
+/** Tracks all client connections, and pauses and closes them. */
 final class ClientConnections {
     private final ServerOutbox out;
     private final Map<Long, ClientConnection> byNumber = new LinkedHashMap<>();
@@ -42,7 +42,7 @@ final class ClientConnections {
         return byNumber.size();
     }
 
-    /** Returns the number of waiting requests of all connections. */
+    /** Returns the number of unanswered requests across all connections. */
     int inFlightCount() {
         return inFlightCount;
     }
@@ -56,20 +56,24 @@ final class ClientConnections {
             out.pause(connection.channel);
         }
         connection.pauseReasons |= reason;
-        if (connection.readingPaused()) {
+        updateReadingPaused(connection);
+    }
+
+    private void updateReadingPaused(ClientConnection connection) {
+        if (connection.readingPaused() && !connection.ended()) {
             readingPaused.put(connection.number, connection);
+        } else {
+            readingPaused.remove(connection.number);
         }
     }
 
-    /** Returns whether the connection was paused for this reason. */
+    /** Clears one reason for pausing a connection. Returns whether the connection was paused for that reason. */
     boolean resume(ClientConnection connection, int reason) {
         if ((connection.pauseReasons & reason) == 0) {
             return false;
         }
         connection.pauseReasons &= ~reason;
-        if (!connection.readingPaused()) {
-            readingPaused.remove(connection.number);
-        }
+        updateReadingPaused(connection);
         if (connection.pauseReasons == 0) {
             out.resume(connection.channel);
         }
@@ -77,10 +81,19 @@ final class ClientConnections {
     }
 
     /**
-     * Ends a connection from the server's side. The end takes effect at once. The connection stays registered with its
-     * watches until {@link #sweep()}, since events may be on their way to it.
+     * Closes a connection from the server's side, with immediate effect. The connection and its watches stay registered
+     * until {@link #sweep()}, because watch events may be in the middle of being delivered.
      */
-    void end(ClientConnection connection, boolean afterFlush, CloseReason reason) {
+    void closeNow(ClientConnection connection, CloseReason reason) {
+        close(connection, false, reason);
+    }
+
+    /** Like {@link #closeNow}, but the replies that are already queued are still sent to the client. */
+    void closeAfterFlush(ClientConnection connection, CloseReason reason) {
+        close(connection, true, reason);
+    }
+
+    private void close(ClientConnection connection, boolean afterFlush, CloseReason reason) {
         if (!connection.ended()) {
             out.close(connection.channel, afterFlush, reason);
             markEnded(connection);
@@ -94,7 +107,7 @@ final class ClientConnections {
         }
     }
 
-    /** Removes the connections that have ended. The server calls this method at the end of each event. */
+    /** Removes the closed connections. Called at the end of each event. */
     void sweep() {
         if (ended.isEmpty()) {
             return;
@@ -117,8 +130,7 @@ final class ClientConnections {
         }
         addInFlight(-connection.queue.size());
         connection.queue.clear();
-        connection.unproposedCount = 0;
-        connection.waitingReadBytes = 0;
+        connection.unproposed.clear();
         ended.add(connection);
     }
 }

@@ -16,13 +16,15 @@ import dev.baton.server.txn.TxnType;
 import dev.baton.server.verify.Verify;
 import dev.baton.server.watch.WatchManager;
 import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.RoleChange;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.wire.session.ConnectRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the parts of a server that serve clients, and applies transactions. One method applies all of them, whether
- * this server or another leader made them. The client's own server sends the reply.
+ * Wires together the client-facing parts of a server, and applies transactions. A single method applies them all,
+ * whether they were prepared by this server or by another leader. The reply is sent by the server that the client is
+ * connected to.
  */
 final class ClientService {
     private static final String KEY_PATH = "/key";
@@ -32,6 +34,8 @@ final class ClientService {
     final WatchManager watches;
     final Proposer proposer;
     final RequestPipeline requests;
+    final ReadScheduler reads;
+    final ReplyMemory memory;
     final WriteStages stages;
     final SessionManager sessionManager;
     final SessionExpirer expirer;
@@ -44,6 +48,9 @@ final class ClientService {
     private final TxnPreparer preparer;
     private final ReplyWriter replies;
     private final Reaper reaper;
+
+    /** Whether the digest in the last transaction differed from the tree's. */
+    private boolean mismatchInLog;
 
     ClientService(ServerContext context, RecoveredState state, MemberMonitor monitor) {
         this.context = context;
@@ -62,16 +69,30 @@ final class ClientService {
                         features.reconfig(),
                         features.votersMin(),
                         context.limits.multiOpsMax(),
-                        features.multiAddress()),
+                        features.multiAddress(),
+                        context.limits.memory().txnBytesMax(),
+                        context.limits.memory().ephemeralBytesMax(),
+                        context.limits.memory().treeBytesMax()),
                 (quotaPath, hard) -> context.out.report(events -> events.quotaExceeded(quotaPath, hard)),
                 context.zab.isStandalone() ? null : context,
-                (txn, cause) -> context.out.report(events -> events.requestFailed(txn.sessionId(), cause)));
-        replies = new ReplyWriter(context, new Handlers(tree, access, watches));
+                (txn, cause) -> context.out.report(events -> events.requestFailed(txn.sessionId(), cause)),
+                (txn, problem) -> context.reportLimit(txn.sessionId(), null, problem));
+        memory = new ReplyMemory(context);
+        Handlers handlers = new Handlers(tree, access, watches, context.limits.cachedChildrenMin());
+        replies = new ReplyWriter(context, handlers, memory);
+        reads = new ReadScheduler(context, replies, memory, access, watches);
         LocalSessions locals = new LocalSessions(context);
         proposer = new Proposer(context, preparer, locals);
         stages = new WriteStages(context, monitor);
         requests = new RequestPipeline(
-                context, replies, proposer, locals, stages, new ClientAuthenticator(context, authenticator, replies));
+                context,
+                replies,
+                reads,
+                memory,
+                proposer,
+                locals,
+                stages,
+                new ClientAuthenticator(context, authenticator, replies));
         sessionManager = new SessionManager(context, replies, proposer);
         expirer = new SessionExpirer(context, proposer, preparer, locals);
         reaper = new Reaper(context, proposer, preparer);
@@ -86,7 +107,7 @@ final class ClientService {
         return node == null ? null : node.data();
     }
 
-    /** Starts to serve clients. The tree contains every committed transaction. */
+    /** Starts serving clients. The tree contains every committed transaction. */
     void begin() {
         if (context.isLeading()) {
             Verify.that(
@@ -96,6 +117,7 @@ final class ClientService {
                     context.zab.lastZxid());
             preparer.restart();
             logConfiguration();
+            proposer.beginLeading();
             sessionManager.beginLeading();
             reaper.start();
         } else {
@@ -105,25 +127,25 @@ final class ClientService {
     }
 
     /**
-     * Puts the active configuration into the history, if an operator has changed it in the members' files after a
-     * transaction. Otherwise a member that replays the history would show the former members.
+     * Writes the active configuration to the history if an operator has changed the members' files since the last
+     * reconfiguration transaction. Otherwise a member that replays the history would show the old members.
      */
     private void logConfiguration() {
         if (!context.zab.isStandalone()
                 && !proposer.isFull()
                 && configZnode.isMissingInHistory(context.zab.ensembleConfig())) {
-            proposer.propose(preparer.logConfiguration(proposer.nextOfServer(0)));
+            proposer.propose(preparer.logConfiguration(proposer.nextServerContext(0)));
         }
     }
 
     /**
-     * Stops serving clients. Requests without a reply have an unknown outcome, so this method ends their connections.
-     * The sessions stay in the tree.
+     * Stops serving clients. The outcome of unanswered requests is unknown, so the connections are closed. The sessions
+     * remain in the tree.
      */
     void end() {
         for (ClientConnection connection : context.connections.all()) {
             if (connection.state != ClientConnection.State.OPENED) {
-                context.connections.end(connection, true, CloseReason.NOT_SERVING);
+                context.connections.closeAfterFlush(connection, CloseReason.NOT_SERVING);
             }
         }
         entries.clear();
@@ -156,33 +178,44 @@ final class ClientService {
             reaper.run();
         }
         snapshots.run();
+        memory.sweepCache();
+        requests.continueReads();
     }
 
     long nextDeadlineNanos() {
+        long ofReads = Math.min(reads.nextDeadlineNanos(), memory.nextSweepNanos());
         return Math.min(
-                expirer.nextDeadlineNanos(), Math.min(reaper.nextDeadlineNanos(), snapshots.nextDeadlineNanos()));
+                Math.min(expirer.nextDeadlineNanos(), Math.max(context.nowNanos, ofReads)),
+                Math.min(reaper.nextDeadlineNanos(), snapshots.nextDeadlineNanos()));
     }
 
-    /**
-     * Continues after transactions were applied: with requests that waited for room, and with work whose time has come.
-     */
+    /** Resumes blocked writes and runs any work that is due, after transactions have been applied. */
     void resumeBlocked() {
         if (!context.isServing()) {
             return;
         }
-        requests.resumeBlocked();
-        sessionManager.resumeBlocked();
-        proposer.resumeLearners();
         expirer.expireDue();
+        admitWriters();
         snapshots.beginIfDue();
     }
 
-    /** Handles a message that the core has checked. It is from a learner of this member, or from its leader. */
+    /** Resumes waiting writers for as long as there is capacity. */
+    void admitWriters() {
+        for (ClientConnection next = proposer.pollWriter(); next != null; next = proposer.pollWriter()) {
+            if (next.state == ClientConnection.State.CONNECTING) {
+                sessionManager.begin(next);
+            } else {
+                requests.processQueue(next);
+            }
+        }
+    }
+
+    /** Handles a message, already validated by the core, from one of this member's learners or from its leader. */
     void received(long from, PeerMessage message) {
         if (message instanceof PeerMessage.Request request) {
             proposer.request(from, request);
         } else if (message instanceof PeerMessage.Pong pong) {
-            sessionManager.touched(pong.touched());
+            sessionManager.touched(from, pong.touched());
         } else if (message instanceof PeerMessage.Revalidate revalidate) {
             if (context.isLeading()) {
                 context.zab.reply(from, sessionManager.revalidate(from, revalidate));
@@ -197,7 +230,7 @@ final class ClientService {
         }
     }
 
-    /** Applies the next committed transaction, and replies to its client if that waits here. */
+    /** Applies the next committed transaction, and replies to its client if that client is waiting on this server. */
     void apply(LogEntry committed) {
         PendingWrite write = proposer.pollPrepared(committed.zxid());
         PreparedTxn prepared = write == null ? null : write.prepared();
@@ -206,19 +239,21 @@ final class ClientService {
             // This server is the leader, and has prepared the transaction.
             entry = prepared.entry();
         } else {
-            // Another leader has made it, perhaps from a write that this learner forwarded.
+            // Another member prepared this transaction, possibly for a write that this member forwarded.
             entry = entries.decode(committed);
             write = proposer.pollForwarded(entry.header());
         }
         if (write != null) {
             requests.beforeApply(write);
         }
+        int ephemeralsBefore = tree.ephemeralCount();
         ApplyResult result = tree.apply(entry.header(), entry.txn(), watches);
         if (prepared != null) {
             preparer.applied(prepared);
         }
         Verify.that(tree.lastZxid() == entry.zxid(), "the tree follows the log", tree.lastZxid(), entry.zxid());
         checkDigest(entry, prepared != null);
+        context.digests.applied(entry.zxid());
         counters.commitCount++;
         recordPropagation(entry, prepared != null);
         snapshots.logged(committed.sizeBytes());
@@ -231,7 +266,7 @@ final class ClientService {
                 requests.admitDeferred(connection);
             }
         } else if (type == TxnType.CLOSE_SESSION) {
-            sessionManager.closed(entry, connection);
+            sessionManager.closed(entry, connection, ephemeralsBefore - tree.ephemeralCount());
         } else if (type == TxnType.ERROR) {
             counters.failedWriteCount++;
         }
@@ -251,14 +286,27 @@ final class ClientService {
 
     /**
      * Compares the tree with the digest in the transaction. A transaction that this server prepared must match. If
-     * another leader prepared it, a difference is only reported, since that leader may be wrong or calculate
-     * differently.
+     * another leader prepared it, either member may be wrong, and {@link DigestComparison} decides.
      */
     private void checkDigest(TxnEntry entry, boolean preparedHere) {
         TxnDigest digest = entry.digest();
-        if (digest == null || digest.version() != TxnDigest.VERSION || digest.treeDigest() == tree.digest()) {
+        if (digest == null || digest.version() != TxnDigest.VERSION) {
             return;
         }
+        boolean equal = digest.treeDigest() == tree.digest();
+        if (!preparedHere && context.zab.master() != RoleChange.NO_LEADER) {
+            context.digests.compared(context.role.leader(), equal);
+        }
+        if (equal) {
+            if (mismatchInLog) {
+                // The digests match again, so take a snapshot. Recovery and backups replay the log from the last
+                // snapshot, and would otherwise report the mismatched entries again.
+                mismatchInLog = false;
+                snapshots.request();
+            }
+            return;
+        }
+        mismatchInLog = true;
         Verify.that(!preparedHere, "the tree is as it was prepared", tree.digest(), digest.treeDigest());
         counters.digestMismatchCount++;
         long actual = tree.digest();

@@ -1,23 +1,20 @@
 package dev.baton.server.statemachine;
 
-/** The reason why the server ends a client's connection. */
+/** The reason why the server closes a client connection. */
 public enum CloseReason {
     /** The client closed its session. */
     SESSION_CLOSED,
-    /** The session has expired, or an operator ended it. */
+    /** The session expired, or an operator terminated it. */
     SESSION_EXPIRED,
     /** The client resumed the session on another connection. */
     SESSION_MOVED,
-    /**
-     * The session to resume is unknown, or its password is wrong. The server has reported to the client that it has
-     * expired.
-     */
+    /** The session to resume is unknown, or its password is wrong. The client has been told that it expired. */
     RESUME_REFUSED,
-    /** The leader made no transaction for a write of the client, so the outcome is unknown. */
+    /** The leader skipped one of the client's writes, so the outcome is unknown. */
     WRITE_SKIPPED,
-    /** This member does not serve clients now. */
+    /** This member is not currently serving clients. */
     NOT_SERVING,
-    /** This member leads, and {@code leaderServes=no} leaves the clients to the other members. */
+    /** This member is the leader, and does not accept clients because of {@code leaderServes=no}. */
     LEADER_REFUSES_CLIENTS,
     /** The client has seen a zxid that this server has not reached. */
     ZXID_AHEAD,
@@ -31,12 +28,14 @@ public enum CloseReason {
     UNIMPLEMENTED,
     /** The client sent a request before the handshake, or a second handshake. */
     PROTOCOL_VIOLATION,
-    /** A defect of this server made a read fail. The watches of the connection end with it. */
+    /** A read failed with an internal error. The connection's watches are removed with it. */
     READ_FAILED,
-    /** The client does not read its replies. */
+    /** The client is not reading its replies. */
     OUTBOUND_OVERFLOW,
-    /** A single reply exceeds the bound for outbound bytes. */
-    REPLY_TOO_LARGE,
+    /** The watches of all connections need too much memory, and this one has the most. */
+    TOO_MANY_WATCHES,
+    /** The client requested a new session, and the server already has as many as its heap allows. */
+    TOO_MANY_SESSIONS,
     /** The server has halted. */
     HALTED
 }

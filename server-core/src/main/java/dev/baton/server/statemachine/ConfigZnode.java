@@ -11,16 +11,16 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps {@code /zookeeper/config} equal to the active configuration. A transaction that changes the configuration also
- * changes the znode. Two configurations need this class: one from the members' files, and one that a member receives
- * before its transaction.
+ * Keeps {@code /zookeeper/config} in line with the active configuration. A reconfiguration transaction updates the
+ * znode itself. This class handles the other two cases: a configuration from the members' files, and one that a member
+ * learns of before its transaction arrives.
  */
 public final class ConfigZnode {
     private final ServerContext context;
     private final WatchManager watches;
     private @Nullable EnsembleConfig current;
 
-    /** The text that the last transaction gave to the znode, if this member has replaced it. */
+    /** The data that the last transaction wrote to the znode, if this member has since overwritten it. */
     private byte @Nullable [] replaced;
 
     ConfigZnode(ServerContext context, WatchManager watches) {
@@ -51,7 +51,7 @@ public final class ConfigZnode {
         byte[] there = node.data();
         boolean known =
                 there != null && (Arrays.equals(text, there) || isLogged(node) && hasSameEntries(there, active));
-        // Without reconfiguration, each member writes the list of its file, whatever its tree contained.
+        // With reconfiguration disabled, each member writes the list from its own file, whatever the tree had.
         boolean newer =
                 context.config.features().reconfig() && node.storedStat().mzxid() > active.version();
         if (!known && !newer) {
@@ -62,16 +62,24 @@ public final class ConfigZnode {
     }
 
     /**
-     * Returns whether the history lacks the active configuration. This is so if an operator has forced a list of members,
-     * or has changed it in the files after a transaction. A member that replays the history would show the former one.
+     * Returns whether the active configuration is missing from the history. That happens if an operator has forced a
+     * member list, or has changed the files since the last reconfiguration transaction. A member that replays the
+     * history would then show the old list.
      */
     boolean isMissingInHistory(EnsembleConfig active) {
         Znode node = context.tree.find(DataTree.CONFIG_PATH);
-        byte[] logged = node != null && isLogged(node) ? node.data() : replaced;
+        if (node == null) {
+            // A faulty leader has deleted the znode, so no transaction can write it.
+            return false;
+        }
+        byte[] logged = isLogged(node) ? node.data() : replaced;
         return logged == null ? Zxid.counter(active.version()) != 0 : !hasSameEntries(logged, active);
     }
 
-    /** Returns whether a transaction has written the znode. Otherwise the zxid of its last change has no counter. */
+    /**
+     * Returns whether the znode was last written by a transaction. If this member wrote it directly, the counter of its
+     * mzxid is 0.
+     */
     private static boolean isLogged(Znode node) {
         return Zxid.counter(node.storedStat().mzxid()) != 0;
     }
@@ -85,8 +93,8 @@ public final class ConfigZnode {
     }
 
     /**
-     * Returns the last configuration in the history that led to the recovered tree. Returns null if there is none that
-     * this member can read, or if it belongs to the ensemble from which the data were copied.
+     * Returns the last configuration in the history of the recovered tree. Returns null if there is no readable one, or
+     * if it belongs to the ensemble that the data was copied from.
      */
     static @Nullable EnsembleConfig lastLogged(RecoveredState state) {
         try {

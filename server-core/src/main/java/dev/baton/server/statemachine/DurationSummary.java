@@ -3,9 +3,9 @@ package dev.baton.server.statemachine;
 import java.util.Arrays;
 
 /**
- * Summarizes a series of durations or counts: number, sum, extremes and percentiles. The unit of durations is the
- * millisecond, unless the owner says otherwise. The memory does not grow with the series. A percentile is at most 6 % too high, and exact below 32.
- * Not thread-safe.
+ * Summarizes a series of durations or counts in constant memory: count, sum, minimum, maximum and percentiles.
+ * Durations are in milliseconds unless the owner says otherwise. Percentiles are exact below 32, and otherwise at most
+ * 6% too high. Not thread-safe.
  */
 public final class DurationSummary {
     /** Values below this limit have one bucket each. */
@@ -23,7 +23,7 @@ public final class DurationSummary {
     private long min;
     private long max;
 
-    /** Adds a duration. Ignores a negative one, which comes from a clock that went back. */
+    /** Records a duration. Negative values, caused by a clock going backwards, are ignored. */
     public void record(long duration) {
         if (duration < 0) {
             return;
@@ -45,7 +45,7 @@ public final class DurationSummary {
         max = 0;
     }
 
-    /** Returns the present state. All values are 0 if there was no duration. */
+    /** Returns the current summary. All values are 0 if nothing has been recorded. */
     public ServerView.Summary view() {
         return new ServerView.Summary(
                 count,

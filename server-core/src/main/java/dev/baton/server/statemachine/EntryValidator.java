@@ -9,27 +9,27 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks transactions from a leader before they reach the log. If a member found a defect only while applying a
- * transaction, it would have to stop and could not start again. A serving learner keeps the decoded transaction until
- * its commit, so it decodes each entry once.
+ * Validates transactions from a leader before they reach the log. A member that found an invalid transaction only when
+ * applying it would have to stop, and could not restart. A serving learner keeps the decoded transaction until it is
+ * committed, so that each entry is decoded only once.
  */
 final class EntryValidator {
     private record Decoded(LogEntry entry, TxnEntry txn) {}
 
-    /** The checked transactions that wait for their commits. The leader's limit of proposals bounds them. */
+    /** The validated transactions that are waiting to be committed, bounded by the leader's limit on proposals. */
     private final ArrayDeque<Decoded> uncommitted = new ArrayDeque<>();
 
     private final WireReader reader = new WireReader(new byte[0]);
     private final boolean readsConfigurations;
 
-    /** @param readsConfigurations whether this member uses the configurations of the ensemble in transactions */
+    /** @param readsConfigurations whether this member uses the ensemble configurations in transactions */
     EntryValidator(boolean readsConfigurations) {
         this.readsConfigurations = readsConfigurations;
     }
 
     /**
-     * Returns the defect of the transaction in a message. Returns null if the transaction is sound or the message
-     * contains none.
+     * Describes what is wrong with the transaction in a message. Returns null if it is valid or the message contains
+     * none.
      *
      * @param keep whether {@link #decode} will need the transaction soon
      */
@@ -43,7 +43,7 @@ final class EntryValidator {
         };
     }
 
-    /** Returns the transaction in a committed entry. It decodes the entry only if the check has not kept the result. */
+    /** Returns the transaction in a committed entry, decoding it only if it was not kept during validation. */
     TxnEntry decode(LogEntry committed) {
         Decoded first = uncommitted.peek();
         return first != null && first.entry().equals(committed)
@@ -73,7 +73,7 @@ final class EntryValidator {
             }
             return zxid == entry.zxid()
                     ? null
-                    : "transaction " + Zxid.format(entry.zxid()) + " says that it is " + Zxid.format(zxid);
+                    : "transaction " + Zxid.format(entry.zxid()) + " claims to be " + Zxid.format(zxid);
         } catch (RuntimeException e) {
             return "transaction " + Zxid.format(entry.zxid()) + " cannot be read: " + e.getMessage();
         }

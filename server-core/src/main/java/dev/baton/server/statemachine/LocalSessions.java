@@ -9,9 +9,9 @@ import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.OpRequest;
 
 /**
- * The special rules for sessions that only this member knows. They begin and end without transactions, and they end
- * when this member stops serving. Other members and later leaders do not know them. If the client creates an ephemeral
- * znode, the session becomes one of the ensemble, under the same id, or the server refuses the request.
+ * The rules for local sessions, which only this member knows. They are created and closed without transactions, and are
+ * lost when this member stops serving. If the client creates an ephemeral znode, the server either upgrades the session
+ * to a global one with the same ID or rejects the request.
  *
  * @protocol quorum-wire.md#12-what-must-agree-between-members-of-a-mixed-ensemble
  */
@@ -23,9 +23,9 @@ final class LocalSessions {
     }
 
     /**
-     * Makes a session one of the ensemble if the next write needs that.
+     * Upgrades a local session to a global one if the next write requires it.
      *
-     * @return whether the caller must begin the session in the ensemble before the write
+     * @return whether the caller must create the session in the ensemble before the write
      */
     boolean upgradeFor(Session<ClientConnection> session, OpRequest request) {
         if (!session.local()
@@ -40,9 +40,9 @@ final class LocalSessions {
     }
 
     /**
-     * Returns whether this member replies to a write of a local session without a proposal, when the write has its
-     * turn. A multi is always proposed. Its forbidden operations fail in preparation, since the reply must say which
-     * operation failed.
+     * Returns whether this member answers a local session's write itself, in order, without a proposal. A multi is
+     * always proposed, and its forbidden operations fail during preparation, because the reply must say which operation
+     * failed.
      */
     boolean answers(Session<ClientConnection> session, QueuedRequest pending, OpRequest request) {
         if (!session.local()) {
@@ -59,12 +59,12 @@ final class LocalSessions {
         return false;
     }
 
-    /** Ends a session after the server has replied to the client's request to close it. */
+    /** Closes a session after the server has replied to the client's close request. */
     void close(Session<ClientConnection> session) {
         end(session, false, CloseReason.SESSION_CLOSED);
     }
 
-    /** Ends a session whose client has been silent for too long. */
+    /** Expires a session whose client has been silent for too long. */
     void expire(Session<ClientConnection> session) {
         end(session, true, CloseReason.SESSION_EXPIRED);
     }
@@ -73,11 +73,11 @@ final class LocalSessions {
         ClientConnection connection = session.connection();
         context.sessions.remove(session);
         if (connection != null) {
-            context.connections.end(connection, true, reason);
+            context.connections.closeAfterFlush(connection, reason);
         }
-        ClientChannel channel = connection == null ? null : connection.channel;
+        String client = SessionManager.clientOf(session);
         long zxid = context.tree.lastZxid();
-        context.out.report(events -> events.sessionEnded(session.id(), expired, 0, zxid, channel));
+        context.out.report(events -> events.sessionEnded(session.id(), expired, 0, zxid, client));
     }
 
     private static boolean makesEphemeral(OpRequest request) {

@@ -16,8 +16,8 @@ final class MemberCounters {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /**
-     * How long a voter takes to acknowledge a proposal. While the voter is behind, the meter waits for one proposal and
-     * ignores the others.
+     * Measures how long a voter takes to acknowledge a proposal. While the voter is behind, it samples one proposal at
+     * a time and ignores the others.
      */
     private static final class AckMeter {
         private static final long NOTHING = 0;
@@ -41,7 +41,7 @@ final class MemberCounters {
     private final DurationSummary proposalMillis = new DurationSummary();
     private final SortedMap<Long, AckMeter> ackMeters = new TreeMap<>();
 
-    /** Null before the start. */
+    /** This member's current role, or null before the server has started. */
     private @Nullable PeerState role;
 
     private boolean available;
@@ -54,7 +54,7 @@ final class MemberCounters {
     private long proposalReceivedCount;
     private long commitReceivedCount;
 
-    /** Records the role and the phase of this member from now on. */
+    /** Records this member's new role and phase. */
     void role(RoleChange next, long nowNanos) {
         if (role == null) {
             unavailableSinceNanos = nowNanos;
@@ -107,7 +107,7 @@ final class MemberCounters {
     void acknowledged(long voter, long zxid, long nowNanos) {
         AckMeter meter = ackMeters.computeIfAbsent(voter, id -> new AckMeter());
         if (Zxid.isStart(zxid)) {
-            // The voter has just received the leader's history, and owes nothing.
+            // The voter has just received the leader's history, so no ACK is outstanding.
             meter.acked = proposedZxid;
             meter.awaited = AckMeter.NOTHING;
             return;
@@ -135,7 +135,7 @@ final class MemberCounters {
             }
             case COMMIT, COMMIT_AND_ACTIVATE, INFORM, INFORM_AND_ACTIVATE -> commitReceivedCount++;
             default -> {
-                // Dashboards show no other messages.
+                // Dashboards don't show the other messages.
             }
         }
     }
@@ -153,8 +153,8 @@ final class MemberCounters {
     ServerView.MemberStats view(ZabMachine zab, long nowNanos) {
         return new ServerView.MemberStats(
                 zab.ensembleConfig().voters().size(),
-                zab.syncedCount(false),
-                zab.syncedCount(true),
+                zab.syncedNonVotingFollowerCount(),
+                zab.syncedObserverCount(),
                 zab.pendingSyncCount(),
                 role == PeerState.LEADING ? (nowNanos - roleSinceNanos) / NANOS_PER_MILLI : 0,
                 lookingCount,

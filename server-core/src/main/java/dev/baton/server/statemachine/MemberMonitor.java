@@ -1,17 +1,26 @@
 package dev.baton.server.statemachine;
 
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.health.Condition;
+import dev.baton.server.health.MemberHealth;
+import dev.baton.server.health.Presence;
+import dev.baton.server.health.Verdict;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.LearnerStatus;
+import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.PeerMessage.StateChange.State;
 import dev.baton.server.zab.RoleChange;
 import dev.baton.server.zab.TransitionReason;
+import dev.baton.server.zab.Wait;
 import dev.baton.server.zab.ZabMachine;
 import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.election.PeerState;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -19,31 +28,64 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports to the operator which other members this member cannot count on. A leader reports each member that it stops or
- * begins to serve. A learner reports that its leader is silent or lost. A member without a leader reports which
- * members it reaches, and repeats that each minute.
+ * Tracks the state of all members for operators. A leader reports each member that it stops or starts serving. A learner
+ * reports when its leader is silent or lost. A member without a leader reports which members it can reach, once a minute.
  *
- * <p>This class only observes. No decision of the protocol depends on it.
+ * <p>Only the leader hears from every member, so it shares what it knows through the {@link HealthExchange}, and the
+ * learners repeat that for as long as they hear from it. Without such evidence, the state of a member is unknown.
+ *
+ * <p>This class only observes; no protocol decision depends on it.
  */
 final class MemberMonitor {
     private static final String CONNECTION_ENDED = "connection ended";
     private static final String NO_ANSWER = "no answer";
+    private static final String SYNCHRONIZING = "synchronizing";
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final long NEVER = Long.MAX_VALUE;
     private static final long REPEAT_NANOS = 60 * SECOND_NANOS;
 
-    /** A member may be missing for this time before the report, since an election ends in less. */
+    /** How long a member may be missing before it is reported. An election takes less time than this. */
     private static final long PATIENCE_NANOS = SECOND_NANOS;
 
-    /** At the first start, the operator may still be starting the other members. */
+    /** How long a starting member waits before it reports a missing quorum. The others may still be starting. */
     private static final long START_PATIENCE_NANOS = 2 * SECOND_NANOS;
 
-    /** Members that reach each other agree on a leader in less than this time. */
+    /** The time within which members that can reach each other are expected to elect a leader. */
     private static final long ELECTION_NANOS_MAX = 10 * SECOND_NANOS;
 
-    /** The work to count spare voters grows quickly. Nine voters have at most this number. */
-    private static final int SPARE_MAX = 4;
+    /** How long a leader waits for a member that it has never heard from, which is probably still starting. */
+    private static final long JOIN_PATIENCE_NANOS = 10 * SECOND_NANOS;
+
+    /** While there is no leader, how long a member counts as answering after its last message. */
+    private static final long RECENT_NANOS = 10 * SECOND_NANOS;
+
+    /**
+     * How long a member may be silent during an election before it counts as down. Votes are resent at least once a
+     * minute, so this allows for two missed ones.
+     */
+    private static final long VOTE_SILENCE_NANOS_MAX = 130 * SECOND_NANOS;
+
+    /** The minimum interval between health checks that pings trigger on a learner. Client syncs cause extra pings. */
+    private static final long SHARE_NANOS = SECOND_NANOS / 4;
+
+    /** The state of a member, and the reason if it is not known to be available. */
+    private record Evidence(
+            Presence presence,
+            @Nullable Set<Condition> conditions,
+            @Nullable String problem) {
+        static Evidence missing(String reason) {
+            return new Evidence(Presence.MISSING, null, reason);
+        }
+
+        static Evidence unknown(String reason) {
+            return new Evidence(Presence.UNKNOWN, null, reason);
+        }
+
+        long encode() {
+            return new HealthExchange.State(presence, conditions).encode();
+        }
+    }
 
     /** The state of another member, as this member sees it. */
     private static final class Peer {
@@ -55,7 +97,24 @@ final class MemberMonitor {
         private String failure = NO_ANSWER;
         private @Nullable String lastProblem;
 
-        /** Records whether this member can count on the other one. */
+        /** Whether the last attempt to open the election connection failed. */
+        private boolean refused;
+
+        /** Whether this leader has reported that the member is joining. */
+        private boolean joining;
+
+        /** When its last message arrived, or {@link #NEVER}. */
+        private long heardNanos = NEVER;
+
+        /** When this leader first found it in the configuration, or {@link #NEVER}. */
+        private long listedNanos = NEVER;
+
+        /** Its presence at the last check, and since when. */
+        private Presence presence = Presence.UNKNOWN;
+
+        private long presenceNanos;
+
+        /** Records whether the member is considered lost. */
         void change(boolean nowLost, long nowNanos) {
             lost = nowLost;
             changedNanos = nowNanos;
@@ -67,6 +126,7 @@ final class MemberMonitor {
     private final ServerContext context;
     private final ZabMachine zab;
     private final Trends trends;
+    private final HealthExchange exchange;
     private final SortedMap<Long, Peer> peers = new TreeMap<>();
     private RoleChange role = RoleChange.START;
     private boolean hasServed;
@@ -74,18 +134,20 @@ final class MemberMonitor {
     /** The member from which this learner receives the transactions: the leader, or an observer master. */
     private long master = RoleChange.NO_LEADER;
 
-    /** The time since which this member serves clients, or does not. */
+    /** When this member last started or stopped serving clients. */
     private long sinceNanos;
 
     private long leaderHeardNanos;
     private long nextReportNanos;
+    private long nextShareNanos = Long.MIN_VALUE;
 
     MemberMonitor(ServerContext context, Trends trends) {
         this.trends = trends;
         this.context = context;
         this.zab = context.zab;
         this.self = zab.self();
-        // The leader sends a ping twice in a tick.
+        this.exchange = new HealthExchange(zab);
+        // The leader pings at least twice per tick.
         this.leaderSilenceNanos = Math.max(SECOND_NANOS, context.zabConfig.tickNanos() * 3 / 4);
     }
 
@@ -112,7 +174,7 @@ final class MemberMonitor {
 
     // ---- events ----
 
-    /** Records the role of this member from now on. */
+    /** Records this member's new role. */
     void roleChanged(RoleChange next) {
         boolean leaderLeft = isLearning()
                 && next.role() == PeerState.LOOKING
@@ -123,6 +185,7 @@ final class MemberMonitor {
         }
         boolean served = isServing();
         role = next;
+        exchange.clear();
         master = zab.master() == RoleChange.NO_LEADER ? next.leader() : zab.master();
         if (served != isServing()) {
             hasServed |= isServing();
@@ -132,6 +195,8 @@ final class MemberMonitor {
             for (Peer peer : peers.values()) {
                 peer.heard = false;
                 peer.served = false;
+                peer.joining = false;
+                peer.presenceNanos = sinceNanos;
                 peer.change(false, sinceNanos);
             }
         }
@@ -140,23 +205,44 @@ final class MemberMonitor {
     /** Records that the election connection to a member is open or closed. */
     void connected(long member, boolean open) {
         peer(member).connected = open;
+        peer(member).refused &= !open;
     }
 
     /** Records why an attempt to connect to a member has failed. */
     void unreachable(long member, String failure) {
         peer(member).failure = failure;
+        peer(member).refused = !peer(member).connected;
         check();
     }
 
     /** Records a message from a member. */
     void heard(long member) {
-        peer(member).heard = true;
+        Peer sender = peer(member);
+        sender.heard = true;
+        sender.heardNanos = context.nowNanos;
         if (isLearning() && member == master) {
             leaderHeardNanos = context.nowNanos;
-            if (peer(member).lost) {
-                reportReachable(member, peer(member), null);
+            if (sender.lost) {
+                reportReachable(member, sender, null);
             }
         }
+    }
+
+    /** Records a health report. The caller must call {@link #check} after it has taken the core's results. */
+    void received(long member, PeerMessage.Health report) {
+        exchange.received(member, report);
+    }
+
+    /** Runs a health check when the leader pings this learner, which has no timer of its own for health reports. */
+    void pinged() {
+        if (context.nowNanos >= nextShareNanos) {
+            check();
+        }
+    }
+
+    /** Forgets the health reports of a connection that has closed. */
+    void forget(long member) {
+        exchange.forget(member);
     }
 
     /** Records that the quorum connection to a member has closed. */
@@ -175,7 +261,7 @@ final class MemberMonitor {
                     SYNC_FAILED,
                     PROTOCOL_VIOLATION -> ended(member, textOf(reason));
             default -> {
-                // The reason concerns this member, which reports it with its new role.
+                // Don't blame the peer. The cause lies with this member, which reports it along with its new role.
             }
         }
     }
@@ -204,7 +290,7 @@ final class MemberMonitor {
     /** Returns the time of the next {@link #check}. */
     long nextDeadlineNanos() {
         if (isLeading() || zab.isStandalone()) {
-            // A leader checks with each of its pings. A standalone server lacks no leader while it restores a snapshot.
+            // A leader checks on each ping. A standalone server isn't missing a leader while it restores a snapshot.
             return NEVER;
         }
         if (isLearning()) {
@@ -220,12 +306,12 @@ final class MemberMonitor {
         return hasServed ? PATIENCE_NANOS : START_PATIENCE_NANOS;
     }
 
-    /** Returns whether this member has found a leader and receives its history. */
+    /** Returns whether this member has found a leader, even if it is still synchronizing. */
     private boolean hasLeader() {
         return role.role() == PeerState.FOLLOWING || role.role() == PeerState.OBSERVING;
     }
 
-    /** Reports what has changed, if it is time for that. */
+    /** Reports any changes that are due, to the operator and to the other members. */
     void check() {
         long now = context.nowNanos;
         if (isLeading()) {
@@ -237,37 +323,80 @@ final class MemberMonitor {
                 reportNoLeader(now);
             }
         }
+        if (isServing() && !zab.isStandalone()) {
+            share(now);
+        }
     }
 
     private void checkLearners(long now) {
         SortedMap<Long, LearnerStatus> learners = learners();
-        for (long member : others()) {
+        SortedSet<Long> others = others();
+        peers.forEach((member, peer) -> {
+            if (!others.contains(member)) {
+                // If the member is added again, it joins like a new one.
+                peer.listedNanos = NEVER;
+                peer.served = false;
+                peer.lost = false;
+            }
+        });
+        for (long member : others) {
             Peer peer = peer(member);
-            LearnerStatus learner = learners.get(member);
-            String problem = problemOf(member, learner);
-            if (problem == null) {
-                peer.served = true;
-                if (peer.lost) {
-                    reportReachable(member, peer, learner);
+            peer.listedNanos = Math.min(peer.listedNanos, now);
+            Evidence evidence = evidenceOf(member, learners);
+            long waitedNanos = now - Math.max(sinceNanos, peer.listedNanos);
+            if (evidence.presence() == Presence.SERVING) {
+                checkServed(member, peer, learners.get(member));
+            } else if (peer.lost || evidence.presence() == Presence.UNKNOWN) {
+                continue;
+            } else if (evidence.presence() == Presence.JOINING && !peer.served) {
+                if (!peer.joining && waitedNanos >= PATIENCE_NANOS) {
+                    peer.joining = true;
+                    String address = addressOf(member);
+                    context.out.report(events -> events.memberJoining(member, address));
                 }
-            } else if (!peer.lost && (peer.served || now - sinceNanos >= PATIENCE_NANOS)) {
-                lose(member, problem);
+            } else if (peer.served || waitedNanos >= patienceFor(member, peer)) {
+                lose(member, Objects.requireNonNullElse(evidence.problem(), NO_ANSWER));
             }
         }
     }
 
-    private @Nullable String problemOf(long member, @Nullable LearnerStatus learner) {
-        if (learner == null) {
-            // The leader knows only the election connection of an observer that learns from a follower.
-            boolean elsewhere = context.zabConfig.observerMasterPort() != 0
-                    && zab.ensembleConfig().isObserver(member)
-                    && peer(member).connected;
-            return elsewhere ? null : peer(member).failure;
+    private void checkServed(long member, Peer peer, @Nullable LearnerStatus learner) {
+        peer.served = true;
+        if (peer.lost) {
+            reportReachable(member, peer, learner);
+        } else if (peer.joining) {
+            String address = addressOf(member);
+            context.out.report(events -> events.memberJoined(member, address));
         }
-        if (!learner.serving()) {
-            return "synchronising";
+        peer.joining = false;
+    }
+
+    private long patienceFor(long member, Peer peer) {
+        // Allow extra time for an observer, which cannot connect until its observer master is serving.
+        return peer.heardNanos == NEVER || mayUseObserverMaster(member) ? JOIN_PATIENCE_NANOS : PATIENCE_NANOS;
+    }
+
+    /** Sends this member's view to its learners, and the state of itself and its observers to its master. */
+    private void share(long now) {
+        nextShareNanos = now + SHARE_NANOS;
+        SortedMap<Long, LearnerStatus> learners = learners();
+        SortedMap<Long, Long> all = new TreeMap<>();
+        for (long member : others()) {
+            Evidence evidence = evidenceOf(member, learners);
+            all.put(member, evidence.encode());
+            Peer peer = peer(member);
+            if (peer.presence != evidence.presence()) {
+                peer.presence = evidence.presence();
+                peer.presenceNanos = now;
+            }
         }
-        return learner.silentNanos() >= PATIENCE_NANOS ? NO_ANSWER : null;
+        all.put(self, new HealthExchange.State(Presence.SERVING, conditions()).encode());
+        learners.keySet().forEach(learner -> exchange.send(learner, all));
+        if (isLearning()) {
+            SortedMap<Long, Long> own = new TreeMap<>(all);
+            own.keySet().removeIf(member -> member != self && !learners.containsKey(member));
+            exchange.send(master, own);
+        }
     }
 
     private void lose(long member, String reason) {
@@ -289,7 +418,7 @@ final class MemberMonitor {
 
     private void reportReachable(long member, Peer peer, @Nullable LearnerStatus learner) {
         long lostNanos = context.nowNanos - peer.changedNanos;
-        // The member did not synchronise again if it was only silent.
+        // A member that was only silent did not have to synchronize again.
         boolean synced = learner != null && learner.servedNanos() <= lostNanos;
         ServerEvents.Synchronisation sync = learner == null || learner.sync() == null || !synced
                 ? null
@@ -324,8 +453,8 @@ final class MemberMonitor {
         context.out.report(events -> events.noLeader(state));
     }
 
-    private static boolean isReachable(Peer peer) {
-        return peer.connected && peer.heard;
+    private boolean isReachable(Peer peer) {
+        return peer.connected && peer.heard && context.nowNanos - peer.heardNanos < VOTE_SILENCE_NANOS_MAX;
     }
 
     private boolean isQuorumReachable() {
@@ -351,47 +480,146 @@ final class MemberMonitor {
         return listed == null ? "unknown" : listed.host() + ":" + listed.quorumPort();
     }
 
-    /** Returns the voters that this leader can count on, or null if this member does not lead. */
+    /** Returns a summary of the voters available to this leader, or null if this member is not leading. */
     private ServerEvents.@Nullable Quorum quorum() {
         if (!isLeading()) {
             return null;
         }
         QuorumVerifier quorum = QuorumVerifier.of(zab.ensembleConfig());
         SortedMap<Long, LearnerStatus> learners = learners();
-        List<Long> present = new ArrayList<>();
+        SortedSet<Long> present = new TreeSet<>();
         for (long voter : quorum.voters()) {
             LearnerStatus learner = learners.get(voter);
             if (voter == self || learner != null && learner.serving() && !peer(voter).lost) {
                 present.add(voter);
             }
         }
-        return new ServerEvents.Quorum(present.size(), quorum.voters().size(), spare(quorum, present));
+        return new ServerEvents.Quorum(present.size(), quorum.voters().size(), Verdict.spareOf(quorum, present));
     }
 
-    /** Returns how many of these voters may fail, whichever they are, but at most {@link #SPARE_MAX}. */
-    private static int spare(QuorumVerifier quorum, List<Long> present) {
-        int spare = 0;
-        while (spare < SPARE_MAX && survives(quorum, new TreeSet<>(present), present, 0, spare + 1)) {
-            spare++;
+    // ---- evidence ----
+
+    /** Returns the best evidence about another member: its own messages, or those of a member that hears from it. */
+    private Evidence evidenceOf(long member, SortedMap<Long, LearnerStatus> learners) {
+        Peer peer = peer(member);
+        if (!isServing()) {
+            return withoutLeader(peer);
         }
-        return spare;
+        LearnerStatus learner = learners.get(member);
+        if (learner != null) {
+            return ofLearner(learner);
+        }
+        if (isLeading()) {
+            return mayUseObserverMaster(member) ? ofRemoteObserver(member, learners) : Evidence.missing(peer.failure);
+        }
+        boolean masterIsSilent = peer(master).lost;
+        if (member == master) {
+            return masterIsSilent ? Evidence.missing(NO_ANSWER) : serving(member);
+        }
+        HealthExchange.State told = masterIsSilent ? null : exchange.reported(master, member);
+        if (told != null && told.presence() != Presence.UNKNOWN) {
+            return ofReport(told, peer.refused ? peer.failure : "the leader has no contact with it");
+        }
+        // An election connection stays open if the other process hangs or its machine loses power.
+        return peer.refused
+                ? Evidence.missing(peer.failure)
+                : Evidence.unknown("only the leader hears from it, and this member has no current report");
     }
 
-    /** Returns whether the voters stay a quorum without any {@code failures} of those from {@code first} on. */
-    private static boolean survives(
-            QuorumVerifier quorum, SortedSet<Long> left, List<Long> present, int first, int failures) {
-        if (failures == 0) {
-            return quorum.isQuorum(left::contains);
+    private Evidence withoutLeader(Peer peer) {
+        if (!isReachable(peer)) {
+            return Evidence.missing(peer.connected ? NO_ANSWER : peer.failure);
         }
-        for (int i = first; i <= present.size() - failures; i++) {
-            left.remove(present.get(i));
-            boolean survived = survives(quorum, left, present, i + 1, failures - 1);
-            left.add(present.get(i));
-            if (!survived) {
-                return false;
+        // Votes are resent at growing intervals, so a short silence doesn't mean that the member is down.
+        long silentNanos = context.nowNanos - peer.heardNanos;
+        return silentNanos < RECENT_NANOS
+                ? new Evidence(Presence.ANSWERING, null, null)
+                : Evidence.unknown("last heard from " + silentNanos / SECOND_NANOS + " s ago");
+    }
+
+    private Evidence ofLearner(LearnerStatus learner) {
+        if (!learner.serving()) {
+            return new Evidence(Presence.JOINING, null, SYNCHRONIZING);
+        }
+        return learner.silentNanos() >= PATIENCE_NANOS ? Evidence.missing(NO_ANSWER) : serving(learner.id());
+    }
+
+    /** Returns the evidence about a member that this one hears from on a quorum connection. */
+    private Evidence serving(long member) {
+        HealthExchange.State own = exchange.reported(member, member);
+        return new Evidence(Presence.SERVING, own == null ? null : own.conditions(), null);
+    }
+
+    private static Evidence ofReport(HealthExchange.State told, String reason) {
+        return switch (told.presence()) {
+            case SERVING -> new Evidence(Presence.SERVING, told.conditions(), null);
+            case JOINING -> new Evidence(Presence.JOINING, null, SYNCHRONIZING);
+            case UNKNOWN, ANSWERING, MISSING -> Evidence.missing(reason);
+        };
+    }
+
+    private boolean mayUseObserverMaster(long member) {
+        return context.zabConfig.observerMasterPort() != 0
+                && zab.ensembleConfig().isObserver(member);
+    }
+
+    /** Returns what the followers report about an observer that is not connected to this leader. */
+    private Evidence ofRemoteObserver(long observer, SortedMap<Long, LearnerStatus> learners) {
+        Evidence best = null;
+        boolean allReport = true;
+        for (LearnerStatus follower : learners.values()) {
+            if (!zab.ensembleConfig().isVoter(follower.id())
+                    || ofLearner(follower).presence() != Presence.SERVING) {
+                continue;
+            }
+            allReport &= exchange.reported(follower.id(), follower.id()) != null;
+            HealthExchange.State told = exchange.reported(follower.id(), observer);
+            // An observer that has moved can still have a silent connection to its previous master.
+            if (told != null && (best == null || best.presence() == Presence.MISSING)) {
+                best = ofReport(told, NO_ANSWER);
             }
         }
-        return true;
+        if (best != null) {
+            return best;
+        }
+        Peer peer = peer(observer);
+        if (!peer.connected) {
+            return Evidence.missing(peer.failure);
+        }
+        return allReport
+                ? Evidence.missing("not connected to any member")
+                : Evidence.unknown("it may be connected to a follower that sends no reports");
+    }
+
+    // ---- queries ----
+
+    /** Returns the conditions of this member. */
+    Set<Condition> conditions() {
+        Set<Condition> conditions = EnumSet.noneOf(Condition.class);
+        if (context.disks.isLow()) {
+            conditions.add(Condition.DISK_LOW);
+        }
+        if (context.disks.isSlow(context.nowNanos)) {
+            conditions.add(Condition.DISK_SLOW);
+        }
+        if (context.digests.hasProblem()) {
+            conditions.add(Condition.DATA_DIFFERS);
+        }
+        if (isLearning() ? peer(master).lost : isLeading() && !zab.isStandalone() && !hearsQuorum()) {
+            conditions.add(Condition.NO_CONTACT);
+        }
+        if (context.refusesClients()) {
+            conditions.add(Condition.NO_CLIENTS);
+        }
+        return conditions;
+    }
+
+    private boolean hearsQuorum() {
+        SortedMap<Long, LearnerStatus> learners = learners();
+        return QuorumVerifier.of(zab.ensembleConfig()).isQuorum(voter -> {
+            LearnerStatus learner = learners.get(voter);
+            return voter == self || learner != null && ofLearner(learner).presence() != Presence.MISSING;
+        });
     }
 
     /** Returns what this member knows about the others. */
@@ -401,25 +629,64 @@ final class MemberMonitor {
         for (long member : others()) {
             Peer peer = peer(member);
             LearnerStatus learner = learners.get(member);
-            String problem;
-            if (isLeading()) {
-                problem = problemOf(member, learner);
-            } else if (isLearning() && member == master) {
-                problem = peer.lost ? NO_ANSWER : null;
-            } else {
-                boolean reachable = isServing() ? peer.connected : isReachable(peer);
-                problem = reachable ? null : peer.connected ? NO_ANSWER : peer.failure;
-            }
+            Evidence evidence = evidenceOf(member, learners);
+            long changedNanos = !isServing()
+                    ? sinceNanos
+                    : evidence.presence() == peer.presence ? peer.presenceNanos : context.nowNanos;
             members.add(new ServerView.MemberStatus(
                     member,
                     addressOf(member),
                     zab.ensembleConfig().isVoter(member),
-                    problem,
-                    (context.nowNanos - Math.max(peer.changedNanos, sinceNanos)) / NANOS_PER_MILLI,
-                    learner == null ? 0 : learner.lagCount(),
-                    learner == null ? 0 : learner.lagNanos() / NANOS_PER_MILLI,
-                    problem == null ? peer.lastProblem : problem));
+                    evidence.presence(),
+                    evidence.conditions(),
+                    evidence.problem(),
+                    (context.nowNanos - Math.max(changedNanos, sinceNanos)) / NANOS_PER_MILLI,
+                    learner == null ? ServerView.MemberStatus.NO_LAG : learner.lagCount(),
+                    learner == null ? ServerView.MemberStatus.NO_LAG : learner.lagNanos() / NANOS_PER_MILLI,
+                    evidence.presence() == Presence.MISSING ? evidence.problem() : peer.lastProblem));
         }
         return members;
+    }
+
+    /** Judges the ensemble from this member's evidence. */
+    Verdict verdict() {
+        boolean answersClients = context.mode != ServerView.Mode.NOT_SERVING;
+        MemberHealth own = new MemberHealth(
+                self,
+                Long.toString(self),
+                zab.ensembleConfig().isVoter(self),
+                answersClients ? Presence.SERVING : Presence.MISSING,
+                conditions(),
+                null);
+        List<MemberHealth> all = new ArrayList<>(List.of(own));
+        view().forEach(member -> all.add(member.health()));
+        if (!context.isServing()) {
+            return Verdict.startingWith(notServing(all), all);
+        }
+        if (zab.isStandalone()) {
+            return Verdict.ofStandalone(own);
+        }
+        if (isLearning() && own.has(Condition.NO_CONTACT)) {
+            String sentence = "This member has no contact with its leader: its clients cannot write.";
+            return Verdict.startingWith(new Verdict.Finding(Verdict.Level.ERROR, sentence, Verdict.problems(all)), all);
+        }
+        return Verdict.of(all, QuorumVerifier.of(zab.ensembleConfig()));
+    }
+
+    private Verdict.Finding notServing(List<MemberHealth> all) {
+        if (hasLeader() && role.phase() == ZabPhase.SYNCHRONIZATION) {
+            return new Verdict.Finding(
+                    Verdict.Level.WARNING,
+                    "This member is catching up.",
+                    "It serves clients once it has received the data of member " + role.leader() + ".");
+        }
+        Wait wait = zab.waiting();
+        String cause = zab.isStandalone()
+                ? "It is loading its data."
+                : wait == null ? "It has no leader." : "It " + wait.text();
+        return new Verdict.Finding(
+                Verdict.Level.ERROR,
+                context.isReadOnly() ? "This member serves only reads." : "This member does not serve clients.",
+                (cause + " " + Verdict.problems(all)).strip());
     }
 }

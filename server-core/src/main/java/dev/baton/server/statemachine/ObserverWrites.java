@@ -6,24 +6,31 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Counts the bytes of the writes that a follower has passed from its observers to the leader, until their transactions
- * arrive. The follower limits them, because the leader closes the connection of a learner that sends too much.
+ * Counts the bytes of the writes that a follower has forwarded from its observers to the leader, until their
+ * transactions arrive. The follower limits them because the leader disconnects a learner that sends too much.
  */
 final class ObserverWrites {
-    /** The part of a request that its transaction repeats. Observers of Apache ZooKeeper can use it more than once. */
+    /** The fields that match a request to its transaction. They are not unique for Apache ZooKeeper observers. */
     private record Id(long sessionId, int cxid) {}
 
     private record Write(Id id, int bytes) {}
 
     private final ArrayDeque<Write> queue = new ArrayDeque<>();
 
-    /** How often the queue contains each id. Most transactions are from other members, and so need no search. */
+    /**
+     * How many times each ID is in the queue. This avoids a search for most transactions, which come from other
+     * members.
+     */
     private final Map<Id, Integer> counts = new HashMap<>();
 
     private long bytes;
 
     long bytes() {
         return bytes;
+    }
+
+    int count() {
+        return queue.size();
     }
 
     void add(long sessionId, int cxid, int sizeBytes) {

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data tree as an operator may read it. The operator has the same rights as a client with the same credentials. The
- * caller must use the server's thread, as for {@link ServerView}.
+ * A read-only view of the data tree for an operator, who has the same permissions as a client with the same
+ * credentials. Like {@link ServerView}, it must be used on the server thread.
  */
 public final class OperatorTree {
     private final DataTree tree;
@@ -25,7 +25,7 @@ public final class OperatorTree {
         this.who = who;
     }
 
-    /** Returns the znode at a path, or null. Every operator may know that it exists, as every client may. */
+    /** Returns the znode at a path, or null. As for clients, checking for existence needs no permission. */
     public @Nullable Znode find(String path) {
         return tree.find(path);
     }
@@ -45,7 +45,7 @@ public final class OperatorTree {
      *
      * @param byName whether it must name the operator, so that permissions for everyone do not count
      */
-    public boolean hasRootRights(int perms, boolean byName) {
+    public boolean hasRootPermissions(int perms, boolean byName) {
         List<Acl> acl = tree.aclOf(tree.root());
         for (int left = perms; left != 0; left &= left - 1) {
             int one = Integer.lowestOneBit(left);
@@ -56,7 +56,7 @@ public final class OperatorTree {
         return true;
     }
 
-    /** Returns the ACL of a znode. Operators who may not administer the znode see no hashes of passwords. */
+    /** Returns the ACL of a znode. Password hashes are masked unless the operator may administer the znode. */
     public List<Acl> aclOf(Znode node) {
         List<Acl> acl = tree.aclOf(node);
         return access.seesSecrets(acl, who) ? acl : access.masked(acl);
@@ -67,7 +67,7 @@ public final class OperatorTree {
         return tree.aclOf(node).equals(acl);
     }
 
-    /** Visits the ephemeral znodes of all sessions. Takes time in proportion to their number. */
+    /** Visits the ephemeral znodes of all sessions, in linear time. */
     public void forEachEphemeral(Consumer<Znode> visitor) {
         tree.forEachEphemeral(visitor);
     }

@@ -4,7 +4,7 @@ import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerConnectionType;
 import dev.baton.server.zab.PeerMessage;
 
-/** The events of the connections to other members. The network reports those of one connection in their order. */
+/** Receives the events of the connections to other members. Events of the same connection are delivered in order. */
 public interface PeerListener {
     /**
      * Handles a new connection. The network reports a learner's quorum connection right before the first message, which
@@ -14,21 +14,24 @@ public interface PeerListener {
     void peerUp(long peer, PeerConnectionType type);
 
     /**
-     * Handles the end of a connection, or a failed {@link PeerCommand.Connect}. No further events of this connection
-     * follow. The network does not report a connection that {@link PeerCommand.Disconnect} closed.
+     * Handles a closed connection or a failed {@link PeerCommand.Connect}. No further events follow for that
+     * connection. Not called for a connection closed by {@link PeerCommand.Disconnect}.
      */
     void peerDown(long peer, PeerConnectionType type);
 
     /** Records why an attempt to connect to another member has failed, in a few words for the operator. */
     void unreachable(long peer, String reason);
 
-    /** Reports that two servers seem to have one number, because they replace each other's election connections. */
+    /**
+     * Reports that two servers appear to have the same ID, because they keep replacing each other's election
+     * connections.
+     */
     void duplicated(long peer, String lastAddress);
 
     /** Handles a message. Votes arrive on the election connection, all other messages on the quorum connection. */
     void received(long peer, PeerMessage message);
 
-    /** Records whether many bytes wait for a quorum connection. While they do, the server streams nothing more to it. */
+    /** Records whether a quorum connection is congested. While it is, the server streams nothing more to it. */
     void congested(long peer, boolean congested);
 
     /**
@@ -45,6 +48,9 @@ public interface PeerListener {
      * @param complete whether it was the last part; {@link #snapshotReceived} follows when the storage has checked it
      */
     void snapshotProgress(long peer, boolean complete);
+
+    /** Records that part of a message has arrived from the leader during the synchronization. */
+    void transferProgress(long peer);
 
     /**
      * Installs a complete and valid snapshot from the leader. If the snapshot is invalid, or the storage cannot take it,

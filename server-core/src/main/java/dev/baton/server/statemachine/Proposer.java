@@ -27,15 +27,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns writes into proposals while there is room. On a learner, this class sends them to the leader instead. One queue
- * contains all writes that are not applied yet. On a leader, it has the order of zxids. On a learner, it has the order
- * in which the learner sent the writes, and their transactions arrive in this order.
+ * Turns writes into proposals, subject to flow control. On a learner, it forwards them to the leader instead. One queue
+ * holds all writes that have not been applied yet: in zxid order on a leader, and on a learner in the order sent, which
+ * is also the order in which their transactions arrive.
  *
- * <p>Each member of an ensemble numbers the writes of its clients, and finds a write again by this number. The xid of a
- * client cannot identify a write, since some clients begin with 1 again on each connection. The number takes the place
- * of the xid in the header of the transaction, where only its sender evaluates it. It is negative, unlike the xids of
- * clients at members of Apache ZooKeeper. It contains the number of the member. 0 marks the start of a session, and
- * writes of the server itself.
+ * <p>While that queue is full, writers wait in a {@link FairQueue}: local connections with their next write or new
+ * session, and learners with their next request. Each learner gets the same share as all local connections together,
+ * and divides it among its own connections in the same way. Session expiry bypasses the fair queue.
+ *
+ * <p>Each ensemble member assigns its clients' writes a number, which it uses to match transactions to writes. The
+ * client's xid cannot serve that purpose, since some clients restart at 1 on each connection. The number replaces the
+ * xid in the transaction header, where only the originating member interprets it. It includes the server ID and is
+ * negative, unlike the xids of clients connected to Apache ZooKeeper members. 0 denotes session creation and the
+ * server's own writes.
  *
  * @protocol quorum-wire.md#7-phase-3-broadcast
  */
@@ -48,8 +52,65 @@ final class Proposer {
     private static final int COUNTER_BITS = 23;
     private static final int COUNTER_MASK = (1 << COUNTER_BITS) - 1;
 
-    /** A learner's request that waits for room among the proposals. */
-    private record Waiting(long learner, PeerMessage.Request request) {}
+    /**
+     * The maximum number of writes that a learner has in flight to the leader. More would only queue there, where they
+     * cannot be reordered for fairness.
+     */
+    private static final int FORWARDED_COUNT_MAX = 4_096;
+
+    /** A multi takes about this many times its encoded size in memory, and is charged accordingly. */
+    private static final int MULTI_COST_FACTOR = 16;
+
+    /** A write that fails on every leader, because the root cannot be deleted. */
+    private static final Delete.Request FAILING = new Delete.Request("/", -1);
+
+    /**
+     * Replaces a write from a connection that no longer owns its session. A Baton leader recognizes it by the impossible
+     * version and rejects it with SESSIONMOVED, which makes the observer close the connection. An Apache ZooKeeper
+     * leader treats it like {@link #FAILING}.
+     */
+    private static final Delete.Request MOVED = new Delete.Request("/", ErrorCode.SESSION_MOVED.code());
+
+    /** A connection or learner that is waiting for capacity. */
+    interface Writer {}
+
+    /**
+     * A learner's request that is waiting for capacity.
+     *
+     * @param moveCount the {@link Session#moveCount} when the request arrived
+     */
+    private record Waiting(PeerMessage.Request request, int moveCount) {}
+
+    /** The waiting requests of a learner. It expects their results in this order. */
+    private static final class Learner implements Writer {
+        final long id;
+        final FairQueue.Ticket<Writer> ticket = new FairQueue.Ticket<>(this);
+        final ArrayDeque<Waiting> requests = new ArrayDeque<>();
+        final Map<Long, Integer> countBySession = new HashMap<>();
+        int syncCount;
+        long bytes;
+
+        Learner(long id) {
+            this.id = id;
+        }
+
+        void add(Waiting waiting) {
+            requests.add(waiting);
+            count(waiting.request(), 1);
+        }
+
+        Waiting remove() {
+            Waiting first = requests.remove();
+            count(first.request(), -1);
+            return first;
+        }
+
+        private void count(PeerMessage.Request request, int change) {
+            bytes += (long) change * sizeOf(request);
+            syncCount += request.isSync() ? change : 0;
+            countBySession.merge(request.sessionId(), change, (a, b) -> a + b == 0 ? null : a + b);
+        }
+    }
 
     private final int serverId;
     private final ServerContext context;
@@ -60,15 +121,24 @@ final class Proposer {
     private final WireWriter scratch = new WireWriter();
     private long bytes;
 
-    /** Counts the clients' writes. Its start differs between processes, since a leader may know writes of the last one. */
+    /**
+     * Numbers the clients' writes. The initial value differs between runs, because the leader may still have writes
+     * from before a restart.
+     */
     private int counter;
 
-    /** Connections with a write that waits for room, in the order in which they began to wait. */
-    private final ArrayDeque<ClientConnection> blocked = new ArrayDeque<>();
+    private FairQueue<Writer> writers = new FairQueue<>();
 
-    private final ArrayDeque<Waiting> ofLearners = new ArrayDeque<>();
-    private final Map<Long, Long> bytesOfLearners = new HashMap<>();
+    /** The connection that {@link #pollWriter} has allowed to write once. */
+    private @Nullable ClientConnection permitted;
+
+    /** The learners with waiting requests. */
+    private final Map<Long, Learner> learners = new HashMap<>();
+
     private final ObserverWrites ofObservers = new ObserverWrites();
+
+    /** Whether this leader has yet to check the ACL of the root znode. */
+    private boolean rootUnchecked;
 
     Proposer(ServerContext context, TxnPreparer preparer, LocalSessions locals) {
         this.context = context;
@@ -78,78 +148,139 @@ final class Proposer {
         this.counter = (int) context.config.seed();
     }
 
-    /** Returns whether there is no room for another write: on a leader for a proposal, on a learner for a message. */
+    /** Returns whether the next write must wait before it can be proposed or, on a learner, forwarded. */
     boolean isFull() {
+        return rootUnchecked || lacksCapacity();
+    }
+
+    private boolean lacksCapacity() {
+        if (!context.isLeading()) {
+            return bytes + ofObservers.bytes() >= context.limits.proposalBytesMax()
+                    || queue.size() + ofObservers.count() >= FORWARDED_COUNT_MAX;
+        }
         return bytes >= context.limits.proposalBytesMax()
-                || context.isLeading()
-                        && (queue.size() >= context.limits.proposalCountMax() || !context.takesProposals());
+                || queue.size() >= context.limits.proposalCountMax()
+                || !context.takesProposals()
+                || context.digests.holdsWrites()
+                || context.zab.awaitsSlowVoter();
     }
 
-    /** Returns whether at most half of the room is in use. */
-    private boolean isBelowLowWatermark() {
-        return bytes <= context.limits.proposalBytesMax() / 2
-                && (!context.isLeading()
-                        || queue.size() <= context.limits.proposalCountMax() / 2 && context.takesProposals());
+    /**
+     * Returns whether the leader may expire a session or delete a container or TTL node. These writes have a reserve as
+     * large as the clients' capacity, so that client load cannot starve them.
+     */
+    boolean hasReserveCapacity() {
+        return context.takesProposals()
+                && !context.digests.holdsWrites()
+                && bytes < 2L * context.limits.proposalBytesMax()
+                && queue.size() < 2L * context.limits.proposalCountMax();
     }
 
-    /** Drops all writes when service ends. The next leader decides whether they will be applied. */
+    /** Starts proposing as a new leader. With {@code protectRoot}, writers wait for the next {@link #pollWriter}. */
+    void beginLeading() {
+        rootUnchecked = context.config.features().protectRoot();
+    }
+
+    /**
+     * Protects the root znode as soon as this leader may propose. Clients' writes wait until then, so that none of them
+     * can use the permission first.
+     */
+    private void protectRoot() {
+        if (rootUnchecked && !lacksCapacity()) {
+            rootUnchecked = false;
+            PreparedTxn txn = preparer.protectRoot(nextServerContext(0));
+            if (txn != null) {
+                propose(txn);
+            }
+        }
+    }
+
+    /** Drops all writes when the server stops serving. The next leader determines whether they take effect. */
     void clear() {
+        rootUnchecked = false;
         queue.clear();
         bytes = 0;
-        blocked.clear();
-        ofLearners.clear();
-        bytesOfLearners.clear();
+        writers = new FairQueue<>();
+        permitted = null;
+        learners.clear();
         ofObservers.clear();
     }
 
-    /** Takes a connection for whose writes there is room again. */
+    /** Processes the requests of learners whose turn it is, and returns the next connection that may write, or null. */
     @Nullable
-    ClientConnection pollUnblocked() {
-        if (blocked.isEmpty() || !isBelowLowWatermark()) {
-            return null;
+    ClientConnection pollWriter() {
+        protectRoot();
+        permitted = null;
+        while (permitted == null && !writers.isEmpty() && !isFull()) {
+            Writer next = writers.poll();
+            if (next instanceof Learner learner) {
+                takeNext(learner);
+            } else if (next instanceof ClientConnection connection && !connection.ended()) {
+                permitted = connection;
+            }
         }
-        ClientConnection connection = blocked.remove();
-        connection.blocked = false;
-        return connection;
+        return permitted;
+    }
+
+    /** Returns the fair-queuing cost of a write. Even the smallest write costs one proposal slot. */
+    private long costOf(int opCode, long requestBytes) {
+        long place = Math.max(1, context.limits.proposalBytesMax() / context.limits.proposalCountMax());
+        return Math.max(place, opCode == OpCode.MULTI.code() ? MULTI_COST_FACTOR * requestBytes : requestBytes);
     }
 
     // ---- writes of this server and its clients ----
 
+    /** Returns whether a connection may write now. If not, {@link #pollWriter} returns it when it may. */
+    boolean mayWrite(ClientConnection connection, int opCode, int requestBytes) {
+        if (connection.writeTicket.isWaiting()) {
+            return false;
+        }
+        boolean hasTurn = connection == permitted || writers.isEmpty();
+        permitted = null;
+        if (hasTurn && !isFull()) {
+            return true;
+        }
+        if (writers.size() > 2 * (context.connections.count() + learners.size())) {
+            // Purge closed connections. While the disk stalls, clients that give up and reconnect would otherwise fill
+            // the queue.
+            writers.removeIf(writer -> writer instanceof ClientConnection gone && gone.ended());
+        }
+        // Scale the cost by the number of waiting local connections, so that together they get one learner's share.
+        long sharing = 1L + Math.max(0, writers.size() - learners.size());
+        writers.add(connection.writeTicket, sharing * costOf(opCode, requestBytes));
+        return false;
+    }
+
     /**
-     * Proposes the writes in a connection's queue that are not proposed yet, in order, while that is possible.
+     * Proposes a connection's unproposed writes in order, for as long as possible.
      *
-     * @return whether this server will reply to one of them without a proposal
+     * @return whether this server will answer any of them without a proposal
      */
     boolean proposeWaiting(ClientConnection connection) {
         boolean answered = false;
-        long readBytes = 0;
-        for (QueuedRequest request : connection.queue) {
-            readBytes += request.replyBytes;
-            boolean waits = request.kind == QueuedRequest.Kind.WRITE && !request.proposed;
-            if (waits && !tryPropose(connection, request, readBytes)) {
-                break;
-            }
-            answered |= waits && request.kind == QueuedRequest.Kind.REFUSED;
+        for (QueuedRequest next = connection.unproposed.peek();
+                next != null && tryPropose(connection, next);
+                next = connection.unproposed.peek()) {
+            answered |= next.kind == QueuedRequest.Kind.REFUSED;
         }
         return answered;
     }
 
-    /**
-     * Proposes a write whose predecessors are proposed, if that is possible now. If there is no room, this method
-     * remembers the connection, and the server stops reading from it until there is room. For some writes of local
-     * sessions, this server replies without a proposal.
-     *
-     * @param readBytesBefore estimated size of the replies to waiting reads before the write, in bytes
-     */
-    boolean tryPropose(ClientConnection connection, QueuedRequest pending, long readBytesBefore) {
-        OpRequest request = Verify.notNull(pending.request, "a write without a request");
-        Session<ClientConnection> session = Verify.notNull(connection.session, "a write without a session");
-        if (!mayPropose(connection, session, readBytesBefore)) {
+    private boolean tryPropose(ClientConnection connection, QueuedRequest pending) {
+        Session<ClientConnection> session = Verify.notNull(connection.session, "a write must have a session");
+        long readBytes = connection.readBytesBefore(pending);
+        // Reads queued ahead of a write must be answered before it is applied, even if memory is short by then. So hold
+        // the write back until their replies fit.
+        boolean readsFit = readBytes == 0
+                || connection.awaitedBytes == 0
+                        && readBytes + connection.channel.outboundBytes() <= context.limits.outboundBytesSoft();
+        if (session.closing() || !readsFit || !mayWrite(connection, pending.type, pending.bytes)) {
             return false;
         }
+        OpRequest request = pending.request();
         if (locals.upgradeFor(session, request)) {
             beginSession(session.id(), session.timeoutMillis(), null);
-            if (!mayPropose(connection, session, readBytesBefore)) {
+            if (!mayWrite(connection, pending.type, pending.bytes)) {
                 return false;
             }
         }
@@ -157,33 +288,22 @@ final class Proposer {
         return true;
     }
 
-    private boolean mayPropose(ClientConnection connection, Session<ClientConnection> session, long readBytesBefore) {
-        if (session.closing() || connection.blocked) {
-            // The blocked write waits behind others, which may have been waiting longer.
-            return false;
-        }
-        if (isFull()) {
-            connection.blocked = true;
-            blocked.add(connection);
-            context.connections.pause(connection, ClientConnection.PAUSED_PROPOSALS);
-            return false;
-        }
-        return readBytesBefore == 0
-                || readBytesBefore + connection.channel.outboundBytes() <= context.limits.outboundBytesSoft();
-    }
-
     private void proposeOrForward(
             ClientConnection connection, Session<ClientConnection> session, QueuedRequest pending, OpRequest request) {
         context.counters.writeCount++;
-        pending.proposed = true;
-        pending.proposedNanos = context.nowNanos;
-        connection.unproposedCount--;
+        connection.markProposed(context.nowNanos);
         if (locals.answers(session, pending, request)) {
             return;
         }
         int cxid = numberOf(pending);
         if (!context.isLeading()) {
-            forward(messageOf(session.id(), cxid, request, pending.who.ids()), connection, pending);
+            PeerMessage.Request message = messageOf(session.id(), cxid, request, pending.who.ids());
+            if (sizeOf(message) <= context.limits.memory().txnBytesMax()) {
+                forward(message, connection, pending);
+            } else {
+                // Only strings with invalid UTF-8 grow this much when re-encoded.
+                pending.answerHere(ErrorCode.BAD_ARGUMENTS.code());
+            }
             return;
         }
         TxnContext txnContext = next(session.id(), cxid, pending.who);
@@ -198,20 +318,22 @@ final class Proposer {
     }
 
     /**
-     * Begins a session in the ensemble. The caller must check for room first.
+     * Creates a session in the ensemble. The caller must first check for capacity.
      *
-     * @param connection the client that waits for the session, or null
+     * @param connection the client waiting for the session, or null
      */
     void beginSession(long id, int timeoutMillis, @Nullable ClientConnection connection) {
         if (context.isLeading()) {
-            propose(preparer.createSession(timeoutMillis, nextOfServer(id)), connection, null);
+            propose(preparer.createSession(timeoutMillis, nextServerContext(id)), connection, null);
         } else {
             forward(messageOf(id, 0, new CreateSession.Request(timeoutMillis), null), connection, null);
         }
     }
 
-    /** Returns the context of the next proposal that no client requested. Without a proposal, it uses no zxid. */
-    TxnContext nextOfServer(long sessionId) {
+    /**
+     * Returns the context for the next server-initiated proposal. The zxid is not consumed unless the proposal is made.
+     */
+    TxnContext nextServerContext(long sessionId) {
         return next(sessionId, 0, Identities.SERVER);
     }
 
@@ -233,7 +355,8 @@ final class Proposer {
         scratch.clear(SCRATCH_BYTES_KEPT);
         txn.entry().encode(scratch);
         byte[] entry = scratch.toByteArray();
-        add(new PendingWrite(header.clientId(), header.cxid(), zxid, entry.length, txn, connection, request));
+        int held = (int) Math.min(Integer.MAX_VALUE, entry.length + txn.extraHeapBytes());
+        add(new PendingWrite(header.clientId(), header.cxid(), zxid, held, txn, connection, request));
         context.counters.proposed(entry.length);
         context.memberCounters.proposed(zxid, context.nowNanos);
         context.zab.propose(new LogEntry(zxid, entry));
@@ -251,7 +374,7 @@ final class Proposer {
 
     private void forward(
             PeerMessage.Request message, @Nullable ClientConnection connection, @Nullable QueuedRequest request) {
-        // The zxid is unknown yet, but it will be above the present end of the log.
+        // The zxid isn't known yet, but it will be beyond the current end of the log.
         add(new PendingWrite(
                 message.sessionId(),
                 message.cxid(),
@@ -264,92 +387,116 @@ final class Proposer {
     }
 
     private static int sizeOf(PeerMessage.Request message) {
-        return message.body().length + OVERHEAD_BYTES;
+        int size = message.body().length + OVERHEAD_BYTES;
+        List<AclId> ids = message.identities();
+        // The overhead covers the first identity, which is the client's address.
+        for (int i = 1; ids != null && i < ids.size(); i++) {
+            size += ids.get(i).id().length();
+        }
+        return size;
     }
 
     /**
-     * Handles a request that a learner has forwarded. Each write becomes a transaction, even one that fails. The client's
-     * own server replies when it applies that transaction. A learner of Baton waits before it exceeds half of the limit
-     * here.
+     * Handles a request forwarded by a learner. Every write becomes a transaction, even one that fails, and the
+     * client's own server replies when it applies that transaction. A Baton learner throttles itself long before it
+     * reaches the limit enforced here.
      */
     void request(long learner, PeerMessage.Request request) {
-        if (ofLearners.isEmpty() && hasRoomForLearners()) {
-            take(learner, request);
-        } else if (bytesOfLearners.getOrDefault(learner, 0L) < 2L * context.limits.proposalBytesMax()) {
-            ofLearners.add(new Waiting(learner, request));
-            bytesOfLearners.merge(learner, (long) sizeOf(request), Long::sum);
-        } else {
+        if (writers.isEmpty() && !isFull()) {
+            take(learner, request, false);
+            return;
+        }
+        Learner waiting = learners.computeIfAbsent(learner, Learner::new);
+        if (waiting.bytes >= context.limits.memory().learnerBytesMax()) {
             context.zab.disconnect(learner, TransitionReason.TOO_MANY_WRITES);
+            return;
+        }
+        Session<ClientConnection> session = context.sessions.find(request.sessionId());
+        waiting.add(new Waiting(request, session == null ? 0 : session.moveCount()));
+        if (!waiting.ticket.isWaiting()) {
+            writers.add(waiting.ticket, costOf(request.opCode(), sizeOf(request)));
         }
     }
 
     /**
-     * Returns whether requests of a learner wait for room. Its syncs must then wait behind them. A client that has lost
-     * its connection uses a sync to learn whether its last write took effect.
+     * Returns whether a learner's sync must queue behind its other requests. It must not overtake a write from the same
+     * session, because a client that has lost its connection uses the sync to find out whether that write took effect.
+     * It must not overtake another sync either, because the learner matches replies by order. Otherwise it bypasses
+     * flow control, so that a client can renew its lease no matter how much others write.
      */
-    boolean hasWaiting(long learner) {
-        return bytesOfLearners.containsKey(learner);
+    boolean mustWait(long learner, PeerMessage.Request sync) {
+        Learner waiting = learners.get(learner);
+        return waiting != null && (waiting.syncCount > 0 || waiting.countBySession.containsKey(sync.sessionId()));
     }
 
     /** Drops the waiting requests of a learner that has disconnected. For its clients, the outcome is unknown. */
     void forget(long learner) {
-        if (bytesOfLearners.remove(learner) != null) {
-            ofLearners.removeIf(waiting -> waiting.learner() == learner);
+        Learner gone = learners.remove(learner);
+        if (gone != null) {
+            writers.removeIf(gone::equals);
         }
     }
 
-    /** Continues with learners' requests that waited for room. */
-    void resumeLearners() {
-        while (!ofLearners.isEmpty() && hasRoomForLearners()) {
-            Waiting next = ofLearners.remove();
-            long size = sizeOf(next.request());
-            bytesOfLearners.computeIfPresent(next.learner(), (id, sum) -> sum == size ? null : sum - size);
-            take(next.learner(), next.request());
+    /** Takes the next write of a learner, and the syncs that follow it. */
+    private void takeNext(Learner learner) {
+        do {
+            Waiting next = learner.remove();
+            Session<ClientConnection> session =
+                    context.sessions.find(next.request().sessionId());
+            // Compare move counts, not owners: the session may have moved away and back while this write was waiting,
+            // and may have read or written in between.
+            take(learner.id, next.request(), session != null && session.moveCount() != next.moveCount());
+        } while (!learner.requests.isEmpty()
+                && learner.requests.element().request().isSync());
+        Waiting following = learner.requests.peek();
+        if (following == null) {
+            learners.remove(learner.id);
+        } else {
+            writers.add(learner.ticket, costOf(following.request().opCode(), sizeOf(following.request())));
         }
-    }
-
-    /** Returns whether a learner's request can go on. On a follower, observers have room beside its own clients. */
-    private boolean hasRoomForLearners() {
-        return context.isLeading() ? !isFull() : ofObservers.bytes() < context.limits.proposalBytesMax() / 2;
     }
 
     /**
-     * Passes the request of an observer to the leader. The leader takes this follower for the owner of the session, so
-     * it cannot see a move between this follower and its observers. A request from the former owner must not take effect
-     * after later ones. The observer waits for a transaction, so the leader gets a write that always fails instead. The
-     * same holds for a request that is no write.
+     * Forwards an observer's request to the leader. The leader regards this follower as the session's owner, so it
+     * cannot see a move between this follower and its observers. A request from a previous owner must not take effect
+     * after later ones, but the observer is waiting for a transaction, so the request is replaced by a write that
+     * always fails. The same is done for a request that is not a write.
      */
-    private void relay(long observer, PeerMessage.Request request) {
+    private void relay(long observer, PeerMessage.Request request, boolean movedMeanwhile) {
         Session<ClientConnection> session = context.sessions.find(request.sessionId());
-        boolean moved = session != null && session.owner() != observer;
+        boolean moved = movedMeanwhile || session != null && session.owner() != observer;
         OpCode op = OpCode.of(request.opCode());
         boolean write = op == OpCode.CREATE_SESSION
                 || op != null && op.isWrite() && op.spec().topLevel();
         PeerMessage.Request sent = write && !moved
                 ? request
-                : messageOf(request.sessionId(), request.cxid(), new Delete.Request("/", -1), request.identities());
+                : messageOf(request.sessionId(), request.cxid(), moved ? MOVED : FAILING, request.identities());
         ofObservers.add(sent.sessionId(), sent.cxid(), sizeOf(sent));
         context.zab.forward(sent);
     }
 
-    private void take(long learner, PeerMessage.Request request) {
+    private void take(long learner, PeerMessage.Request request, boolean movedMeanwhile) {
         if (request.isSync()) {
             context.zab.received(learner, request);
             return;
         }
         if (!context.isLeading()) {
-            relay(learner, request);
+            relay(learner, request, movedMeanwhile);
             return;
         }
         List<AclId> ids = request.identities();
         Identities who = Identities.forwarded(ids == null ? List.of() : ids);
         context.counters.writeCount++;
-        propose(prepare(learner, request, next(request.sessionId(), request.cxid(), who)));
+        TxnContext txnContext = next(request.sessionId(), request.cxid(), who);
+        propose(
+                movedMeanwhile
+                        ? preparer.refuse(ErrorCode.SESSION_MOVED, txnContext)
+                        : prepare(learner, request, txnContext));
     }
 
     /**
-     * Prepares a learner's request. Where members may have local sessions, the leader treats an unknown session as local
-     * to the learner. The exceptions are sessions that began here or have ended.
+     * Prepares a learner's request. If local sessions are enabled, an unknown session is assumed to be local to the
+     * learner, unless it was created on this server or is known to be closed.
      */
     private PreparedTxn prepare(long learner, PeerMessage.Request request, TxnContext txnContext) {
         OpCode op = OpCode.of(request.opCode());
@@ -358,17 +505,24 @@ final class Proposer {
         if (decoded instanceof CreateSession.Request create) {
             return createSession(learner, session, create, txnContext);
         }
+        if (MOVED.equals(decoded)) {
+            return preparer.refuse(ErrorCode.SESSION_MOVED, txnContext);
+        }
         if (session == null && isLocalElsewhere(request.sessionId()) && op != OpCode.CLOSE_SESSION) {
             return prepare(op, decoded, txnContext.ofLocalSession());
         }
+        // Reject writes of a closing session too. Its close is already proposed, so a later write could leave an
+        // orphaned ephemeral znode.
         if (session == null || session.closing() || session.local()) {
             return preparer.refuse(ErrorCode.SESSION_EXPIRED, txnContext);
         }
-        if (session.owner() != 0 && session.owner() != learner) {
+        if (session.owner() != Session.NO_OWNER && session.owner() != learner) {
             return preparer.refuse(ErrorCode.SESSION_MOVED, txnContext);
         }
         session.setOwner(learner);
-        context.sessions.touch(session, context.nowNanos);
+        if (context.renewsOnForwardedRequests()) {
+            context.sessions.touch(session, context.nowNanos);
+        }
         if (op == OpCode.CLOSE_SESSION) {
             session.markClosing();
             return preparer.closeSession(txnContext);
@@ -392,8 +546,8 @@ final class Proposer {
     }
 
     /**
-     * Prepares the start of a session. The session is known from the proposal on. A quorum without this member may
-     * commit it, and its client may send requests, before this member applies it.
+     * Prepares the creation of a session. The session is tracked from the time of the proposal, because a quorum
+     * without this member may commit it, and its client may send requests, before this member applies it.
      */
     private PreparedTxn createSession(
             long learner,
@@ -438,8 +592,8 @@ final class Proposer {
     }
 
     /**
-     * Takes the write that became a transaction of the leader, if this learner sent it. The leader has skipped all
-     * writes before it. Their outcome is unknown, so their connections end.
+     * Takes the write that a transaction originated from, if this learner forwarded it. The leader has skipped any
+     * writes queued before it. Their outcome is unknown, so their connections are closed.
      */
     @Nullable
     PendingWrite pollForwarded(TxnHeader txn) {
@@ -450,14 +604,14 @@ final class Proposer {
         PendingWrite first = remove();
         while (!isOrigin(first, txn)) {
             if (first.connection() != null) {
-                context.connections.end(first.connection(), false, CloseReason.WRITE_SKIPPED);
+                context.connections.closeNow(first.connection(), CloseReason.WRITE_SKIPPED);
             }
             first = remove();
         }
         return first;
     }
 
-    // ---- numbers of writes ----
+    // ---- write numbering ----
 
     /** Returns the number for the next write of a client. A standalone server uses the xid, as Apache ZooKeeper does. */
     private int numberOf(QueuedRequest write) {
@@ -475,7 +629,7 @@ final class Proposer {
                 : (txn.cxid() & ~COUNTER_MASK) == prefix();
     }
 
-    /** Returns whether a forwarded write became a transaction. One that was in the log before the write left cannot be. */
+    /** Returns whether a transaction came from this write, which is impossible if it was logged before the write. */
     private static boolean isOrigin(PendingWrite write, TxnHeader txn) {
         return write.cxid() == txn.cxid() && write.sessionId() == txn.clientId() && write.zxid() < txn.zxid();
     }

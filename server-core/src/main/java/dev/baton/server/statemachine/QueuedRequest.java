@@ -2,28 +2,46 @@ package dev.baton.server.statemachine;
 
 import dev.baton.server.auth.CheckedProof;
 import dev.baton.server.auth.Identities;
+import dev.baton.server.verify.Verify;
+import dev.baton.wire.io.WireReader;
+import dev.baton.wire.io.WireWriter;
+import dev.baton.wire.op.CreateRequest;
+import dev.baton.wire.op.Multi;
+import dev.baton.wire.op.MultiRead;
+import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.OpRequest;
+import dev.baton.wire.op.SetAcl;
+import dev.baton.wire.op.SetWatches;
+import dev.baton.wire.op.SetWatches2;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A request that waits for its turn in the queue of its connection. */
 final class QueuedRequest {
-    /** Says how the server handles a request. */
+    /** How the server handles a request. */
     enum Kind {
-        /** The server received it before the end of the handshake, and will handle it after that. */
+        /** Received during the handshake, and handled once that completes. */
         DEFERRED,
         /** The server will reply from the tree. */
         READ,
         /** The server will reply when it has applied everything that was committed before the request arrived. */
         SYNC,
+        /**
+         * An internal sync without a reply, which holds back a resumed session until its earlier writes are applied.
+         */
+        BARRIER,
         /** The server will reply when it has applied the transaction for this write. */
         WRITE,
-        /** The server makes no transaction for this write, and will reply with {@link QueuedRequest#err}. */
+        /** The server creates no transaction for this write, and will reply with {@link QueuedRequest#err}. */
         REFUSED,
         /** The server will reply with a marshalling error. */
         MALFORMED,
-        /** The server will reply with "unimplemented", and then end the connection. */
+        /** The server will reply with "unimplemented" and then close the connection. */
         UNIMPLEMENTED
     }
+
+    /** A request with at least this many paths, operations or ACL entries waits in its encoded form. */
+    private static final int ELEMENTS_PACKED_MIN = 256;
 
     /** The only possible change is from write to refused. */
     Kind kind;
@@ -32,22 +50,30 @@ final class QueuedRequest {
     final long sinceNanos;
     final Identities who;
 
-    /** Null for a request that could not be decoded, and for a proof that the driver has already checked. */
-    final @Nullable OpRequest request;
-
-    /** The operation number of a request that could not be decoded. */
+    /** The operation number. */
     final int type;
 
-    /** The estimated size of the reply to a read. */
+    /** The size of the request as the client sent it. */
+    final int bytes;
+
+    private final @Nullable OpRequest request;
+
+    /** Replaces {@link #request} if that has many elements, which take ten times as much memory when decoded. */
+    private final byte @Nullable [] packed;
+
+    /** The estimated cost of a read: the size of its reply, or the equivalent of other work. */
     int replyBytes;
 
+    /** The connection's running total of {@link #replyBytes}, up to this request. */
+    long readBytesUpTo;
+
     /**
-     * For a refused request: the error in the reply. 0 marks the end of a session that only this member knows. The
-     * connection then ends after the reply.
+     * For a refused request: the error code of the reply. 0 means that the request closes a local session, and the
+     * connection is closed after the reply.
      */
     int err;
 
-    /** For a proof that arrived before the end of the handshake: the result of the driver's check. */
+    /** For credentials that arrived during the handshake: the result of the driver's check. */
     @Nullable
     CheckedProof proof;
 
@@ -60,16 +86,72 @@ final class QueuedRequest {
     /** For a write: the time at which it was proposed or sent to the leader. */
     long proposedNanos;
 
-    QueuedRequest(Kind kind, int xid, long sinceNanos, Identities who, @Nullable OpRequest request, int type) {
+    QueuedRequest(
+            Kind kind, int xid, long sinceNanos, Identities who, @Nullable OpRequest request, int type, int bytes) {
         this.kind = kind;
         this.xid = xid;
         this.sinceNanos = sinceNanos;
         this.who = who;
-        this.request = request;
         this.type = type;
+        this.bytes = bytes;
+        if (request != null && elementsOf(request) >= ELEMENTS_PACKED_MIN) {
+            WireWriter out = new WireWriter(bytes);
+            request.writeTo(out);
+            this.packed = out.toByteArray();
+            this.request = null;
+        } else {
+            this.packed = null;
+            this.request = request;
+        }
     }
 
-    /** Refuses this write without a transaction. The server still replies when the write has its turn. */
+    /**
+     * Returns false for a request that could not be decoded, and for credentials that the driver has already checked.
+     */
+    boolean hasRequest() {
+        return request != null || packed != null;
+    }
+
+    /** Returns the request. This can be expensive, so callers keep the result. */
+    OpRequest request() {
+        return packed == null
+                ? Verify.notNull(request, "a queued request must have a body")
+                : Verify.notNull(OpCode.of(type), "a queued request must have a known operation")
+                        .decodeRequest(new WireReader(packed));
+    }
+
+    private static int elementsOf(OpRequest request) {
+        if (request instanceof CreateRequest create) {
+            return sizeOf(create.acl());
+        } else if (request instanceof Multi.Request multi) {
+            int count = multi.ops().size();
+            for (OpRequest op : multi.ops()) {
+                count += elementsOf(op);
+            }
+            return count;
+        } else if (request instanceof MultiRead.Request multi) {
+            return multi.ops().size();
+        } else if (request instanceof SetAcl.Request set) {
+            return sizeOf(set.acl());
+        } else if (request instanceof SetWatches.Request set) {
+            return set.dataWatches().size()
+                    + set.existWatches().size()
+                    + set.childWatches().size();
+        } else if (request instanceof SetWatches2.Request set) {
+            return set.dataWatches().size()
+                    + set.existWatches().size()
+                    + set.childWatches().size()
+                    + set.persistentWatches().size()
+                    + set.persistentRecursiveWatches().size();
+        }
+        return 0;
+    }
+
+    private static int sizeOf(@Nullable List<?> list) {
+        return list == null ? 0 : list.size();
+    }
+
+    /** Answers this write locally, without a transaction. The reply is still sent in request order. */
     void answerHere(int code) {
         kind = Kind.REFUSED;
         err = code;

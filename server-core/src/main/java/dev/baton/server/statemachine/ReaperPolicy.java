@@ -3,16 +3,20 @@ package dev.baton.server.statemachine;
 /**
  * Settings for the deletion of containers and TTL nodes.
  *
- * @param checkIntervalMillis time between two searches; 0 turns the reaper off
- * @param perMinuteMax the most deletions proposed per minute
- * @param neverUsedMillis age at which the server also deletes a container that never had a child; 0 for never
+ * @param checkIntervalMillis the time between the starts of two passes; 0 disables the reaper
+ * @param perMinuteMax the maximum number of deletions proposed per minute; 0 for no limit
+ * @param neverUsedMillis the age at which a container that never had a child is deleted too; 0 for never
  */
 public record ReaperPolicy(long checkIntervalMillis, int perMinuteMax, long neverUsedMillis) {
-    public static final ReaperPolicy DEFAULTS = new ReaperPolicy(60_000, 10_000, 0);
+    public static final ReaperPolicy DEFAULTS = new ReaperPolicy(60_000, 0, 0);
 
     public ReaperPolicy {
-        if (checkIntervalMillis < 0 || perMinuteMax < 1 || neverUsedMillis < 0) {
-            throw new IllegalArgumentException("reaper: negative interval or no rate");
+        if (checkIntervalMillis < 0 || perMinuteMax < 0 || neverUsedMillis < 0) {
+            throw new IllegalArgumentException("reaper: the intervals and the rate must not be negative");
         }
+    }
+
+    boolean limitsRate() {
+        return perMinuteMax > 0;
     }
 }

@@ -5,12 +5,12 @@ import dev.baton.server.auth.IpAddress;
 import java.util.List;
 
 /**
- * The remote end of a client's connection.
+ * The remote end of a client connection.
  *
  * @param address the remote address
  * @param port the remote port
- * @param transportIds identities that the transport has proved, such as {@code x509} with the subject of a client
- *     certificate; {@code ip} is added by the server
+ * @param transportIds the identities authenticated by the transport, such as {@code x509} with the subject of a client
+ *     certificate. The server adds {@code ip} itself
  */
 public record RemoteClient(IpAddress address, int port, List<AclId> transportIds) {
     public RemoteClient {

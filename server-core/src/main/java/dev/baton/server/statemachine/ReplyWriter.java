@@ -11,23 +11,40 @@ import dev.baton.server.tree.Znode;
 import dev.baton.server.txn.TxnType;
 import dev.baton.server.verify.Verify;
 import dev.baton.wire.io.WireWriter;
+import dev.baton.wire.op.GetChildren;
+import dev.baton.wire.op.GetChildren2;
 import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.session.ConnectResponse;
 import dev.baton.wire.session.FrameLimits;
 import org.jspecify.annotations.Nullable;
 
-/** Writes frames into channels, counts them, and enforces the bounds for bytes that wait for a client. */
+/** Writes frames to client channels, counts them, and enforces the limits on unsent bytes. */
 final class ReplyWriter implements ClientConnection.EventWriter {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final ServerContext context;
     private final Handlers handlers;
-    private final ReplyBuilder reply = new ReplyBuilder();
+    private final ReplyMemory memory;
+    private final ReplyBuilder reply;
 
-    ReplyWriter(ServerContext context, Handlers handlers) {
+    // These fields describe the read that is being executed.
+    private @Nullable ClientConnection reader;
+    private boolean urgent;
+    private long reservedBytes;
+
+    /** The work of all reads so far, in the unit of {@link ReplyBuilder#work}. */
+    private long work;
+
+    ReplyWriter(ServerContext context, Handlers handlers, ReplyMemory memory) {
         this.context = context;
         this.handlers = handlers;
+        this.memory = memory;
+        this.reply = new ReplyBuilder(context.limits.memory().replyBytesMax(), this::reserve);
+    }
+
+    long work() {
+        return work;
     }
 
     /** Returns whether the server must not reply to reads now, because the client reads too slowly. */
@@ -36,10 +53,22 @@ final class ReplyWriter implements ClientConnection.EventWriter {
     }
 
     /**
-     * Replies to a request of kind read, sync or local from the present state. If a defect makes that fail, this method
-     * ends the connection. All that such a request can change are the watches of its connection, which end with it.
+     * Answers a read, sync or local request from the current state. On an internal error, closes the connection. That
+     * is enough, because such a request can change only the connection's watches, which are removed with it.
+     *
+     * @param cannotWait whether to close the connection if there is no memory for the reply
+     * @return false if the request must wait until {@link ReplyMemory#pollReady} returns its connection
      */
-    void read(ClientConnection connection, int xid, OpRequest request, Identities who, long sinceNanos) {
+    boolean read(
+            ClientConnection connection,
+            int xid,
+            OpRequest request,
+            Identities who,
+            long sinceNanos,
+            boolean cannotWait) {
+        reader = connection;
+        urgent = cannotWait;
+        reservedBytes = 0;
         long zxid = context.tree.lastZxid();
         WireWriter out = connection.channel.out();
         int before = out.size();
@@ -48,14 +77,57 @@ final class ReplyWriter implements ClientConnection.EventWriter {
         try {
             err = handlers.handle(request, connection, who, reply);
         } catch (RuntimeException e) {
-            out.truncate(before);
+            out.truncate(Math.min(before, out.size()));
             long sessionId = connection.sessionId();
             context.out.report(events -> events.requestFailed(sessionId, e));
-            context.connections.end(connection, true, CloseReason.READ_FAILED);
-            return;
+            context.connections.closeAfterFlush(connection, CloseReason.READ_FAILED);
+            return true;
+        } finally {
+            reader = null;
+        }
+        work += reply.work();
+        if (err == ReplyBuilder.TOO_LARGE
+                || reservedBytes > context.limits.memory().replyBytesMax()) {
+            // The reply can never fit. Send an error instead of closing the connection, which would cause a retry.
+            err = ErrorCode.MARSHALLING_ERROR.code();
+            context.reportLimit(connection.sessionId(), connection.channel, tooLarge(request));
+        } else if (err == ReplyBuilder.NO_ROOM) {
+            if (cannotWait) {
+                memory.disconnect(connection.channel);
+            }
+            return cannotWait;
         }
         context.counters.readCount++;
-        finish(connection, request.op(), xid, zxid, err, sinceNanos);
+        context.counters.listHitCount += reply.listHitCount();
+        context.counters.listMissCount += reply.listMissCount();
+        int length = reply.close(err);
+        reply.takePieces().forEach(connection.channel::append);
+        work += length;
+        answered(connection, request.op(), xid, zxid, length, sinceNanos);
+        sent(connection, length, reservedBytes > 0 && memory.isLarge(length));
+        return true;
+    }
+
+    private boolean reserve(long bytes) {
+        reservedBytes = bytes;
+        boolean admitted = bytes <= context.limits.memory().replyBytesMax()
+                && (urgent ? memory.admitNow(bytes) : memory.admit(Verify.notNull(reader, "no read"), bytes));
+        if (admitted) {
+            memory.limitCache(bytes);
+        }
+        return admitted;
+    }
+
+    private String tooLarge(OpRequest request) {
+        if (request.op() == OpCode.MULTI_READ) {
+            return "refusing a multiRead: its reply would be too large. Split it into smaller requests";
+        }
+        String path = request instanceof GetChildren.Request get
+                ? get.path()
+                : request instanceof GetChildren2.Request get ? get.path() : null;
+        return "refusing " + (path == null ? request.op() : "to list " + WriteStages.shortened(path))
+                + ": the reply would have " + reservedBytes + " bytes, and the heap allows "
+                + context.limits.memory().replyBytesMax() + ". Increase the heap";
     }
 
     /** Replies to a write that was applied. A failed multi has no error in the header, since its results contain it. */
@@ -67,7 +139,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
         }
         switch (result.type()) {
             case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL -> {
-                reply.body().writeString(Verify.notNull(result.path(), "a create without a path"));
+                reply.body().writeString(Verify.notNull(result.path(), "the result of a create must have a path"));
                 if (op != OpCode.CREATE) {
                     writeStat(result);
                 }
@@ -86,7 +158,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
     }
 
     private void writeStat(ApplyResult result) {
-        Verify.notNull(result.stat(), "a change without a stat").writeTo(reply.body());
+        Verify.notNull(result.stat(), "the result of a change must have a stat").writeTo(reply.body());
     }
 
     private byte @Nullable [] configuration() {
@@ -101,8 +173,8 @@ final class ReplyWriter implements ClientConnection.EventWriter {
     }
 
     /**
-     * Replies to a SASL token with the next token. If {@code token} is null, the reply only confirms it, or says that the
-     * client has not proved its user. The client of Apache ZooKeeper needs a body for this, too.
+     * Replies to a SASL token with the next token. If {@code token} is null, the reply only acknowledges the client's
+     * token or reports that authentication failed. Apache ZooKeeper's client expects a body even then.
      */
     void sasl(ClientConnection connection, int xid, ErrorCode error, byte @Nullable [] token) {
         reply.open(connection.channel.out(), xid, 0);
@@ -117,7 +189,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
         int mark = out.beginFrame();
         response.writeTo(out);
         out.endFrame(mark);
-        sent(connection);
+        sent(connection, out.size() - mark, false);
     }
 
     @Override
@@ -128,18 +200,18 @@ final class ReplyWriter implements ClientConnection.EventWriter {
         connection.channel.out().writeBytes(frame.array(), 0, frame.size());
         context.counters.watchEventCount++;
         context.counters.watchEventBytes += frame.size() - FrameLimits.LENGTH_BYTES;
-        sent(connection);
+        sent(connection, frame.size(), false);
     }
 
     private void finish(
             ClientConnection connection, @Nullable OpCode op, int xid, long zxid, int err, long sinceNanos) {
         int length = reply.close(err);
-        if (length > context.limits.outboundBytesHard()) {
-            WireWriter out = connection.channel.out();
-            out.truncate(out.size() - length);
-            context.connections.end(connection, true, CloseReason.REPLY_TOO_LARGE);
-            return;
-        }
+        answered(connection, op, xid, zxid, length, sinceNanos);
+        sent(connection, length, false);
+    }
+
+    private void answered(
+            ClientConnection connection, @Nullable OpCode op, int xid, long zxid, int length, long sinceNanos) {
         long nanos = context.nowNanos - sinceNanos;
         context.counters.answered(op != null && op.isWrite(), nanos);
         context.counters.replied(length - FrameLimits.LENGTH_BYTES);
@@ -149,18 +221,15 @@ final class ReplyWriter implements ClientConnection.EventWriter {
         connection.lastXid = xid;
         connection.lastZxid = zxid;
         connection.lastResponseMillis = context.nowNanos / NANOS_PER_MILLI;
-        sent(connection);
     }
 
-    private void sent(ClientConnection connection) {
+    private void sent(ClientConnection connection, int length, boolean admittedLarge) {
         context.counters.sentCount++;
         connection.sentCount++;
         context.out.dirty(connection.channel);
-        long waiting = connection.channel.outboundBytes();
-        if (waiting > context.limits.outboundBytesHard()) {
-            context.counters.outboundOverflowCount++;
-            context.connections.end(connection, false, CloseReason.OUTBOUND_OVERFLOW);
-        } else if (waiting > context.limits.outboundBytesSoft()) {
+        connection.channel.frameAdded();
+        memory.added(connection.channel, length, admittedLarge);
+        if (!connection.ended() && outboundFull(connection)) {
             context.connections.pause(connection, ClientConnection.PAUSED_OUTBOUND);
         }
     }

@@ -15,31 +15,39 @@ import dev.baton.wire.op.OpCode;
 import dev.baton.wire.op.OpKind;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.op.OpSpec;
+import dev.baton.wire.op.Sync;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the order of requests. The server replies to the requests of one connection in the order in which they arrived.
- * It proposes a write as soon as it arrives, and replies when the write is applied. Later requests wait in the
- * connection's queue. If the queue is empty, the server replies to a read at once.
+ * Preserves request order: the requests of a connection are answered in the order in which they arrived. A write is
+ * proposed as soon as it arrives and answered when it is applied, while later requests wait in the connection's queue.
+ * If the queue is empty, a read is answered immediately.
  *
- * <p>A write waits only in these cases:
+ * <p>A write is delayed only in these cases:
  *
  * <ul>
- *   <li>Too many proposals are outstanding in the whole server.
- *   <li>On a learner: too many bytes of writes were sent to the leader and are not committed yet.
- *   <li>Other connections have been waiting longer for that room.
- *   <li>Reads wait before the write, and their replies would not fit into the connection's channel together. The server
- *       must reply to them before the write takes effect.
+ *   <li>The {@link Proposer} is full, or other writers are waiting for it.
+ *   <li>Reads are queued ahead of the write, and their replies would not all fit into the connection's channel. They
+ *       must be answered before the write takes effect.
  * </ul>
+ *
+ * <p>A read also waits for its turn in the {@link ReadScheduler}, and for {@link ReplyMemory}.
  */
 final class RequestPipeline {
     /** A sync that waits for the core, which confirms syncs in the order of their requests. */
     private record PendingSync(PeerMessage.Request message, ClientConnection connection, QueuedRequest request) {}
 
+    /** The size of a connection's waiting requests at which the server stops reading from it. */
+    static final int REQUEST_BYTES_MAX = 256 << 10;
+
+    private static final Sync.Request SYNC = new Sync.Request("/");
+
     private final ServerContext context;
+    private final ReadScheduler reads;
+    private final ReplyMemory memory;
     private final ReplyWriter replies;
     private final Proposer proposer;
     private final LocalSessions locals;
@@ -51,12 +59,16 @@ final class RequestPipeline {
     RequestPipeline(
             ServerContext context,
             ReplyWriter replies,
+            ReadScheduler reads,
+            ReplyMemory memory,
             Proposer proposer,
             LocalSessions locals,
             WriteStages stages,
             ClientAuthenticator authenticator) {
         this.context = context;
         this.replies = replies;
+        this.reads = reads;
+        this.memory = memory;
         this.proposer = proposer;
         this.locals = locals;
         this.stages = stages;
@@ -65,18 +77,18 @@ final class RequestPipeline {
     }
 
     /** Handles a decoded request. */
-    void request(ClientConnection connection, int xid, OpRequest request) {
+    void request(ClientConnection connection, int xid, OpRequest request, int bytes) {
         count(connection);
-        if (!accepts(connection, xid, request, request.op().code(), null)) {
+        if (!accepts(connection, xid, request, request.op().code(), bytes, null)) {
             return;
         }
-        admit(connection, xid, request, context.nowNanos);
+        admit(connection, xid, request, bytes, context.nowNanos);
     }
 
     /** Handles a frame that could not be decoded. */
     void malformed(ClientConnection connection, int xid, int type) {
         count(connection);
-        if (accepts(connection, xid, null, type, null)) {
+        if (accepts(connection, xid, null, type, 0, null)) {
             admitMalformed(connection, xid, type, context.nowNanos);
         }
     }
@@ -84,14 +96,14 @@ final class RequestPipeline {
     /** Handles a SASL token or an auth packet with the result of the driver's check. */
     void checked(ClientConnection connection, int xid, CheckedProof proof) {
         count(connection);
-        if (accepts(connection, xid, null, OpCode.SASL.code(), proof)) {
+        if (accepts(connection, xid, null, OpCode.SASL.code(), 0, proof)) {
             authenticator.checked(connection, xid, proof);
         }
     }
 
     /** Handles the requests that arrived during the handshake, if that is now complete. */
     void admitDeferred(ClientConnection connection) {
-        if (connection.state != ClientConnection.State.READY || connection.queue.isEmpty()) {
+        if (connection.state != ClientConnection.State.READY) {
             return;
         }
         List<QueuedRequest> deferred = new ArrayList<>(connection.queue);
@@ -99,23 +111,36 @@ final class RequestPipeline {
             connection.dequeue();
         }
         context.connections.addInFlight(-deferred.size());
+        if (connection.followsWrites) {
+            // Reads must see writes that the session sent on its previous connection. A sync completes only once this
+            // member has applied everything that the leader received from the session, through any member. Later writes
+            // need not wait, since the leader orders them.
+            connection.followsWrites = false;
+            admitSync(connection, pending(QueuedRequest.Kind.BARRIER, connection, 0, SYNC, 0, context.nowNanos));
+        }
         for (QueuedRequest request : deferred) {
             if (connection.ended() || connection.finishing) {
                 return;
             }
             if (request.proof != null) {
                 authenticator.checked(connection, request.xid, request.proof);
-            } else if (request.request == null) {
+            } else if (!request.hasRequest()) {
                 admitMalformed(connection, request.xid, request.type, request.sinceNanos);
             } else {
-                admit(connection, request.xid, request.request, request.sinceNanos);
+                admit(connection, request.xid, request.request(), request.bytes, request.sinceNanos);
             }
         }
         processQueue(connection);
     }
 
-    /** Continues after the client has taken bytes. */
+    /** Resumes a connection after the client has read some of its output. */
     void drained(ClientConnection connection) {
+        boolean unheard = (connection.pauseReasons & ClientConnection.PAUSED_OUTBOUND) != 0;
+        if (memory.update(connection.channel) && unheard && connection.session != null) {
+            // Renew the session. The server isn't reading this client's pings, but a client that reads its replies is
+            // alive.
+            context.sessions.touch(connection.session, context.nowNanos);
+        }
         if (connection.channel.outboundBytes() <= context.limits.outboundBytesLow()) {
             context.connections.resume(connection, ClientConnection.PAUSED_OUTBOUND);
         }
@@ -134,11 +159,11 @@ final class RequestPipeline {
         while (!connection.ended() && connection.queue.element() != request) {
             QueuedRequest head = connection.queue.element();
             Verify.that(head.kind != QueuedRequest.Kind.WRITE, "writes of a connection are applied in its order");
-            replyToHead(connection, head);
+            replyToHead(connection, head, true);
         }
     }
 
-    /** Replies to an applied write, and to the requests that waited behind it. */
+    /** Replies to an applied write, and to the requests that were queued behind it. */
     void applied(PendingWrite pending, ApplyResult result, long zxid) {
         ClientConnection connection = pending.connection();
         QueuedRequest request = pending.request();
@@ -147,18 +172,19 @@ final class RequestPipeline {
         }
         Verify.that(connection.queue.peek() == request, "a write is answered as the first of its connection's queue");
         dequeue(connection);
-        OpRequest write = Verify.notNull(request.request, "a write without a request");
+        OpRequest write = request.request();
         OpCode op = write.op();
         stages.answered(connection.sessionId(), request, write, zxid);
         if (result.type() == TxnType.ERROR && result.err() == ErrorCode.SESSION_MOVED.code()) {
-            // The session has moved to another connection. The client here must not take this error for a reply.
-            context.connections.end(connection, false, CloseReason.SESSION_MOVED);
+            // The session has moved to another connection. Close this one, so the client doesn't take the error as a
+            // result.
+            context.connections.closeNow(connection, CloseReason.SESSION_MOVED);
             return;
         }
         replies.write(connection, request, op, result, zxid);
-        AuditedWrites.report(context.out, connection.sessionId(), request, result);
+        AuditedWrites.report(context.out, connection.sessionId(), request.who, write, result);
         if (op == OpCode.CLOSE_SESSION) {
-            context.connections.end(connection, true, CloseReason.SESSION_CLOSED);
+            context.connections.closeAfterFlush(connection, CloseReason.SESSION_CLOSED);
         }
         processQueue(connection);
     }
@@ -173,16 +199,15 @@ final class RequestPipeline {
         }
     }
 
-    /** Drops the waiting syncs when service ends. */
+    /** Drops the pending syncs when the server stops serving. */
     void clear() {
         syncs.clear();
     }
 
-    /** Continues with writes that waited for room among the proposals. */
-    void resumeBlocked() {
-        for (ClientConnection next = proposer.pollUnblocked(); next != null; next = proposer.pollUnblocked()) {
+    /** Resumes the reads that were waiting for their turn or for memory, within this turn's budget. */
+    void continueReads() {
+        for (ClientConnection next = reads.poll(); next != null; next = reads.poll()) {
             if (!next.ended()) {
-                resumeReading(next, ClientConnection.PAUSED_PROPOSALS);
                 processQueue(next);
             }
         }
@@ -195,36 +220,47 @@ final class RequestPipeline {
 
     /** Returns whether the server must handle a frame now. */
     private boolean accepts(
-            ClientConnection connection, int xid, @Nullable OpRequest request, int type, @Nullable CheckedProof proof) {
+            ClientConnection connection,
+            int xid,
+            @Nullable OpRequest request,
+            int type,
+            int bytes,
+            @Nullable CheckedProof proof) {
         return switch (connection.state) {
             case READY -> !connection.finishing && isHeard(connection);
             case CONNECTING -> {
                 QueuedRequest deferred = new QueuedRequest(
-                        QueuedRequest.Kind.DEFERRED, xid, context.nowNanos, connection.identities, request, type);
+                        QueuedRequest.Kind.DEFERRED,
+                        xid,
+                        context.nowNanos,
+                        connection.identities,
+                        request,
+                        type,
+                        bytes);
                 deferred.proof = proof;
                 enqueue(connection, deferred);
                 yield false;
             }
             case OPENED -> {
-                context.connections.end(connection, false, CloseReason.PROTOCOL_VIOLATION);
+                context.connections.closeNow(connection, CloseReason.PROTOCOL_VIOLATION);
                 yield false;
             }
             case ENDED -> false;
         };
     }
 
-    /** Returns whether the session continues. If so, this method records the client's message. */
+    /** Returns whether the session is still open, and renews it if so. */
     private boolean isHeard(ClientConnection connection) {
         Session<ClientConnection> session = Verify.notNull(connection.session, "a ready connection has a session");
         if (session.closing()) {
-            // The connection ends before any reply.
+            // The connection will be closed before any reply could be sent.
             return false;
         }
         context.sessions.touch(session, context.nowNanos);
         return true;
     }
 
-    private void admit(ClientConnection connection, int xid, OpRequest request, long sinceNanos) {
+    private void admit(ClientConnection connection, int xid, OpRequest request, int bytes, long sinceNanos) {
         OpSpec spec = request.op().spec();
         if (spec.kind() != OpKind.CONNECTION && !authenticator.admits(connection, xid, request.op())) {
             return;
@@ -234,73 +270,68 @@ final class RequestPipeline {
             return;
         }
         if (context.isReadOnly() && (spec.kind() == OpKind.WRITE || spec.kind() == OpKind.SYNC)) {
-            admitWithoutLeader(connection, xid, request, sinceNanos);
+            admitWithoutLeader(connection, xid, request.op(), sinceNanos);
             return;
         }
         switch (spec.kind()) {
-            case READ -> admitRead(connection, xid, request, sinceNanos);
-            case LOCAL -> admitLocal(connection, xid, request, sinceNanos);
-            case WRITE -> admitWrite(connection, xid, request, sinceNanos);
-            case SYNC -> admitSync(connection, xid, request, sinceNanos);
+            case READ -> admitRead(connection, xid, request, bytes, sinceNanos);
+            case LOCAL -> admitLocal(connection, xid, request, bytes, sinceNanos);
+            case WRITE -> admitWrite(connection, xid, request, bytes, sinceNanos);
+            case SYNC ->
+                admitSync(connection, pending(QueuedRequest.Kind.SYNC, connection, xid, request, bytes, sinceNanos));
             case CONNECTION -> identify(connection, xid, request);
             case INTERNAL -> admitMalformed(connection, xid, spec.code(), sinceNanos);
         }
     }
 
     /**
-     * Replies to a ping at once, even if earlier writes take long. A ping shows that the server lives, and clients
-     * expect its reply out of order.
+     * Answers a ping immediately, even if earlier writes are slow. The reply shows that the server is alive, and
+     * clients expect it out of order.
      */
-    private void admitLocal(ClientConnection connection, int xid, OpRequest request, long sinceNanos) {
+    private void admitLocal(ClientConnection connection, int xid, OpRequest request, int bytes, long sinceNanos) {
         if (request.op() == OpCode.PING) {
-            replies.read(connection, xid, request, connection.identities, sinceNanos);
+            replies.read(connection, xid, request, connection.identities, sinceNanos, true);
         } else {
-            admitRead(connection, xid, request, sinceNanos);
+            admitRead(connection, xid, request, bytes, sinceNanos);
         }
     }
 
-    private void admitRead(ClientConnection connection, int xid, OpRequest request, long sinceNanos) {
+    private void admitRead(ClientConnection connection, int xid, OpRequest request, int bytes, long sinceNanos) {
         if (connection.queue.isEmpty() && !replies.outboundFull(connection)) {
-            replies.read(connection, xid, request, connection.identities, sinceNanos);
-            return;
+            if (reads.mayRead(connection, bytes)
+                    && reads.read(connection, xid, request, bytes, connection.identities, sinceNanos, false)) {
+                return;
+            }
         }
-        QueuedRequest pending = pending(QueuedRequest.Kind.READ, connection, xid, request, sinceNanos);
-        pending.replyBytes = estimate.of(request);
+        QueuedRequest pending = pending(QueuedRequest.Kind.READ, connection, xid, request, bytes, sinceNanos);
+        pending.replyBytes = estimate.of(request, bytes, connection.sessionId());
         enqueue(connection, pending);
     }
 
-    private void admitSync(ClientConnection connection, int xid, OpRequest request, long sinceNanos) {
-        QueuedRequest pending = pending(QueuedRequest.Kind.SYNC, connection, xid, request, sinceNanos);
+    private void admitSync(ClientConnection connection, QueuedRequest pending) {
         enqueue(connection, pending);
-        PeerMessage.Request message = Proposer.messageOf(connection.sessionId(), xid, request, pending.who.ids());
+        // The leader needs neither the client's path nor its identities, and no flow control limits syncs.
+        PeerMessage.Request message = Proposer.messageOf(connection.sessionId(), pending.xid, SYNC, List.of());
         syncs.add(new PendingSync(message, connection, pending));
         context.zab.sync(message);
     }
 
-    private void admitWrite(ClientConnection connection, int xid, OpRequest request, long sinceNanos) {
-        QueuedRequest pending = pending(QueuedRequest.Kind.WRITE, connection, xid, request, sinceNanos);
+    private void admitWrite(ClientConnection connection, int xid, OpRequest request, int bytes, long sinceNanos) {
+        QueuedRequest pending = pending(QueuedRequest.Kind.WRITE, connection, xid, request, bytes, sinceNanos);
         connection.finishing = request.op() == OpCode.CLOSE_SESSION;
-        connection.unproposedCount++;
-        enqueue(connection, pending);
-        if (connection.unproposedCount == 1) {
-            // No earlier write of this connection waits for its proposal.
-            proposer.tryPropose(connection, pending, connection.waitingReadBytes);
-            if (pending.kind == QueuedRequest.Kind.REFUSED) {
-                processQueue(connection);
-            }
+        connection.enqueue(pending);
+        context.connections.addInFlight(1);
+        // This write can be proposed right away, unless an earlier one from this connection is still waiting.
+        if (connection.unproposed.size() == 1 && proposer.proposeWaiting(connection)) {
+            processQueue(connection);
         }
+        pauseIfFull(connection);
     }
 
-    private void admitWithoutLeader(ClientConnection connection, int xid, OpRequest request, long sinceNanos) {
-        boolean ownEnd =
-                request.op() == OpCode.CLOSE_SESSION && !context.tree.sessions().contains(connection.sessionId());
+    private void admitWithoutLeader(ClientConnection connection, int xid, OpCode op, long sinceNanos) {
+        boolean ownEnd = op == OpCode.CLOSE_SESSION && !context.tree.sessions().contains(connection.sessionId());
         QueuedRequest pending = new QueuedRequest(
-                QueuedRequest.Kind.REFUSED,
-                xid,
-                sinceNanos,
-                connection.identities,
-                request,
-                request.op().code());
+                QueuedRequest.Kind.REFUSED, xid, sinceNanos, connection.identities, null, op.code(), 0);
         pending.err = ownEnd ? 0 : ErrorCode.NOT_READ_ONLY.code();
         connection.finishing = ownEnd;
         enqueue(connection, pending);
@@ -311,7 +342,7 @@ final class RequestPipeline {
         if (request instanceof Auth.Request auth) {
             authenticator.auth(connection, xid, auth);
         } else {
-            // The server has no SASL mechanism. As with Apache ZooKeeper, the client goes on without an identity.
+            // No SASL mechanism is configured. As with Apache ZooKeeper, the client continues unauthenticated.
             replies.sasl(connection, xid, ErrorCode.OK, null);
         }
     }
@@ -325,17 +356,18 @@ final class RequestPipeline {
         boolean known = op != null && op.spec().topLevel();
         connection.finishing = !known;
         QueuedRequest.Kind kind = known ? QueuedRequest.Kind.MALFORMED : QueuedRequest.Kind.UNIMPLEMENTED;
-        enqueue(connection, new QueuedRequest(kind, xid, sinceNanos, connection.identities, null, type));
+        enqueue(connection, new QueuedRequest(kind, xid, sinceNanos, connection.identities, null, type, 0));
         processQueue(connection);
     }
 
     /** Sends all replies and proposals that are possible now. */
-    private void processQueue(ClientConnection connection) {
+    void processQueue(ClientConnection connection) {
         sendReadyReplies(connection);
-        while (connection.unproposedCount > 0 && proposer.proposeWaiting(connection)) {
+        while (proposer.proposeWaiting(connection)) {
             sendReadyReplies(connection);
         }
-        if (connection.queue.size() <= context.limits.inFlightLow()) {
+        if (connection.queue.size() <= context.limits.inFlightLow()
+                && connection.requestBytes <= REQUEST_BYTES_MAX / 2) {
             resumeReading(connection, ClientConnection.PAUSED_IN_FLIGHT);
         }
     }
@@ -345,25 +377,33 @@ final class RequestPipeline {
             QueuedRequest head = connection.queue.element();
             boolean waits = head.kind == QueuedRequest.Kind.WRITE
                     || head.kind == QueuedRequest.Kind.DEFERRED
-                    || head.kind == QueuedRequest.Kind.SYNC && !head.confirmed
-                    || replies.outboundFull(connection);
-            if (waits) {
+                    || (head.kind == QueuedRequest.Kind.SYNC || head.kind == QueuedRequest.Kind.BARRIER)
+                            && !head.confirmed
+                    || replies.outboundFull(connection)
+                    || connection.awaitedBytes > 0
+                    || head.kind == QueuedRequest.Kind.READ && !reads.mayRead(connection, head.bytes);
+            if (waits || !replyToHead(connection, head, false)) {
                 break;
             }
-            replyToHead(connection, head);
         }
     }
 
-    private void replyToHead(ClientConnection connection, QueuedRequest head) {
+    /** Returns false if the reply must wait for memory. */
+    private boolean replyToHead(ClientConnection connection, QueuedRequest head, boolean cannotWait) {
+        boolean isRead = head.kind == QueuedRequest.Kind.READ || head.kind == QueuedRequest.Kind.SYNC;
+        if (isRead
+                && !reads.read(
+                        connection, head.xid, head.request(), head.bytes, head.who, head.sinceNanos, cannotWait)) {
+            return false;
+        }
+        if (connection.ended()) {
+            return true;
+        }
         dequeue(connection);
         switch (head.kind) {
-            case READ, SYNC ->
-                replies.read(
-                        connection,
-                        head.xid,
-                        Verify.notNull(head.request, "a read without a request"),
-                        head.who,
-                        head.sinceNanos);
+            case READ, SYNC, BARRIER -> {
+                // There is nothing more to send.
+            }
             case MALFORMED ->
                 replies.header(
                         connection,
@@ -376,18 +416,23 @@ final class RequestPipeline {
                 replies.header(
                         connection, head.xid, context.tree.lastZxid(), head.err, OpCode.of(head.type), head.sinceNanos);
                 if (head.err == 0) {
-                    locals.close(Verify.notNull(connection.session, "an end without a session"));
+                    locals.close(
+                            Verify.notNull(connection.session, "a connection that closes its session must have one"));
                 }
             }
             case UNIMPLEMENTED -> {
                 replies.header(connection, head.xid, -1, ErrorCode.UNIMPLEMENTED.code(), null, head.sinceNanos);
-                context.connections.end(connection, true, CloseReason.UNIMPLEMENTED);
+                context.connections.closeAfterFlush(connection, CloseReason.UNIMPLEMENTED);
             }
             case WRITE, DEFERRED -> Verify.that(false, "not to be answered from the queue: " + head.kind);
         }
+        return true;
     }
 
-    /** Ends a pause that the server caused. The client's silence during the pause does not count. */
+    /**
+     * Resumes reading after a pause that the server caused. Renews the session, since the client could not be heard
+     * during the pause.
+     */
     private void resumeReading(ClientConnection connection, int reason) {
         Session<ClientConnection> session = connection.session;
         if (context.connections.resume(connection, reason) && session != null) {
@@ -396,14 +441,32 @@ final class RequestPipeline {
     }
 
     private QueuedRequest pending(
-            QueuedRequest.Kind kind, ClientConnection connection, int xid, OpRequest request, long sinceNanos) {
-        return new QueuedRequest(kind, xid, sinceNanos, connection.identities, request, 0);
+            QueuedRequest.Kind kind,
+            ClientConnection connection,
+            int xid,
+            OpRequest request,
+            int bytes,
+            long sinceNanos) {
+        return new QueuedRequest(
+                kind,
+                xid,
+                sinceNanos,
+                connection.identities,
+                request,
+                request.op().code(),
+                bytes);
     }
 
     private void enqueue(ClientConnection connection, QueuedRequest request) {
         connection.enqueue(request);
         context.connections.addInFlight(1);
-        if (connection.queue.size() >= context.limits.inFlightMax()) {
+        pauseIfFull(connection);
+    }
+
+    private void pauseIfFull(ClientConnection connection) {
+        if (!connection.ended()
+                && (connection.queue.size() >= context.limits.inFlightMax()
+                        || connection.requestBytes >= REQUEST_BYTES_MAX)) {
             context.connections.pause(connection, ClientConnection.PAUSED_IN_FLIGHT);
         }
     }

@@ -17,38 +17,45 @@ import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
+import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.session.ConnectRequest;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A complete server as a state machine without threads, clocks and I/O. It has one method for each event, and collects
- * all work outside in {@link #out()}. Not thread-safe: one thread owns it.
+ * A complete server as a state machine without threads, clocks or I/O. It has one method for each event, and collects
+ * the resulting work in {@link #out()}. This class is not thread-safe.
  *
- * <p>The driver runs a turn in these steps:
+ * <p>In each turn, the driver does the following:
  *
  * <ol>
  *   <li>It calls {@link #beginTurn}.
- *   <li>It calls the method of each event. The events of one connection keep their order.
- *   <li>It calls {@link #deadline} if that is due. Events that arrived earlier must come first. Otherwise a session
- *       could expire after a pause of the driver, although its client sent a message in time.
+ *   <li>It calls the method for each event, keeping the events of each connection in order.
+ *   <li>It calls {@link #deadline} if that is due. Events that have already arrived must come first, or a session could
+ *       expire after the driver was paused even though its client sent a message in time.
  *   <li>It calls {@link #backgroundSlice}.
- *   <li>It carries out the outbox.
+ *   <li>It processes the outbox.
  * </ol>
  *
- * <p>The {@link ZabMachine} never calls the server. An event that reaches the core or a client ends with {@link #takeResults()}, which takes the results of
- * the core. So no event runs inside another one.
+ * <p>The {@link ZabMachine} never calls the server. Instead, every event that reaches the core or a client finishes
+ * with {@link #takeResults()}, which drains the core's results, so event handling is never reentrant.
  *
- * <p>The server refuses a bad message or request before it changes any state. So an exception from one of these methods
- * is a defect, and the driver must not use the server any more.
+ * <p>The server rejects a bad message or request before changing any state. An exception from one of these methods
+ * therefore indicates a bug, and the driver must not use the server afterwards.
  */
 public final class Server implements PeerListener {
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** The shortest time without a leader after which this member serves reads. */
+    /** The minimum time without a leader before this member enters read-only mode. */
     private static final long READ_ONLY_AFTER_NANOS = 2_000_000_000L;
 
-    /** New connections wait at most this long for the next leader after a move. */
+    /** How long new connections wait for the next leader during a leadership transfer. */
     private static final long MOVE_NANOS_MAX = 1_000_000_000L;
+
+    /** The bytes of a znode in a snapshot, besides its path and its data. */
+    private static final int SNAPSHOT_BYTES_PER_ZNODE = 76;
+
+    private static final int SNAPSHOT_BYTES_PER_SESSION = 12;
 
     private final ServerContext context;
     private final ZabMachine zab;
@@ -63,8 +70,11 @@ public final class Server implements PeerListener {
     /** The configuration that the znode {@code /zookeeper/config} shows, or will show after its transaction. */
     private EnsembleConfig shown;
 
-    /** The token of the storage operation that has built the present tree, or 0. */
+    /** The token of the storage operation that built the current tree, or 0. */
     private long builtTreeToken;
+
+    /** Whether an empty tree stands in for the one that the storage is building. */
+    private boolean treeEmptied;
 
     /** The time at which this member begins to serve reads if there is still no leader. */
     private long readOnlyAtNanos = NEVER;
@@ -95,10 +105,10 @@ public final class Server implements PeerListener {
     // ---- time ----
 
     /**
-     * Sets the time for the following events. The first turn starts the server.
+     * Sets the time for subsequent events. The first turn starts the server.
      *
-     * @param nowNanos a monotonic clock
-     * @param wallMillis milliseconds since 1970, for times in stats; may go back
+     * @param nowNanos the time of a monotonic clock
+     * @param wallMillis milliseconds since the Unix epoch, for znode timestamps; may go backwards
      */
     public void beginTurn(long nowNanos, long wallMillis) {
         if (started) {
@@ -107,10 +117,19 @@ public final class Server implements PeerListener {
         context.nowNanos = started ? Math.max(context.nowNanos, nowNanos) : nowNanos;
         context.wallMillis = wallMillis;
         zab.setTime(context.nowNanos);
+        zab.setSnapshotBytes(snapshotBytes());
+        service.reads.beginTurn();
         if (!started) {
             started = true;
             start();
         }
+    }
+
+    private long snapshotBytes() {
+        DataTree tree = context.tree;
+        return tree.dataSizeBytes()
+                + (long) tree.nodeCount() * SNAPSHOT_BYTES_PER_ZNODE
+                + (long) tree.sessions().size() * SNAPSHOT_BYTES_PER_SESSION;
     }
 
     private void start() {
@@ -133,16 +152,18 @@ public final class Server implements PeerListener {
         long ofMember = Math.min(
                 Math.min(zab.nextDeadlineNanos(), context.movingUntilNanos),
                 Math.min(readOnlyAtNanos, monitor.nextDeadlineNanos()));
+        ofMember = Math.min(ofMember, context.digests.nextDeadlineNanos());
         return Math.min(service.nextDeadlineNanos(), Math.max(context.nowNanos, ofMember));
     }
 
-    /** Does the work whose time has come. An early call does no harm. */
+    /** Does the work that is due. Calling it early is harmless. */
     public void deadline() {
-        boolean moved = zab.isLeaderMoving();
+        boolean writesWaited = zab.isLeaderMoving() || context.digests.holdsWrites();
         zab.deadline();
         takeResults();
-        if (moved) {
-            // A leader that has given up the move accepts writes again.
+        context.digests.check();
+        if (writesWaited) {
+            // Resume writes if the leadership transfer or the wait for digests has just timed out.
             takeResultsAndResume();
         }
         if (context.nowNanos >= context.movingUntilNanos) {
@@ -157,10 +178,10 @@ public final class Server implements PeerListener {
     }
 
     /**
-     * Writes a slice of a snapshot for the disk, and one for a learner.
+     * Writes one slice of a snapshot to disk, and one to a learner.
      *
-     * @param diskAccepts whether the storage takes more bytes of a snapshot now
-     * @return whether there is more
+     * @param diskAccepts whether the storage can accept more snapshot bytes now
+     * @return whether more slices remain
      */
     public boolean backgroundSlice(boolean diskAccepts) {
         if (halted || awaitsTree()) {
@@ -179,7 +200,7 @@ public final class Server implements PeerListener {
         return more || treeSender.isReady();
     }
 
-    // ---- clients; the server ignores the events of a connection that it has ended ----
+    // ---- clients; events of a connection that the server has closed are ignored ----
 
     /** Registers a client's connection, before the driver reads from it. */
     public void opened(ClientChannel channel) {
@@ -194,20 +215,31 @@ public final class Server implements PeerListener {
         }
     }
 
-    /** Handles a decoded request. */
+    /** Handles a request that did not arrive in a frame. */
     public void request(ClientChannel channel, int xid, OpRequest request) {
+        WireWriter encoded = new WireWriter();
+        request.writeTo(encoded);
+        request(channel, xid, request, encoded.size());
+    }
+
+    /**
+     * Handles a decoded request.
+     *
+     * @param bytes the size of its frame
+     */
+    public void request(ClientChannel channel, int xid, OpRequest request, int bytes) {
         if (channel.connection != null) {
-            service.requests.request(channel.connection, xid, request);
+            service.requests.request(channel.connection, xid, request, bytes);
             takeResults();
         }
     }
 
     /**
-     * Handles a frame whose type is unknown or whose body cannot be decoded. The server proposes nothing, and replies
-     * when the request has its turn. For an operation that a client may send, the reply is a marshalling error.
-     * Otherwise it is "unimplemented", and the connection ends.
+     * Handles a frame with an unknown type or an undecodable body. The server proposes nothing, and replies in request
+     * order: with a marshalling error if the operation is one that clients may send, and otherwise with
+     * "unimplemented", after which it closes the connection.
      *
-     * @param type the operation number in the header
+     * @param type the operation code in the header
      */
     public void malformed(ClientChannel channel, int xid, int type) {
         if (channel.connection != null) {
@@ -235,8 +267,16 @@ public final class Server implements PeerListener {
         }
     }
 
-    /** Removes a connection that has closed. The driver calls this method once, also if the server asked for the end. */
+    /** Renews the session of a connection that the driver is not reading from, through no fault of the client. */
+    public void heldBack(ClientChannel channel) {
+        if (channel.connection != null) {
+            service.sessionManager.touch(channel.connection.sessionId());
+        }
+    }
+
+    /** Removes a closed connection. The driver calls this exactly once, even if the server requested the close. */
     public void closed(ClientChannel channel) {
+        service.memory.release(channel);
         if (channel.connection != null) {
             context.connections.lost(channel.connection);
             takeResults();
@@ -248,10 +288,10 @@ public final class Server implements PeerListener {
     /** Continues after every storage operation up to the one with this token has become durable. */
     public void persisted(long token) {
         Verify.that(
-                !awaitsTree() || token < zab.orderedTreeToken(),
-                "a new tree comes before its token",
+                builtTreeToken == zab.requestedTreeToken() || token < zab.requestedTreeToken(),
+                "a rebuilt tree must arrive before its completion token",
                 token,
-                zab.orderedTreeToken());
+                zab.requestedTreeToken());
         zab.persisted(token);
         takeResults();
         measureAck(zab.self(), zab.persistedZxid());
@@ -261,12 +301,13 @@ public final class Server implements PeerListener {
     /** Takes the tree that the operation with this token has built. The driver calls this before {@link #persisted}. */
     public void treeRebuilt(long token, DataTree tree) {
         Verify.that(
-                token > builtTreeToken && token <= zab.orderedTreeToken(),
-                "the core has ordered a tree",
+                token > builtTreeToken && token <= zab.requestedTreeToken(),
+                "ZAB must have requested the rebuilt tree",
                 token,
                 builtTreeToken);
         builtTreeToken = token;
         context.tree.become(tree);
+        treeEmptied = false;
         service.configZnode.refresh();
         verifyTree();
         takeResults();
@@ -282,11 +323,24 @@ public final class Server implements PeerListener {
         zab.purged(zxid);
     }
 
-    /** Halts the server after a write or sync has failed, because it cannot know what is durable. This is the last event. */
+    /** Records that the disk of a directory is low on space, or has enough again. */
+    public void diskSpace(String directory, boolean low) {
+        context.disks.space(directory, low);
+    }
+
+    /** Records that a sync of the transaction log was slow, or is still pending. */
+    public void diskSlow() {
+        context.disks.slowSync(context.nowNanos);
+    }
+
+    /**
+     * Halts the server after a failed write or fsync, because it can no longer know what is durable. No events may
+     * follow.
+     */
     public void storageFailed(String reason) {
         halted = true;
         for (ClientConnection connection : context.connections.all()) {
-            context.connections.end(connection, false, CloseReason.HALTED);
+            context.connections.closeNow(connection, CloseReason.HALTED);
         }
         zab.storageFailed();
         takeResults();
@@ -314,6 +368,7 @@ public final class Server implements PeerListener {
         }
         zab.peerDown(peer, type);
         takeResultsAndResume();
+        monitor.check();
     }
 
     @Override
@@ -341,11 +396,10 @@ public final class Server implements PeerListener {
         } else if (message instanceof PeerMessage.Ping && context.isServing() && !context.isLeading()) {
             zab.touch(service.sessionManager.takeTouches());
         } else if (message instanceof PeerMessage.Request request && request.isSync()) {
-            if (context.isLeading()) {
-                // The client extends its lease with the reply, and a report through an observer master can be late.
+            if (context.isLeading() && context.renewsOnForwardedRequests()) {
                 service.sessionManager.touch(request.sessionId());
             }
-            if (service.proposer.hasWaiting(peer)) {
+            if (service.proposer.mustWait(peer, request)) {
                 service.proposer.request(peer, request);
                 takeResultsAndResume();
                 return;
@@ -354,6 +408,14 @@ public final class Server implements PeerListener {
         if (zab.received(peer, message) && context.isServing()) {
             if (message instanceof PeerMessage.Sample || message instanceof PeerMessage.StateChange) {
                 trends.received(peer, message);
+            } else if (message instanceof PeerMessage.Digests digests) {
+                context.digests.received(peer, digests);
+            } else if (message instanceof PeerMessage.Health report) {
+                monitor.received(peer, report);
+            } else if (message instanceof PeerMessage.AdminCall call) {
+                context.out.report(events -> events.adminCall(peer, call));
+            } else if (message instanceof PeerMessage.AdminReply reply) {
+                context.out.report(events -> events.adminReply(peer, reply));
             } else {
                 service.received(peer, message);
             }
@@ -362,6 +424,16 @@ public final class Server implements PeerListener {
             trends.inform(peer);
         }
         takeResultsAndResume();
+        if (message instanceof PeerMessage.Ack ack && Zxid.isStart(ack.zxid())) {
+            // The learner has acknowledged NEWLEADER and starts serving, so check its digest and its health now.
+            context.digests.ask();
+            monitor.check();
+        } else if (message instanceof PeerMessage.Ping) {
+            context.digests.check();
+            monitor.pinged();
+        } else if (message instanceof PeerMessage.Health) {
+            monitor.check();
+        }
     }
 
     @Override
@@ -380,6 +452,12 @@ public final class Server implements PeerListener {
     @Override
     public void snapshotProgress(long peer, boolean complete) {
         zab.snapshotProgress(peer, complete);
+        takeResults();
+    }
+
+    @Override
+    public void transferProgress(long peer) {
+        zab.transferProgress(peer);
     }
 
     @Override
@@ -388,7 +466,7 @@ public final class Server implements PeerListener {
         takeResults();
     }
 
-    /** Measures for operators how long a voter took. The core counts the quorum. */
+    /** Records a voter's ACK latency. This is only a metric; the core counts the quorum. */
     private void measureAck(long member, long zxid) {
         if (context.mode == Mode.LEADER
                 && QuorumVerifier.of(zab.ensembleConfig()).weight(member) > 0) {
@@ -400,6 +478,8 @@ public final class Server implements PeerListener {
     private void forget(long learner) {
         treeSender.forget(learner);
         trends.forget(learner);
+        monitor.forget(learner);
+        context.digests.forget(learner);
         service.proposer.forget(learner);
         service.sessionManager.forget(learner);
     }
@@ -413,17 +493,31 @@ public final class Server implements PeerListener {
      */
     public void sample(long syncMicros) {
         trends.sample(syncMicros);
+        context.disks.sample(syncMicros);
     }
 
-    /** Ends a session as if it had expired. Ignores an unknown session. */
+    /** Sends an admin command or its reply to a peer, if {@link ServerView#relaysAdminCommands} is true for it. */
+    public void sendAdminMessage(long peer, PeerMessage message) {
+        zab.sendAdminMessage(peer, message);
+    }
+
+    /** Expires a session immediately. Does nothing if the session is unknown. */
     public void expire(long sessionId) {
         service.expirer.expire(sessionId);
         takeResults();
     }
 
-    /** Begins a snapshot as soon as no other one is running, also if nothing has changed since the last one. */
+    /** Starts a snapshot as soon as no other is running, even if nothing has changed since the last one. */
     public void takeSnapshot() {
         service.snapshots.request();
+    }
+
+    /**
+     * Returns the tree for a final snapshot after the driver has stopped. Returns null if the server was not serving,
+     * because the tree may then contain transactions that were never committed.
+     */
+    public @Nullable DataTree committedTree() {
+        return context.isServing() && !halted && !awaitsTree() ? context.tree : null;
     }
 
     /**
@@ -437,8 +531,8 @@ public final class Server implements PeerListener {
     }
 
     /**
-     * Replaces the data of a standalone server by the checked snapshot that waits in the storage. Connections end at
-     * once. {@link ServerEvents#serving} follows when the disk has the new state.
+     * Replaces the data of a standalone server with the validated snapshot that the storage has received. Connections
+     * are closed immediately, and {@link ServerEvents#serving} follows once the new state is on disk.
      *
      * @param zxid the zxid of the restored state, which is later than all transactions so far
      */
@@ -449,7 +543,7 @@ public final class Server implements PeerListener {
 
     // ---- results of the core ----
 
-    /** Ends an event that can commit entries or end a move of the leader. Writes that waited for room then continue. */
+    /** Finishes an event that may have committed entries or ended a leadership transfer, and resumes blocked writes. */
     private void takeResultsAndResume() {
         takeResults();
         service.resumeBlocked();
@@ -457,9 +551,9 @@ public final class Server implements PeerListener {
     }
 
     /**
-     * Takes the results of the core. They can lead to further ones, since an applied transaction may allow a proposal.
-     * Entries come before the role. So clients get the replies to committed writes before their connections end.
-     * Service begins with every committed transaction in the tree.
+     * Drains the core's results, looping because an applied transaction may allow another proposal. Entries are applied
+     * before role changes are handled, so that clients get the replies to committed writes before they are
+     * disconnected, and serving starts with every committed transaction in the tree.
      */
     private void takeResults() {
         while (zab.takeProgress()) {
@@ -472,6 +566,7 @@ public final class Server implements PeerListener {
             }
             if (awaitsTree()) {
                 service.snapshots.replacingTree();
+                emptyTree();
             }
             showConfiguration();
             for (LogEntry entry = zab.pollEntry(); entry != null; entry = zab.pollEntry()) {
@@ -486,13 +581,26 @@ public final class Server implements PeerListener {
             if (context.role.phase() == ZabPhase.BROADCAST && !context.isServing()) {
                 beginService();
             }
+            context.digests.leaveIfOutvoted();
+            if (context.isServing()) {
+                // New writes queue behind waiting ones, so every event that frees capacity must resume those.
+                service.admitWriters();
+            }
         }
         context.connections.sweep();
     }
 
-    /** Returns whether the storage is building a tree that will replace the present one. */
+    /** Returns whether the storage is building a tree that will replace the current one. */
     private boolean awaitsTree() {
-        return builtTreeToken != zab.orderedTreeToken();
+        return builtTreeToken != zab.requestedTreeToken() || zab.isTreeDropped();
+    }
+
+    /** Frees the heap for the tree that the storage is building. A standalone server has loaded its next tree by now. */
+    private void emptyTree() {
+        if (!treeEmptied && !zab.isStandalone()) {
+            treeEmptied = true;
+            context.tree.become(new DataTree());
+        }
     }
 
     /** Passes a newly activated configuration to its znode. Without reconfiguration, the znode shows the member's file. */
@@ -506,13 +614,16 @@ public final class Server implements PeerListener {
         }
     }
 
-    /** Follows a change of the role. If the server has served clients, it closes their connections at once. */
+    /** Handles a role change. If the server was serving clients, it closes their connections immediately. */
     private void changeRole(RoleChange next) {
         boolean looking = next.role() == PeerState.LOOKING;
         context.role = next;
         context.memberCounters.role(next, context.nowNanos);
         monitor.roleChanged(next);
         trends.roleChanged(next);
+        if (next.phase() != ZabPhase.BROADCAST) {
+            context.digests.clear();
+        }
         if (context.mode != Mode.NOT_SERVING) {
             boolean moved = context.isServing() && next.reason() == TransitionReason.LEADER_MOVED && !looking;
             context.mode = Mode.NOT_SERVING;
@@ -522,7 +633,7 @@ public final class Server implements PeerListener {
         } else if (looking) {
             giveUpMove();
         }
-        readOnlyAtNanos = looking && context.config.features().readOnlyMode()
+        readOnlyAtNanos = looking && context.config.features().readOnlyMode() && !zab.isDiverged()
                 ? context.nowNanos + Math.max(READ_ONLY_AFTER_NANOS, context.zabConfig.tickNanos())
                 : NEVER;
     }
@@ -536,14 +647,22 @@ public final class Server implements PeerListener {
         };
         context.movingUntilNanos = NEVER;
         service.begin();
-        // A standalone server is ready in its first turn. The driver reports that when the ports are open.
+        if (context.mode == Mode.LEADER) {
+            context.digests.beginLeading();
+        }
+        if (context.config.features().protectRoot()) {
+            // This proposes the root's new ACL, unless the digests must be compared first.
+            service.admitWriters();
+        }
+        // Don't report a standalone server's startup here: it is ready in its first turn, and the driver reports that
+        // once the ports are open.
         boolean restored = builtTreeToken != 0;
         if (!zab.isStandalone() || restored) {
             reportService();
         }
     }
 
-    /** Ends the connections of the clients that wait for the next leader. */
+    /** Closes the connections of the clients that were waiting for a leadership transfer to complete. */
     private void giveUpMove() {
         if (context.isMoving()) {
             context.movingUntilNanos = NEVER;
@@ -552,8 +671,8 @@ public final class Server implements PeerListener {
     }
 
     /**
-     * Starts to serve reads after some time without a leader. What a client reads now may be old. A later leader may
-     * even undo the last transactions.
+     * Enters read-only mode after some time without a leader. Reads may now be stale, and a later leader may even roll
+     * back the last transactions.
      */
     private void beginReadOnly() {
         if (awaitsTree()) {
@@ -573,9 +692,10 @@ public final class Server implements PeerListener {
         context.out.report(events -> events.serving(mode, leader, zxid));
     }
 
-    /** Throws if an invariant that must hold between events is broken. For tests and simulations, since it takes time. */
+    /** Checks the invariants that must hold between events. This is slow, and meant for tests and simulations. */
     public void verify() {
         service.snapshots.verify();
+        context.tree.childLists().verify();
         zab.verify();
         verifyTree();
     }
@@ -583,7 +703,7 @@ public final class Server implements PeerListener {
     private void verifyTree() {
         Verify.that(
                 awaitsTree() || context.tree.lastZxid() == zab.appliedZxid(),
-                "the tree has what the core has handed over",
+                "the tree must contain every transaction that ZAB has delivered",
                 context.tree.lastZxid(),
                 zab.appliedZxid());
     }

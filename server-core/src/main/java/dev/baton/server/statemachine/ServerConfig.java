@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of a server.
  *
- * @param serverId top byte of the ids of sessions that begin here, 1 on a standalone server
- * @param passwords how the server derives and checks the passwords of sessions
- * @param features operations and checks that the operator can turn on or off
+ * @param serverId the top byte of the IDs of sessions created here; 1 on a standalone server
+ * @param passwords how the server derives and checks session passwords
+ * @param features the operations and checks that the operator can enable or disable
  * @param seed a number that should differ between servers but need not be secret
- * @param ensemble the settings of this member in an ensemble, null for a standalone server
+ * @param ensemble this member's ensemble settings, or null for a standalone server
  */
 public record ServerConfig(
         int serverId,
@@ -37,6 +37,7 @@ public record ServerConfig(
      * @param votersMin the fewest voters that a new configuration may have
      * @param leaderServes whether a leader accepts clients although there are other members
      * @param multiAddress whether a reconfiguration may give a member several addresses
+     * @param protectRoot whether a new leader removes the ADMIN permission that the root znode grants to everyone
      */
     public record Features(
             boolean extendedTypes,
@@ -45,24 +46,27 @@ public record ServerConfig(
             boolean readOnlyMode,
             int votersMin,
             boolean leaderServes,
-            boolean multiAddress) {
+            boolean multiAddress,
+            boolean protectRoot) {
         public static final Features DEFAULTS = new Features(false, false, false);
 
         private static final int VOTERS_MIN = 2;
 
-        /** Makes features without read-only mode, and with at least two voters. */
+        /** Creates features with read-only mode disabled and a minimum of two voters. */
         public Features(boolean extendedTypes, boolean enforceQuota, boolean reconfig) {
-            this(extendedTypes, enforceQuota, reconfig, false, VOTERS_MIN, true, false);
+            this(extendedTypes, enforceQuota, reconfig, false, VOTERS_MIN, true, false, false);
         }
 
-        /** Returns these features with read-only mode. */
+        /** Returns a copy with read-only mode enabled. */
         public Features withReadOnlyMode() {
-            return new Features(extendedTypes, enforceQuota, reconfig, true, votersMin, leaderServes, multiAddress);
+            return new Features(
+                    extendedTypes, enforceQuota, reconfig, true, votersMin, leaderServes, multiAddress, protectRoot);
         }
 
-        /** Returns these features with a leader that leaves the clients to the other members. */
+        /** Returns a copy with {@code leaderServes=no}, so that the leader does not accept clients. */
         public Features withoutClientsAtLeader() {
-            return new Features(extendedTypes, enforceQuota, reconfig, readOnlyMode, votersMin, false, multiAddress);
+            return new Features(
+                    extendedTypes, enforceQuota, reconfig, readOnlyMode, votersMin, false, multiAddress, protectRoot);
         }
     }
 
@@ -87,7 +91,7 @@ public record ServerConfig(
                 null);
     }
 
-    /** Returns these settings for a member of an ensemble. The last byte of its number is the top byte of its sessions' ids. */
+    /** Returns a copy for an ensemble member. The low byte of its server ID becomes the top byte of its session IDs. */
     public ServerConfig withEnsemble(ZabConfig member) {
         return new ServerConfig(
                 EnsembleMember.lastByte(member.self()),

@@ -12,6 +12,7 @@ import dev.baton.server.zab.RoleChange;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.server.zab.ZabMachine;
 import dev.baton.server.zab.log.ZxidRanges;
+import org.jspecify.annotations.Nullable;
 
 /** The state that all parts of a server share. Only {@link Server} changes the time, the role and the mode. */
 final class ServerContext implements EnsembleView {
@@ -21,6 +22,7 @@ final class ServerContext implements EnsembleView {
     final ServerLimits limits;
     final ZabConfig zabConfig;
     final ZabMachine zab;
+    final DigestComparison digests;
     final DataTree tree;
     final SessionTracker<ClientConnection> sessions;
     final ClosedSessions closedSessions = new ClosedSessions(ClosedSessions.COUNT_MAX);
@@ -28,22 +30,28 @@ final class ServerContext implements EnsembleView {
     final ClientConnections connections = new ClientConnections(out);
     final ServerCounters counters = new ServerCounters();
     final MemberCounters memberCounters = new MemberCounters();
+    final DiskHealth disks = new DiskHealth();
 
     /** The time of this turn on a monotonic clock. */
     long nowNanos;
 
-    /** The time of this turn in milliseconds since 1970. It may go back. */
+    /** The time of this turn in milliseconds since the Unix epoch. It may go backwards. */
     long wallMillis;
 
     long startNanos;
 
-    /** The last role that the server has taken from the core. Within an event, the core can be ahead. */
+    /**
+     * The last role change that the server has processed. During an event, the ZAB core may already have a newer role.
+     */
     RoleChange role = RoleChange.START;
 
     /** How this server serves clients. */
     ServerView.Mode mode = ServerView.Mode.NOT_SERVING;
 
-    /** The time until which new connections wait for the next leader after a move, or {@link Long#MAX_VALUE}. */
+    /**
+     * The time until which new connections wait for the next leader during a leadership transfer, or
+     * {@link Long#MAX_VALUE}.
+     */
     long movingUntilNanos = Long.MAX_VALUE;
 
     ServerContext(ServerConfig config, RecoveredState state) {
@@ -63,6 +71,11 @@ final class ServerContext implements EnsembleView {
                     : member.changedByFiles();
             zab = new ZabMachine(zabConfig, state.zab(), out);
         }
+        digests = new DigestComparison(this);
+    }
+
+    void reportLimit(long sessionId, @Nullable ClientChannel channel, String problem) {
+        out.report(events -> events.limitReached(sessionId, channel, problem));
     }
 
     long uptimeMillis() {
@@ -74,7 +87,7 @@ final class ServerContext implements EnsembleView {
         return mode != ServerView.Mode.NOT_SERVING && mode != ServerView.Mode.READ_ONLY;
     }
 
-    /** Returns whether this server does not serve clients now, but will do so in a moment under the next leader. */
+    /** Returns whether serving is briefly suspended for a leadership transfer. */
     boolean isMoving() {
         return movingUntilNanos != Long.MAX_VALUE;
     }
@@ -89,7 +102,19 @@ final class ServerContext implements EnsembleView {
         return mode == ServerView.Mode.LEADER || mode == ServerView.Mode.STANDALONE;
     }
 
-    /** Returns whether this leader leaves the clients to the other members. The only member accepts them. */
+    /**
+     * Returns whether a forwarded write or sync renews its session. It has to, because the client extends its lease
+     * when it gets the reply, and the periodic activity report can be late if it passes through an observer master.
+     */
+    boolean renewsOnForwardedRequests() {
+        ZabConfig ensemble = config.ensemble();
+        return ensemble == null || !ensemble.emulatesApache();
+    }
+
+    /**
+     * Returns whether this leader rejects clients because of {@code leaderServes=no}. It always accepts them if it is
+     * the only member.
+     */
     boolean refusesClients() {
         return mode == ServerView.Mode.LEADER
                 && !config.features().leaderServes()

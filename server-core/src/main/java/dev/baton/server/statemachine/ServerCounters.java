@@ -23,6 +23,8 @@ final class ServerCounters {
     long authFailedCount;
     long expiredSessionCount;
     long reapedCount;
+    long listHitCount;
+    long listMissCount;
     long snapshotCount;
     long connectionCount;
     long outboundOverflowCount;
@@ -43,7 +45,7 @@ final class ServerCounters {
 
     final DurationSummary sampledWriteMicros = new DurationSummary();
 
-    /** A reset of the server's statistics sets the following ones to 0. */
+    /** The following fields are cleared when the server's statistics are reset. */
     long receivedCount;
 
     long sentCount;
@@ -124,6 +126,8 @@ final class ServerCounters {
                 authFailedCount,
                 expiredSessionCount,
                 reapedCount,
+                listHitCount,
+                listMissCount,
                 snapshotCount,
                 connectionCount,
                 outboundOverflowCount,

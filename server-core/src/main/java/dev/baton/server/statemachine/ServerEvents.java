@@ -1,5 +1,6 @@
 package dev.baton.server.statemachine;
 
+import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.Severity;
 import dev.baton.server.zab.TransitionReason;
 import dev.baton.server.zab.ZabPhase;
@@ -25,18 +26,18 @@ public interface ServerEvents {
     /** A client has resumed its session on this member. */
     default void sessionResumed(long sessionId, int timeoutMillis, ClientChannel channel) {}
 
-    /** The ensemble has taken over a session that only this member knew. */
+    /** A local session has been upgraded to a global one. */
     default void sessionUpgraded(long sessionId, int timeoutMillis) {}
 
     /**
-     * A session has ended.
+     * A session has been closed or has expired.
      *
-     * @param expired whether the server ended the session
-     * @param zxid of the transaction that ended the session; for a local session, the last zxid of the tree
-     * @param channel the connection of the client to this member, or null
+     * @param expired whether the server expired the session
+     * @param zxid the transaction that closed the session; for a local session, the last zxid of the tree
+     * @param client the client's last address; {@code via-member-N} if only member N knows it, or {@code unknown} if the
+     *     client has not connected since the last election
      */
-    default void sessionEnded(
-            long sessionId, boolean expired, int ephemeralCount, long zxid, @Nullable ClientChannel channel) {}
+    default void sessionEnded(long sessionId, boolean expired, int ephemeralCount, long zxid, String client) {}
 
     /**
      * This member has refused to resume a session.
@@ -51,9 +52,9 @@ public interface ServerEvents {
     default void snapshotEnded(long zxid, boolean ok) {}
 
     /**
-     * The server has cancelled a snapshot, because clients changed more data meanwhile than it may keep in memory.
+     * The server has cancelled a snapshot, because clients modified more data during it than it may retain in memory.
      *
-     * @param receiver the disk or a member
+     * @param receiver the destination of the snapshot: the disk or a member
      */
     default void snapshotOvertaken(long zxid, String receiver) {}
 
@@ -69,25 +70,25 @@ public interface ServerEvents {
     default void quotaExceeded(String quotaPath, boolean refused) {}
 
     /**
-     * The role or the phase of this member has changed.
+     * This member's role or phase has changed.
      *
-     * @param leader number of the leader, negative if there is none
+     * @param leader the leader's server ID, or negative if there is none
      */
     default void roleChanged(PeerState role, ZabPhase phase, long leader, long epoch, TransitionReason reason) {}
 
     /**
-     * This member begins to answer the requests of clients.
+     * This member has started serving clients.
      *
-     * @param leader number of the leader, negative if there is none
+     * @param leader the leader's server ID, or negative if there is none
      * @param zxid the last transaction in the tree
      */
     default void serving(ServerView.Mode mode, long leader, long zxid) {}
 
     /**
-     * This member led, and an operator has moved the leadership to another member. {@link #serving} follows when this
-     * member serves clients again.
+     * A leadership transfer from this member, requested by an operator, has succeeded or failed. {@link #serving}
+     * follows when this member serves clients again.
      *
-     * @param problem why the other member has not taken over; null if it has
+     * @param problem why the other member did not take over, or null if it did
      */
     default void leaderMoveEnded(long to, @Nullable String problem) {}
 
@@ -95,9 +96,9 @@ public interface ServerEvents {
     default void digestMismatch(long zxid, long expected, long actual) {}
 
     /**
-     * The voters that a leader can count on.
+     * The voters that are available to a leader.
      *
-     * @param spare how many of them may fail, whichever they are; at most 4
+     * @param spare how many arbitrary failures among them the quorum can tolerate; at most 4
      */
     record Quorum(int present, int voters, int spare) {}
 
@@ -109,20 +110,20 @@ public interface ServerEvents {
     record Synchronisation(SyncPlan.Action action, long missingCount, long millis) {}
 
     /**
-     * This member cannot count on another one any more: on one that it serves as the leader, or on its leader.
+     * This member has lost contact with one of its learners or with its leader.
      *
-     * @param address host and port of the member for learners
-     * @param reason why, in a few words
-     * @param quorum the remaining voters; null if this member does not lead
+     * @param address the other member's host and quorum port
+     * @param reason a short description of the cause
+     * @param quorum the remaining voters, or null if this member is not the leader
      */
     default void memberLost(long member, String address, String reason, @Nullable Quorum quorum) {}
 
     /**
-     * This member can count on another one again.
+     * A lost member is available again.
      *
-     * @param lostMillis time since {@link #memberLost}
-     * @param synchronisation null if the member lacked nothing because it was only silent
-     * @param quorum all present voters; null if this member does not lead
+     * @param lostMillis the time since {@link #memberLost}
+     * @param synchronisation how it caught up, or null if it was only silent and missed nothing
+     * @param quorum the available voters, or null if this member is not the leader
      */
     default void memberReturned(
             long member,
@@ -131,15 +132,21 @@ public interface ServerEvents {
             @Nullable Synchronisation synchronisation,
             @Nullable Quorum quorum) {}
 
+    /** A member that this leader has not served yet is taking more than a moment to synchronize. */
+    default void memberJoining(long member, String address) {}
+
+    /** The member of a {@link #memberJoining} event is now serving. */
+    default void memberJoined(long member, String address) {}
+
     /**
      * The situation of a member that has no leader.
      *
-     * @param reachable the other members that it reaches
-     * @param unreachable the reason for each of the others, in a few words
-     * @param quorum whether it and the reachable members are a quorum
-     * @param millis time since it served, or since its start
+     * @param reachable the other members that it can reach
+     * @param unreachable a short reason for each member that it cannot reach
+     * @param quorum whether it and the reachable members form a quorum
+     * @param millis the time since it last served, or since startup
      * @param starting whether it has never served
-     * @param readOnly whether clients may read from it meanwhile, if they accept that
+     * @param readOnly whether read-only clients may read from it in the meantime
      */
     record NoLeader(
             SortedSet<Long> reachable,
@@ -147,7 +154,14 @@ public interface ServerEvents {
             boolean quorum,
             long millis,
             boolean starting,
-            boolean readOnly) {}
+            boolean readOnly) {
+        private static final long STARTUP_MILLIS_MAX = 30_000;
+
+        /** Returns whether this member started so recently that the others are probably still starting. */
+        public boolean isStartup() {
+            return starting && millis < STARTUP_MILLIS_MAX;
+        }
+    }
 
     /** This member has had no leader for some time. The event repeats each minute while that lasts. */
     default void noLeader(NoLeader state) {}
@@ -173,44 +187,45 @@ public interface ServerEvents {
             long quorumMillis,
             List<Long> behind) {}
 
-    /** A client of this member has waited long for the reply to a write. */
+    /** A write from one of this member's clients was slow. */
     default void slowWrite(SlowWrite write) {}
 
-    /** The disk with the transaction log does not answer. {@link #slowSync} follows when it does. */
+    /** The disk with the transaction log is not responding. {@link #slowSync} follows when it does. */
     default void storageStalled(long millis) {}
 
     /**
-     * The disk took long to sync the transaction log.
+     * An fsync of the transaction log was slow.
      *
-     * @param count slow syncs since the start
+     * @param count the number of slow fsyncs since startup
      */
     default void slowSync(String directory, long millis, long count) {}
 
     /**
-     * A disk has little free space left, or has enough again.
+     * A disk is low on free space, or has enough again.
      *
-     * @param low whether there is little space
-     * @param fullInSeconds when there will be none if it shrinks as in the last hour; negative if it does not shrink
+     * @param low whether space is low
+     * @param fullInSeconds the time until the disk is full at the rate of the last hour, or negative if free space is
+     *     not shrinking
      */
     default void diskSpace(String directory, int freePercent, boolean low, long fullInSeconds) {}
 
-    /** The own certificate for TLS expires soon, or has expired if {@code days} is negative. */
+    /** This server's TLS certificate expires soon, or has expired if {@code days} is negative. */
     default void certificateExpires(String file, long days) {}
 
     /**
-     * Two servers seem to use the same number: they replace each other's connections.
+     * Two servers appear to use the same ID, because they keep replacing each other's connections.
      *
-     * @param address from which one of them has connected
+     * @param address the address that one of them connected from
      */
     default void duplicateMember(long member, String address) {}
 
     /**
-     * A write of a client, for the audit log. It contains neither data nor passwords.
+     * A client's write, for the audit log. It contains neither data nor passwords.
      *
-     * @param users identities of the client, separated by commas
-     * @param znodeType mode of a new znode, for example {@code persistent}; empty for other operations
-     * @param acl new ACL, or empty
-     * @param ok whether the server has carried it out
+     * @param users the client's identities, separated by commas
+     * @param znodeType the mode of a new znode, for example {@code persistent}; empty for other operations
+     * @param acl the new ACL, or empty
+     * @param ok whether the write succeeded
      */
     record AuditedWrite(
             long sessionId,
@@ -223,33 +238,47 @@ public interface ServerEvents {
             boolean ok) {}
 
     /**
-     * A client of this member has written, or was refused. The server reports this only after
+     * A write from one of this member's clients has succeeded or failed. Reported only after
      * {@link ServerOutbox#audit()}.
      */
     default void writeAudited(AuditedWrite write) {}
 
     /**
-     * A client of this member could not prove an identity, or lacks one that the operator requires.
+     * A client of this member failed to authenticate, or lacks an identity that the operator requires.
      *
-     * @param sessionId 0 if the client has no session yet
-     * @param scheme the scheme of the failed proof; for a missing identity, the required schemes with commas between them
-     * @param user the user that the client claims to be; empty if unknown
+     * @param sessionId the session ID, or 0 if the client has no session yet
+     * @param scheme the scheme that failed; for a missing identity, the required schemes, separated by commas
+     * @param user the user that the client claims to be, or empty if unknown
      */
     default void authenticationFailed(long sessionId, ClientChannel channel, String scheme, String user) {}
 
     /**
-     * An operator has sent a command that changes something, or was not allowed to send a command.
+     * An operator command that changes something, or that was denied.
      *
      * @param user the operator's name, or empty
-     * @param parameters of the command, for example {@code percentage=50}
-     * @param ok whether the server has carried it out
+     * @param parameters the command's parameters, for example {@code percentage=50}
+     * @param ok whether the command was executed
      */
     record OperatorCommand(String user, String address, String command, String parameters, boolean ok) {}
+
+    /** A peer has relayed an operator's command. Reply with {@link Server#sendAdminMessage}. */
+    default void adminCall(long peer, PeerMessage.AdminCall call) {}
+
+    /** A peer has replied to a command that this member relayed. */
+    default void adminReply(long peer, PeerMessage.AdminReply reply) {}
 
     /** An operator has sent a command. */
     default void operatorCommand(OperatorCommand command) {}
 
-    /** A defect of this server has made a client's request fail. The server refused it, and has not changed its state. */
+    /**
+     * A client has reached a limit that protects the server. The server has refused a request or closed a connection.
+     *
+     * @param channel null if the request may have come from another member
+     * @param problem what the server did, why, and how to avoid it; it can contain text that the client chose
+     */
+    default void limitReached(long sessionId, @Nullable ClientChannel channel, String problem) {}
+
+    /** A client's request failed with an internal error. The server rejected it without changing its state. */
     default void requestFailed(long sessionId, RuntimeException cause) {}
 
     /** Something unusual has happened in the protocol between members. */

@@ -10,11 +10,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All work that a turn leaves for the driver. It extends {@link Ready} by the channels of clients and by the events for
- * operators. The driver does the work, and then calls {@link #clear()}.
+ * All the work that a turn produces for the driver. It extends {@link Ready} with client channels and operator events.
+ * The driver does the work and then calls {@link #clear()}.
  *
- * <p>No frame in a channel depends on a storage operation of the same turn. The server replies to a write only
- * after its commit.
+ * <p>No frame in a channel depends on a storage operation from the same turn, because the server replies to a write
+ * only after it is committed.
  */
 public final class ServerOutbox extends Ready {
     private final List<ClientChannel> dirtyChannels = new ArrayList<>();
@@ -30,7 +30,7 @@ public final class ServerOutbox extends Ready {
         return Collections.unmodifiableList(dirtyChannels);
     }
 
-    /** Returns the connections to end after the frames of this turn. */
+    /** Returns the connections to close after this turn's frames. */
     public List<ClientClose> closes() {
         return Collections.unmodifiableList(closes);
     }
@@ -61,7 +61,7 @@ public final class ServerOutbox extends Ready {
         return haltReason;
     }
 
-    /** Makes the server report each write of a client by {@link ServerEvents#writeAudited}. */
+    /** Enables reporting of every client write through {@link ServerEvents#writeAudited}. */
     public void audit() {
         audited = true;
     }
@@ -88,6 +88,9 @@ public final class ServerOutbox extends Ready {
         for (ClientChannel channel : dirtyChannels) {
             channel.dirty = false;
         }
+        for (ClientChannel channel : resumes) {
+            channel.resuming = false;
+        }
         dirtyChannels.clear();
         closes.clear();
         pauses.clear();
@@ -108,10 +111,16 @@ public final class ServerOutbox extends Ready {
     }
 
     void pause(ClientChannel channel) {
+        if (channel.resuming) {
+            // Cancel the pending resume. The driver applies resumes after pauses, so it would undo this pause.
+            channel.resuming = false;
+            resumes.remove(channel);
+        }
         pauses.add(channel);
     }
 
     void resume(ClientChannel channel) {
+        channel.resuming = true;
         resumes.add(channel);
     }
 

@@ -5,25 +5,30 @@ import dev.baton.data.WatchEventType;
 import dev.baton.server.auth.Identities;
 import dev.baton.server.auth.IpAddress;
 import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.health.Condition;
+import dev.baton.server.health.MemberHealth;
+import dev.baton.server.health.Presence;
+import dev.baton.server.health.Verdict;
 import dev.baton.server.quorum.QuorumVerifier;
+import dev.baton.server.session.Session;
 import dev.baton.server.tree.DataTree;
 import dev.baton.server.watch.WatchManager;
+import dev.baton.server.zab.Wait;
 import dev.baton.server.zab.ZabMachine;
 import dev.baton.server.zab.ZabPhase;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statistics that an operator can query and reset. Each query computes a value from the server's present state. The
- * caller must use the server's thread, between turns or within one. Some queries take time in proportion to what they
- * list; their descriptions say so.
+ * The statistics that an operator can query and reset. Each query is computed from the server's current state, and must
+ * be called on the server thread, either during or between turns. Queries that take linear time say so.
  */
 public final class ServerView {
     /**
@@ -38,7 +43,7 @@ public final class ServerView {
     /**
      * The statistics of the whole server.
      *
-     * @param sessionCount sessions that this server knows
+     * @param sessionCount sessions that this server tracks; on a learner, only those of its own clients
      * @param localSessionCount those of them that only this member knows
      * @param outstandingCount requests without a reply
      * @param approximateDataBytes bytes of paths and data
@@ -64,9 +69,9 @@ public final class ServerView {
             Sizes replyBytes) {}
 
     /**
-     * A series of durations in milliseconds since the last reset. All values are 0 if there was none.
+     * A summary of durations in milliseconds since the last reset. All values are 0 if there were none.
      *
-     * @param p50 the duration that half of them do not exceed; the other percentiles accordingly
+     * @param p50 the median; the other percentiles follow
      */
     public record Summary(long count, long sum, long min, long max, long p50, long p90, long p95, long p99, long p999) {
         public static final Summary NONE = new Summary(0, 0, 0, 0, 0, 0, 0, 0, 0);
@@ -113,17 +118,17 @@ public final class ServerView {
     public record StageTimes(Summary queue, Summary leader, Summary log, Summary quorum) {}
 
     /**
-     * Describes this member within its ensemble. Totals count from its start.
+     * Statistics about this member's part in the ensemble. Totals are counted since startup.
      *
-     * @param voterCount voters in the active configuration
-     * @param syncedNonVoterCount learners that this leader serves, and that neither vote nor observe
-     * @param syncedObserverCount observers that this leader serves
-     * @param pendingSyncCount syncs of clients that wait for a confirmation by a quorum
-     * @param leadingMillis time since this member leads, or 0
-     * @param lookingCount how often this member began to look for a leader
-     * @param snapshotSyncCount learners that this leader brought up to date by a snapshot
-     * @param logSyncCount learners that this leader brought up to date by parts of the log
-     * @param times how long this member took for the steps of the protocol
+     * @param voterCount the voters in the active configuration
+     * @param syncedNonVoterCount the learners served by this leader that are neither voters nor observers
+     * @param syncedObserverCount the observers that this member serves
+     * @param pendingSyncCount the client syncs waiting for confirmation by a quorum
+     * @param leadingMillis how long this member has been the leader, or 0
+     * @param lookingCount how many times this member has started looking for a leader
+     * @param snapshotSyncCount the learners that this member has synchronized with a snapshot
+     * @param logSyncCount the learners that this member has synchronized from the log
+     * @param times how long the steps of the protocol took
      */
     public record MemberStats(
             int voterCount,
@@ -137,20 +142,20 @@ public final class ServerView {
             long proposalReceivedCount,
             long commitReceivedCount,
             MemberTimes times) {
-        /** The figures of a standalone server. */
+        /** The statistics of a standalone server. */
         static final MemberStats NONE = new MemberStats(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, MemberTimes.NONE);
     }
 
     /**
-     * The durations of the steps of a member.
+     * How long the steps of the protocol took on a member.
      *
-     * @param election from the beginning of the search for a leader until this member leads or follows
-     * @param unavailable without a leader that serves a quorum
+     * @param election from starting to look for a leader until leading or following
+     * @param unavailable the time without a leader that serves a quorum
      * @param leaderUnavailable the same, if this member became the leader
-     * @param followerSync from the leader's epoch until this follower has the leader's data
+     * @param followerSync from receiving the leader's epoch until this follower has the leader's data
      * @param observerSync the same for an observer
-     * @param proposal from the proposal of a transaction to its arrival at this follower, by the wall clocks of both
-     * @param acks on the leader: from a proposal to its acknowledgement, by the number of the voter
+     * @param proposal from the proposal of a transaction to its arrival at this follower, by their two wall clocks
+     * @param acks on the leader: from a proposal to its acknowledgement, by voter ID
      */
     public record MemberTimes(
             Summary election,
@@ -173,26 +178,43 @@ public final class ServerView {
     /**
      * The state of another member, as this member sees it.
      *
-     * @param address host and port of the member for learners
-     * @param problem why this member cannot count on the other one, in a few words; null if it can
-     * @param sinceMillis how long this has been so
-     * @param lagCount on the leader: transactions that the member has not acknowledged yet; else 0
-     * @param lagMillis on the leader: time since the member owes an acknowledgement; else 0
-     * @param lastProblem the last problem since the start, also if it has ended; null if there was none
+     * @param address the member's host and quorum port
+     * @param conditions what the member reports about itself, or null if that is unknown
+     * @param problem a short reason why the member is not known to be available, or null if it is
+     * @param sinceMillis how long it has been in this state
+     * @param lagCount the number of transactions that the member has not acknowledged, or {@link #NO_LAG}
+     * @param lagMillis how long an acknowledgement has been outstanding, or {@link #NO_LAG}
+     * @param lastProblem the most recent problem since startup, even if resolved, or null if there was none
      */
     public record MemberStatus(
             long id,
             String address,
             boolean voter,
+            Presence presence,
+            @Nullable Set<Condition> conditions,
             @Nullable String problem,
             long sinceMillis,
             long lagCount,
             long lagMillis,
-            @Nullable String lastProblem) {}
+            @Nullable String lastProblem) {
+        /** The lag of a member that is not a learner of this one, which is unknown. */
+        public static final long NO_LAG = -1;
+
+        /** Returns whether the member answers, or null if that is unknown. */
+        public @Nullable Boolean reachable() {
+            return presence == Presence.UNKNOWN ? null : Boolean.valueOf(presence != Presence.MISSING);
+        }
+
+        MemberHealth health() {
+            return new MemberHealth(id, Long.toString(id), voter, presence, conditions, problem);
+        }
+    }
 
     /**
      * Totals since the start. No reset changes them.
      *
+     * @param listHitCount long child lists that were sent from the cache
+     * @param listMissCount long child lists that had to be encoded
      * @param connectionCount accepted connections
      * @param sessionRequestCount connections that requested a session
      * @param resumeRequestCount those of them that resumed one
@@ -215,6 +237,8 @@ public final class ServerView {
             long authFailedCount,
             long expiredSessionCount,
             long reapedCount,
+            long listHitCount,
+            long listMissCount,
             long snapshotCount,
             long connectionCount,
             long outboundOverflowCount,
@@ -247,15 +271,16 @@ public final class ServerView {
     /**
      * The server's state in its ensemble.
      *
-     * @param phase the step of this member on its way to a serving ensemble
-     * @param leader number of the leader, negative if there is none; this server's own number if it leads
+     * @param phase the protocol phase that this member is in
+     * @param leader the leader's server ID, which may be this server's, or negative if there is none
      * @param epoch the epoch of its history
-     * @param followerCount voters connected to this leader
-     * @param syncedFollowerCount those of them that serve clients
-     * @param observerCount other members connected to this leader
+     * @param followerCount the number of voters connected to this leader
+     * @param syncedFollowerCount how many of them are serving clients
+     * @param observerCount the number of other members connected to this leader
      * @param committedZxid the last zxid that this server knows to be committed
-     * @param quorum whether this leader serves a quorum; always true for other servers with clients
-     * @param neededVoters members without which no leader can be elected, because others have lost data
+     * @param quorum whether this leader serves a quorum; always true if this server is not a serving leader
+     * @param waiting what this member is waiting for in order to protect data, or null if it is not waiting
+     *     deliberately
      */
     public record EnsembleStats(
             Mode mode,
@@ -267,7 +292,7 @@ public final class ServerView {
             int observerCount,
             long committedZxid,
             boolean quorum,
-            SortedSet<Long> neededVoters) {
+            @Nullable Wait waiting) {
         /** Returns whether clients can read and write through this server now. */
         public boolean isReady() {
             return quorum && mode != Mode.NOT_SERVING && mode != Mode.READ_ONLY;
@@ -364,42 +389,68 @@ public final class ServerView {
                 zab.observerCount(),
                 zab.committedZxid(),
                 context.mode != Mode.LEADER || zab.isQuorumSynced(QuorumVerifier.of(zab.ensembleConfig())),
-                zab.neededVoters());
+                zab.waiting());
     }
 
-    /** Returns the configuration in force, or null for a standalone server. */
+    /** Returns the active configuration, or null for a standalone server. */
     public @Nullable EnsembleConfig ensembleConfig() {
         return zab.isStandalone() ? null : zab.ensembleConfig();
     }
 
     /**
-     * Returns the data tree for an operator.
+     * Returns a view of the data tree for an operator.
      *
-     * @param proved identities that the operator's certificate has proved
+     * @param proved the identities authenticated by the operator's certificate
      * @param scheme a scheme that clients can use in an auth packet, for example {@code digest}; empty for an operator
      *     without credentials
-     * @param proof the content of that packet, for example {@code user:password}
-     * @return null if the scheme does not exist or the proof is not valid for it
+     * @param proof the credentials, as in an auth packet, for example {@code user:password}
+     * @return null if the scheme does not exist, the credentials are invalid, or the server requires a different scheme
+     *     from its clients
      */
     public @Nullable OperatorTree tree(IpAddress address, List<AclId> proved, String scheme, byte[] proof) {
         Identities who = service.authenticator.initial(address, proved);
         if (!scheme.isEmpty()) {
             who = service.authenticator.authenticate(who, scheme, proof);
         }
-        return who == null ? null : new OperatorTree(tree, service.access, who);
+        return who == null || !service.authenticator.isSufficient(who)
+                ? null
+                : new OperatorTree(tree, service.access, who);
     }
 
-    /** Returns the figures of a member of an ensemble. All are 0 for a standalone server. */
+    /**
+     * Returns the schemes of which a client must use at least one before sending requests, or an empty list if none is
+     * required.
+     */
+    public List<String> requiredSchemes() {
+        return context.config.auth().requiredSchemes().stream().sorted().toList();
+    }
+
+    /** Returns the statistics of an ensemble member, which are all 0 for a standalone server. */
     public MemberStats member() {
         return zab.isStandalone() ? MemberStats.NONE : context.memberCounters.view(zab, context.nowNanos);
     }
 
-    /** Returns the other members of the ensemble, by their numbers. A standalone server has none. */
+    /** Returns the other members of the ensemble, ordered by server ID. A standalone server has none. */
     public List<MemberStatus> members() {
         return monitor.view();
     }
 
-    /** Returns the recent past of all members. */
+    /** Returns the health of the ensemble, as far as this member has evidence of it. */
+    public Verdict verdict() {
+        return monitor.verdict();
+    }
+
+    /** Returns the conditions that this member reports about itself. */
+    public Set<Condition> conditions() {
+        return monitor.conditions();
+    }
+
+    /** Returns the number of sessions in the whole ensemble, without local ones. It is the same on every member. */
+    public int globalSessionCount() {
+        return tree.sessions().size();
+    }
+
+    /** Returns the recent metrics and state changes of all members. */
     public Trends trends() {
         return trends;
     }
@@ -419,6 +470,27 @@ public final class ServerView {
         return zab.bestFollower();
     }
 
+    /** Returns whether this member has a quorum connection to a peer that accepts relayed admin commands. */
+    public boolean relaysAdminCommands(long peer) {
+        return zab.relaysAdminCommands(peer);
+    }
+
+    /** Returns whether a learner of this member has too much unread data. */
+    public boolean isCongested(long peer) {
+        return zab.isCongested(peer);
+    }
+
+    /** Returns the member from which this one receives transactions, or -1 if there is none. */
+    public long master() {
+        return zab.master();
+    }
+
+    /** Returns whether a session is a local session of this member, which the leader does not know. */
+    public boolean isLocalSession(long sessionId) {
+        Session<ClientConnection> session = context.sessions.find(sessionId);
+        return session != null && session.local();
+    }
+
     public Summaries summaries() {
         return counters.summaries();
     }
@@ -427,7 +499,7 @@ public final class ServerView {
         return service.stages.times();
     }
 
-    /** Returns all connections in the order in which they were opened. Takes time in proportion to their number. */
+    /** Returns all connections in the order in which they were opened. Takes linear time. */
     public List<ConnectionStats> connections() {
         List<ConnectionStats> all = new ArrayList<>(context.connections.count());
         for (ClientConnection connection : context.connections.all()) {
@@ -449,12 +521,24 @@ public final class ServerView {
         return all;
     }
 
-    /** Returns all sessions by expiry, earliest first. Takes time in proportion to their number. */
+    /** Returns all sessions by expiry time, earliest first. Takes time proportional to their number. */
     public List<ExpiryBucket> sessions() {
         return service.expirer.buckets();
     }
 
-    /** Returns the ephemeral znodes, sorted by session. Takes time in proportion to their number. */
+    /** Returns the IDs of the sessions that only other members track, sorted. Takes linear time. */
+    public List<Long> sessionsElsewhere() {
+        List<Long> ids = new ArrayList<>();
+        tree.sessions().forEach((id, timeoutMillis) -> {
+            if (context.sessions.find(id) == null) {
+                ids.add(id);
+            }
+        });
+        ids.sort(null);
+        return ids;
+    }
+
+    /** Returns the ephemeral znodes, sorted by session. Takes time proportional to their number. */
     public List<SessionEphemerals> ephemerals() {
         List<SessionEphemerals> all = new ArrayList<>();
         for (long owner : new TreeSet<>(tree.ephemeralOwners())) {
@@ -470,14 +554,14 @@ public final class ServerView {
         return new WatchSummary(extent.watcherCount(), extent.pathCount(), service.watches.dataCount());
     }
 
-    /** Returns the watches, sorted by path. Takes time in proportion to their number. */
+    /** Returns the watches, sorted by path. Takes time proportional to their number. */
     public List<PathWatchers> watchesByPath() {
         List<PathWatchers> all = new ArrayList<>();
         service.watches.sessionsByPath().forEach((path, ids) -> all.add(new PathWatchers(path, List.copyOf(ids))));
         return all;
     }
 
-    /** Returns the watches, sorted by session. Takes time in proportion to their number. */
+    /** Returns the watches, sorted by session. Takes time proportional to their number. */
     public List<SessionWatches> watchesBySession() {
         Map<Long, List<String>> bySession = new TreeMap<>();
         service.watches.sessionsByPath().forEach((path, ids) -> {
@@ -490,9 +574,28 @@ public final class ServerView {
         return all;
     }
 
-    /** Returns the digest of the present state. */
+    /** Returns the total path length of all ephemeral znodes. Takes time proportional to the number of their owners. */
+    public long ephemeralPathBytes() {
+        return tree.ephemeralOwners().stream()
+                .mapToLong(tree::ephemeralPathBytesOf)
+                .sum();
+    }
+
+    /** Estimates the size of a list of all watches. Takes time proportional to the number of connections. */
+    public long watchBytes() {
+        return context.connections.all().stream()
+                .mapToLong(ClientConnection::watchBytes)
+                .sum();
+    }
+
+    /** Returns the digest of the current tree. */
     public ZxidDigest digest() {
         return new ZxidDigest(tree.lastZxid(), tree.digest());
+    }
+
+    /** Describes how this member's data differs from that of others, with the remedy. Returns null if it does not. */
+    public @Nullable String dataProblem() {
+        return context.digests.problem();
     }
 
     /** Returns the digests of past states, at most 1024, oldest first. */
@@ -509,6 +612,7 @@ public final class ServerView {
     public void resetServerStats() {
         counters.resetServerStats();
         context.memberCounters.resetDurations();
+        context.disks.resetSyncs();
     }
 
     /** Resets the latency and packet counters of all connections. */

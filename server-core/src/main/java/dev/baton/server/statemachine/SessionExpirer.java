@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Ends sessions that have expired. In an ensemble, only the leader's clock decides, and learners report to the leader
- * which clients they have heard. Local sessions end by the clock of their member.
+ * Expires sessions that have timed out. In an ensemble, only the leader's clock counts, and learners report session
+ * activity to the leader. Local sessions expire by their own member's clock.
  */
 final class SessionExpirer {
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -34,8 +34,9 @@ final class SessionExpirer {
     }
 
     /**
-     * Ends the sessions that have expired, while there is room for proposals. If the deadline is long past, the server
-     * was paused, and clients may have sent messages meanwhile. The server then first waits until it has read them.
+     * Expires the sessions that have timed out, as far as proposal capacity allows. A deadline that is long past means
+     * that the server was paused, and clients may have sent messages in the meantime. The server then allows a grace
+     * period to read them first.
      */
     void expireDue() {
         if (!context.isServing()) {
@@ -60,7 +61,7 @@ final class SessionExpirer {
         }
     }
 
-    /** Ends a session if it exists and this server may end it. */
+    /** Expires a session, if it exists and this server is allowed to expire it. */
     void expire(long sessionId) {
         Session<ClientConnection> session = context.sessions.find(sessionId);
         if (session == null || session.closing()) {
@@ -72,8 +73,8 @@ final class SessionExpirer {
     }
 
     /**
-     * Returns the time at which {@link #expireDue} has work. If there was no room, the server calls it again after
-     * proposals were applied.
+     * Returns when {@link #expireDue} next has work. If there was no capacity, the server calls it again after applying
+     * proposals.
      */
     long nextDeadlineNanos() {
         return context.isServing() && hasRoom()
@@ -81,9 +82,9 @@ final class SessionExpirer {
                 : Long.MAX_VALUE;
     }
 
-    /** Returns whether there is room for a proposal. A learner needs none, since it ends only local sessions. */
+    /** Returns whether there is capacity for a proposal. A learner needs none, since it expires only local sessions. */
     private boolean hasRoom() {
-        return !context.isLeading() || !proposer.isFull();
+        return !context.isLeading() || proposer.hasReserveCapacity();
     }
 
     /** Returns all sessions that this server knows, by the time at which they expire if their clients stay silent. */
@@ -123,18 +124,18 @@ final class SessionExpirer {
             return;
         }
         session.markClosing();
-        proposer.propose(preparer.closeSession(proposer.nextOfServer(session.id())));
+        proposer.propose(preparer.closeSession(proposer.nextServerContext(session.id())));
     }
 
     /**
-     * Ends the connection of a session that the leader has not expired, although its client was silent here. So the
-     * client uses another member, and the network has not reported the end of the connection.
+     * Forgets a session that has timed out on this learner but that the leader has not expired, and closes its
+     * connection. The client must have moved to another member without this connection being reported as closed.
      */
     private void forgetMoved(Session<ClientConnection> session) {
         ClientConnection connection = session.connection();
         context.sessions.remove(session);
         if (connection != null) {
-            context.connections.end(connection, false, CloseReason.SESSION_MOVED);
+            context.connections.closeNow(connection, CloseReason.SESSION_MOVED);
         }
     }
 }

@@ -3,7 +3,6 @@ package dev.baton.server.statemachine;
 import dev.baton.server.session.Session;
 import dev.baton.server.session.SessionIds;
 import dev.baton.server.session.SessionTracker;
-import dev.baton.server.txn.CloseSessionTxn;
 import dev.baton.server.txn.CreateSessionTxn;
 import dev.baton.server.txn.TxnEntry;
 import dev.baton.server.txn.TxnHeader;
@@ -11,6 +10,8 @@ import dev.baton.server.verify.Verify;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.SessionTouch;
 import dev.baton.server.zab.TransitionReason;
+import dev.baton.server.zab.ZabConfig;
+import dev.baton.wire.op.OpCode;
 import dev.baton.wire.session.ConnectRequest;
 import dev.baton.wire.session.ConnectResponse;
 import java.util.ArrayDeque;
@@ -19,15 +20,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts, resumes and ends sessions. On a leader, the {@link SessionTracker} contains all live sessions, from the
- * proposal that starts one until the transaction that ends it is applied. On a learner, it contains the sessions that
- * clients of this learner have used. The learner asks the leader to start and resume sessions. Local sessions start and
- * resume on their member, without the leader.
+ * Creates, resumes and closes sessions. On a leader, the {@link SessionTracker} contains every live session, from the
+ * proposal that creates it until the transaction that closes it is applied. On a learner, it contains the sessions that
+ * this learner's clients have used, and the learner asks the leader to create and resume sessions. Local sessions are
+ * created and resumed on their own member, without the leader.
  *
  * @protocol client-wire.md#3-connect
  */
 final class SessionManager {
-    /** The most revalidations that wait on a follower before it refuses those of observers. */
+    /**
+     * The maximum number of pending revalidations on a follower. Beyond it, an observer that sends another is
+     * disconnected.
+     */
     private static final int REVALIDATIONS_MAX = 100_000;
 
     private static final long NO_OBSERVER = -1;
@@ -45,7 +49,7 @@ final class SessionManager {
         }
     }
 
-    /** A handshake that arrived while the leadership moved. */
+    /** A handshake that arrived during a leadership transfer. */
     private record DelayedHandshake(ClientConnection connection, ConnectRequest request) {}
 
     private final ServerContext context;
@@ -57,9 +61,6 @@ final class SessionManager {
     /** Handshakes that wait for the next leader, in the order in which they arrived. */
     private final ArrayDeque<DelayedHandshake> delayedHandshakes = new ArrayDeque<>();
 
-    /** Connections whose new sessions wait for room, in the order in which they arrived. */
-    private final ArrayDeque<ClientConnection> awaitingRoom = new ArrayDeque<>();
-
     private @Nullable SessionIds ids;
 
     SessionManager(ServerContext context, ReplyWriter replies, Proposer proposer) {
@@ -68,12 +69,12 @@ final class SessionManager {
         this.proposer = proposer;
     }
 
-    /** Reads the clock for session ids in the first turn. */
+    /** Seeds the session IDs from the wall clock in the first turn. */
     void start() {
         ids = new SessionIds(context.config.serverId(), context.wallMillis);
     }
 
-    /** Starts to lead. Clients of all existing sessions get a full timeout to return. */
+    /** Starts leading. The clients of all existing sessions get a full session timeout to reconnect. */
     void beginLeading() {
         context.sessions.reset(false);
         context.tree
@@ -87,20 +88,19 @@ final class SessionManager {
     }
 
     /**
-     * Starts to serve reads without a leader. Known sessions continue. Only this member knows the new ones, and they
-     * end with read-only mode.
+     * Enters read-only mode. Existing sessions can be resumed. New ones are known only to this member, and are lost
+     * when read-only mode ends.
      */
     void beginReadOnly() {
         context.sessions.reset(false);
     }
 
-    /** Stops service. All connections have already ended. */
+    /** Stops serving. All connections have already been closed. */
     void end() {
         context.sessions.reset(false);
         context.closedSessions.clear();
         awaitingRevalidation.clear();
         delayedHandshakes.clear();
-        awaitingRoom.clear();
     }
 
     /** Handles the first frame of a connection. */
@@ -108,7 +108,7 @@ final class SessionManager {
         connection.receivedCount++;
         context.counters.receivedCount++;
         if (connection.state != ClientConnection.State.OPENED) {
-            context.connections.end(connection, false, CloseReason.PROTOCOL_VIOLATION);
+            context.connections.closeNow(connection, CloseReason.PROTOCOL_VIOLATION);
             return;
         }
         context.counters.sessionRequestCount++;
@@ -121,7 +121,7 @@ final class SessionManager {
         }
     }
 
-    /** Handles the handshakes that arrived while the leadership moved. Returns their connections. */
+    /** Handles the handshakes that arrived during a leadership transfer, and returns their connections. */
     List<ClientConnection> continueDelayedHandshakes() {
         List<DelayedHandshake> waited = List.copyOf(delayedHandshakes);
         delayedHandshakes.clear();
@@ -136,15 +136,16 @@ final class SessionManager {
     private void handshake(ClientConnection connection, ConnectRequest request) {
         if (!admits(request)) {
             context.counters.notServedCount++;
-            context.connections.end(connection, false, CloseReason.NOT_SERVING);
+            context.connections.closeNow(connection, CloseReason.NOT_SERVING);
             return;
         }
-        if (context.refusesClients() && !connection.channel.isOfOperator()) {
-            context.connections.end(connection, false, CloseReason.LEADER_REFUSES_CLIENTS);
+        if (context.refusesClients() && !connection.channel.isInternal()) {
+            context.connections.closeNow(connection, CloseReason.LEADER_REFUSES_CLIENTS);
             return;
         }
+        // This member is behind what the client has already seen, so its reads would go back in time.
         if (request.lastZxidSeen() > context.tree.lastZxid()) {
-            context.connections.end(connection, false, CloseReason.ZXID_AHEAD);
+            context.connections.closeNow(connection, CloseReason.ZXID_AHEAD);
             return;
         }
         connection.readOnlyFlag = request.readOnly();
@@ -164,9 +165,9 @@ final class SessionManager {
     }
 
     /**
-     * Completes the handshake after the transaction that starts a session is applied.
+     * Completes the handshake once the transaction that creates a session has been applied.
      *
-     * @param connection the client that waits for the session; null if it belongs to another member
+     * @param connection the client waiting for the session, or null if it is connected to another member
      */
     void created(TxnEntry entry, @Nullable ClientConnection connection) {
         long id = entry.header().clientId();
@@ -178,7 +179,7 @@ final class SessionManager {
         if (session == null) {
             session = context.sessions.open(id, timeoutMillis, context.nowNanos);
         } else if (session.closing()) {
-            context.connections.end(connection, false, CloseReason.SESSION_EXPIRED);
+            context.connections.closeNow(connection, CloseReason.SESSION_EXPIRED);
             return;
         }
         context.sessions.touch(session, context.nowNanos);
@@ -188,12 +189,13 @@ final class SessionManager {
     }
 
     /**
-     * Removes a session after the transaction that ends it is applied. {@link RequestPipeline} replies to the client
-     * that requested the end. Any other connection of the session ends without a reply.
+     * Removes a session once the transaction that closes it has been applied. {@link RequestPipeline} replies to the
+     * client that requested the close. Any other connection of the session is closed without a reply.
      *
-     * @param requester the connection on which a client of this server requested the end, or null
+     * @param requester the local connection that requested the close, or null
+     * @param ephemeralCount the number of znodes that the transaction deleted
      */
-    void closed(TxnEntry entry, @Nullable ClientConnection requester) {
+    void closed(TxnEntry entry, @Nullable ClientConnection requester, int ephemeralCount) {
         TxnHeader header = entry.header();
         if (context.config.sessions().beginsLocal() && context.isLeading()) {
             context.closedSessions.add(header.clientId());
@@ -205,16 +207,23 @@ final class SessionManager {
         ClientConnection connection = session.connection();
         context.sessions.remove(session);
         if (connection != null && connection != requester) {
-            context.connections.end(connection, true, CloseReason.SESSION_EXPIRED);
+            context.connections.closeAfterFlush(connection, CloseReason.SESSION_EXPIRED);
         }
-        List<String> paths = ((CloseSessionTxn) entry.txn()).paths();
         boolean expired = requester == null && header.cxid() == 0;
-        int ephemeralCount = paths == null ? 0 : paths.size();
-        ClientChannel channel = connection == null ? null : connection.channel;
-        context.out.report(events -> events.sessionEnded(session.id(), expired, ephemeralCount, entry.zxid(), channel));
+        String client = clientOf(session);
+        context.out.report(events -> events.sessionEnded(session.id(), expired, ephemeralCount, entry.zxid(), client));
     }
 
-    /** Moves a session to the learner where its client has resumed it, if the session lives. */
+    /** Describes a session's client for the log. The connection has usually closed long before a session expires. */
+    static String clientOf(Session<?> session) {
+        String address = session.lastClient();
+        if (address != null) {
+            return address;
+        }
+        return session.owner() == Session.NO_OWNER ? "unknown" : "via-member-" + session.owner();
+    }
+
+    /** Moves a session, if it is still alive, to the learner where its client has resumed it. */
     PeerMessage revalidate(long learner, PeerMessage.Revalidate message) {
         context.counters.revalidationCount++;
         Session<ClientConnection> session = context.sessions.find(message.sessionId());
@@ -228,7 +237,7 @@ final class SessionManager {
     private void moveTo(long learner, Session<ClientConnection> session, int timeoutMillis) {
         ClientConnection here = session.connection();
         if (here != null) {
-            context.connections.end(here, false, CloseReason.SESSION_MOVED);
+            context.connections.closeNow(here, CloseReason.SESSION_MOVED);
         }
         session.setOwner(learner);
         context.sessions.renegotiate(session, timeoutMillis, context.nowNanos);
@@ -243,12 +252,32 @@ final class SessionManager {
         }
     }
 
+    /**
+     * Takes a session away from its previous connection, here or at an observer, and asks the leader about it. The
+     * leader may have rejected some writes of that connection, or answered reads at another member since. It would
+     * accept the remaining writes once this revalidation makes this member the owner again, even if the client has
+     * abandoned this attempt by then.
+     */
     private void askLeader(PendingRevalidation pending) {
+        long id = pending.request.sessionId();
+        Session<ClientConnection> session = context.sessions.find(id);
+        if (session == null && mayHaveObservers() && context.tree.sessions().contains(id)) {
+            // An observer master does not track the sessions that its observers have created.
+            session = context.sessions.open(id, pending.request.timeoutMillis(), context.nowNanos);
+        }
+        if (session != null && !session.local()) {
+            moveTo(context.zab.self(), session, pending.request.timeoutMillis());
+        }
         awaitingRevalidation.add(pending);
         context.zab.forward(pending.request);
     }
 
-    /** Keeps the replies for a closed connection of an observer away from its next connection. */
+    private boolean mayHaveObservers() {
+        ZabConfig ensemble = context.config.ensemble();
+        return ensemble != null && ensemble.observerMasterPort() != 0;
+    }
+
+    /** Ensures that replies meant for an observer's closed connection are not sent on its next one. */
     void forget(long observer) {
         for (PendingRevalidation pending : awaitingRevalidation) {
             if (pending.observer == observer) {
@@ -257,7 +286,7 @@ final class SessionManager {
         }
     }
 
-    /** Passes the leader's reply to an observer, which owns a live session from now on. */
+    /** Relays the leader's reply to an observer, which becomes the session's owner if the session is alive. */
     private void replyToObserver(PendingRevalidation asked, PeerMessage.Revalidated reply) {
         if (reply.valid()) {
             int timeoutMillis = asked.request.timeoutMillis();
@@ -270,10 +299,11 @@ final class SessionManager {
         context.zab.reply(asked.observer, reply);
     }
 
-    /** Returns the sessions whose clients have shown this learner since the last call that they live. */
+    /** Returns the sessions that have been active on this learner since the last call. */
     List<SessionTouch> takeTouches() {
         for (ClientConnection connection : context.connections.readingPaused()) {
-            // The client is silent because this member does not read its messages.
+            // Report paused connections as active: their clients seem silent only because this member has stopped
+            // reading.
             Session<ClientConnection> session = connection.session;
             if (session != null) {
                 context.sessions.touch(session, context.nowNanos);
@@ -285,17 +315,24 @@ final class SessionManager {
     }
 
     /**
-     * Records the sessions whose clients a learner has heard. A follower reports them to the leader. It leaves out
-     * unknown sessions, so an observer cannot fill its memory.
+     * Renews the sessions that a learner reports as active. A follower also reports them to the leader, omitting
+     * unknown sessions so that an observer cannot exhaust its memory.
      */
-    void touched(List<SessionTouch> touches) {
+    void touched(long learner, List<SessionTouch> touches) {
         if (!context.isLeading()) {
             context.zab.touch(touches.stream()
                     .filter(touch -> context.tree.sessions().contains(touch.sessionId()))
                     .toList());
         }
+        // A follower needs its record of the owner for as long as an old connection may be open. Under an Apache
+        // leader, however, a rejected write does not make the client reconnect. Only the owner renews the record then,
+        // or a delayed connection attempt elsewhere would block the client's writes forever.
+        boolean anyLearnerRenews = context.isLeading() || context.zab.followsBaton();
         for (SessionTouch touch : touches) {
-            touch(touch.sessionId());
+            Session<ClientConnection> session = context.sessions.find(touch.sessionId());
+            if (session != null && (anyLearnerRenews || session.owner() == learner)) {
+                context.sessions.touch(session, context.nowNanos);
+            }
         }
     }
 
@@ -346,6 +383,18 @@ final class SessionManager {
     }
 
     private void create(ClientConnection connection) {
+        // The tree lacks local and proposed sessions, and a learner's tracker lacks those of other members.
+        int count = Math.max(context.sessions.count(), context.tree.sessions().size() + context.sessions.localCount());
+        if (count >= context.limits.memory().sessionsMax() && !connection.channel.isInternal()) {
+            // The handshake has no error code. "Expired" would be wrong, and would make some clients give up for good.
+            context.reportLimit(
+                    0,
+                    connection.channel,
+                    "refusing a new session: there are " + count + ", the most that the heap allows. Find the client"
+                            + " that opens sessions without closing them, or increase the heap");
+            context.connections.closeNow(connection, CloseReason.TOO_MANY_SESSIONS);
+            return;
+        }
         connection.state = ClientConnection.State.CONNECTING;
         if (context.isReadOnly()) {
             long id = newId();
@@ -356,22 +405,18 @@ final class SessionManager {
             attach(connection, context.sessions.openLocal(id, connection.timeoutMillis, context.nowNanos));
             reportOpened(id, connection);
         } else {
-            awaitingRoom.add(connection);
-            resumeBlocked();
+            begin(connection);
         }
     }
 
-    /** Starts the waiting sessions while there is room. */
-    void resumeBlocked() {
-        while (!awaitingRoom.isEmpty() && !proposer.isFull()) {
-            ClientConnection connection = awaitingRoom.remove();
-            if (!connection.ended()) {
-                begin(connection);
-            }
+    /**
+     * Proposes a new session. If there is no capacity, the connection waits until {@link Proposer#pollWriter} returns
+     * it.
+     */
+    void begin(ClientConnection connection) {
+        if (!proposer.mayWrite(connection, OpCode.CREATE_SESSION.code(), 0)) {
+            return;
         }
-    }
-
-    private void begin(ClientConnection connection) {
         long id = newId();
         if (context.isLeading()) {
             context.sessions
@@ -382,7 +427,7 @@ final class SessionManager {
     }
 
     private long newId() {
-        SessionIds source = Verify.notNull(ids, "a connection before the first turn");
+        SessionIds source = Verify.notNull(ids, "session IDs must be initialized before the first connection");
         long id = source.next();
         while (context.tree.sessions().contains(id) || context.sessions.find(id) != null) {
             id = source.next();
@@ -390,7 +435,10 @@ final class SessionManager {
         return id;
     }
 
-    /** Resumes a session. This method checks the password before it changes an existing connection of the session. */
+    /**
+     * Resumes a session. The password is checked first, so that a wrong one cannot affect the session's existing
+     * connection.
+     */
     private void resume(ClientConnection connection, ConnectRequest request) {
         long id = request.sessionId();
         boolean proved = context.config.passwords().matches(id, request.password());
@@ -411,8 +459,8 @@ final class SessionManager {
     }
 
     /**
-     * Resumes a session without a leader. A session that is unknown here may still live, since only a leader can tell
-     * that it does not.
+     * Resumes a session in read-only mode. An unknown session is not reported as expired, because only a leader can
+     * tell whether it is.
      */
     private void resumeReadOnly(ClientConnection connection, @Nullable Session<ClientConnection> session, long id) {
         if (session != null) {
@@ -420,22 +468,25 @@ final class SessionManager {
         } else if (context.tree.sessions().contains(id)) {
             resumed(connection, context.sessions.open(id, connection.timeoutMillis, context.nowNanos));
         } else {
-            context.connections.end(connection, false, CloseReason.NOT_SERVING);
+            context.connections.closeNow(connection, CloseReason.NOT_SERVING);
         }
     }
 
     private void refuse(ClientConnection connection, long id, boolean known) {
         context.out.report(events -> events.resumeRefused(id, known, connection.channel));
         replies.connect(connection, ConnectResponse.expired(connection.readOnlyFlag));
-        context.connections.end(connection, true, CloseReason.RESUME_REFUSED);
+        context.connections.closeAfterFlush(connection, CloseReason.RESUME_REFUSED);
     }
 
     private void resumed(ClientConnection connection, Session<ClientConnection> session) {
         ClientConnection earlier = session.connection();
         if (earlier != null) {
-            context.connections.end(earlier, false, CloseReason.SESSION_MOVED);
+            context.connections.closeNow(earlier, CloseReason.SESSION_MOVED);
         }
         context.sessions.renegotiate(session, connection.timeoutMillis, context.nowNanos);
+        // Always assume that the previous connection has writes in flight. Even the leader cannot rule that out: it may
+        // have been deposed without knowing it, and the session may have sent a write to its successor.
+        connection.followsWrites = !context.isReadOnly();
         attach(connection, session);
         int timeoutMillis = connection.timeoutMillis;
         context.out.report(events -> events.sessionResumed(session.id(), timeoutMillis, connection.channel));
@@ -448,6 +499,7 @@ final class SessionManager {
 
     private void attach(ClientConnection connection, Session<ClientConnection> session) {
         session.attach(connection);
+        session.setLastClient(connection.channel.peer().toString());
         session.setOwner(context.zab.self());
         connection.session = session;
         connection.state = ClientConnection.State.READY;

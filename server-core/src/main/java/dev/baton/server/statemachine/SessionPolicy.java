@@ -10,8 +10,8 @@ package dev.baton.server.statemachine;
  */
 public record SessionPolicy(int tickMillis, int timeoutMillisMin, int timeoutMillisMax, Local local) {
     /**
-     * The kinds of sessions that only one member knows. They are cheap, since no transaction starts or ends them, and
-     * they end with that member.
+     * The modes for local sessions, which only one member knows. They are cheap because they are created and closed
+     * without transactions, but they do not outlive that member.
      */
     public enum Local {
         /** All sessions belong to the ensemble. */
@@ -22,14 +22,16 @@ public record SessionPolicy(int tickMillis, int timeoutMillisMin, int timeoutMil
         UPGRADED
     }
 
-    /** Makes a policy without local sessions. */
+    /** Creates a policy without local sessions. */
     public SessionPolicy(int tickMillis, int timeoutMillisMin, int timeoutMillisMax) {
         this(tickMillis, timeoutMillisMin, timeoutMillisMax, Local.NONE);
     }
 
     public SessionPolicy {
         if (tickMillis < 1 || timeoutMillisMin < 1 || timeoutMillisMax < timeoutMillisMin) {
-            throw new IllegalArgumentException("0 < tick and 0 < min <= max does not hold");
+            throw new IllegalArgumentException(
+                    "the tick and the minimum session timeout must be positive, and the minimum must not"
+                            + " exceed the maximum");
         }
     }
 

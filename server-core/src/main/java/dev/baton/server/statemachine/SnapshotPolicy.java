@@ -4,22 +4,22 @@ import dev.baton.server.tree.DataTree;
 import dev.baton.server.zab.StorageOp;
 
 /**
- * Settings for snapshots and for the removal of old files.
+ * Settings for taking snapshots and purging old files.
  *
- * <p>A snapshot costs as many bytes as the tree has, and saves the replay of the log at the next start. So it is due
- * when that replay would cost about as much as loading the tree. The cost of both is the number of their bytes, plus a
- * fixed amount for each transaction or znode. Two limits of the operator can make a snapshot due earlier.
+ * <p>A snapshot costs a write of the whole tree, and saves replaying the log at the next startup. It is therefore due
+ * when that replay would cost about as much as loading the tree. Both costs are estimated as the number of bytes plus a
+ * fixed amount per transaction or znode. The operator can set two limits that trigger a snapshot earlier.
  *
- * <p>The server draws the real thresholds at random between half and all of the given ones. The members of an ensemble
- * therefore do not take snapshots at the same time.
+ * <p>The actual thresholds are randomized between 50% and 100% of the given ones, so that the members of an ensemble do
+ * not all take snapshots at the same time.
  *
- * @param txnCount limit of the transactions since the last snapshot; 0 means no limit
- * @param logBytes limit of the bytes of these transactions; 0 means no limit
- * @param retainCount snapshots that a purge keeps
- * @param purgeIntervalMillis time between purges; 0 turns them off
- * @param oldStateBytesMax the most bytes of old state that all running snapshots together keep in memory, for the disk
- *     and for learners
- * @param treeCostMin a smaller tree counts as one with this cost, so that it does not get a snapshot every moment
+ * @param txnCount the maximum number of transactions between snapshots; 0 means no limit
+ * @param logBytes the maximum total size of these transactions; 0 means no limit
+ * @param retainCount the number of snapshots that a purge keeps
+ * @param purgeIntervalMillis the time between purges; 0 disables them
+ * @param oldStateBytesMax the maximum bytes of old state that all running snapshots, to disk and to learners, may
+ *     retain in memory together
+ * @param treeCostMin the minimum cost assumed for a tree, so that a small tree is not snapshotted constantly
  */
 public record SnapshotPolicy(
         int txnCount,
@@ -35,12 +35,12 @@ public record SnapshotPolicy(
 
     public static final SnapshotPolicy DEFAULTS = new SnapshotPolicy(0, 0, 3, 0);
 
-    /** Makes settings for a heap of half a gigabyte. */
+    /** Creates settings for a heap of half a gigabyte. */
     public SnapshotPolicy(int txnCount, long logBytes, int retainCount, long purgeIntervalMillis) {
         this(txnCount, logBytes, retainCount, purgeIntervalMillis, OLD_STATE_BYTES_MAX);
     }
 
-    /** Makes settings with the usual smallest cost of a tree. */
+    /** Creates settings with the default minimum tree cost. */
     public SnapshotPolicy(
             int txnCount, long logBytes, int retainCount, long purgeIntervalMillis, long oldStateBytesMax) {
         this(txnCount, logBytes, retainCount, purgeIntervalMillis, oldStateBytesMax, TREE_COST_MIN);

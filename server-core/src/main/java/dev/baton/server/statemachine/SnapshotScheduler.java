@@ -7,8 +7,8 @@ import dev.baton.server.zab.StorageOp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when the server takes a snapshot, writes its bytes slice by slice, and requests purges. After a failed
- * snapshot, the server soon takes the next one, since it needs a snapshot to delete old log files.
+ * Decides when the server takes a snapshot, writes it slice by slice, and requests purges. A failed snapshot is retried
+ * after a short delay, since old log files cannot be deleted without one.
  *
  * @protocol storage.md#6-fuzzy-snapshots-recovery
  */
@@ -17,7 +17,7 @@ final class SnapshotScheduler {
     private static final long NEVER = Long.MAX_VALUE;
     private static final int SHARE_STEPS = 1000;
 
-    /** The time from a failed snapshot to the next one. */
+    /** The delay before retrying a failed snapshot. */
     private static final long RETRY_NANOS = 10_000 * NANOS_PER_MILLI;
 
     private final SnapshotPolicy policy;
@@ -26,7 +26,7 @@ final class SnapshotScheduler {
     private long txnsSince;
     private long bytesSince;
 
-    /** The part of the policy's thresholds at which the next snapshot is due. */
+    /** The random fraction of the policy's thresholds at which the next snapshot is due. */
     private double share;
 
     /** Whether the disk has no snapshot that recovery can begin with, or the last attempt failed. */
@@ -35,7 +35,7 @@ final class SnapshotScheduler {
     /** Whether an operator waits for a snapshot. */
     private boolean requested;
 
-    /** Whether the storage has not reported the end of the last snapshot yet. */
+    /** Whether the storage has yet to report the result of the last snapshot. */
     private boolean open;
 
     /** The snapshot that has more slices to write. */
@@ -70,7 +70,7 @@ final class SnapshotScheduler {
         bytesSince += bytes;
     }
 
-    /** Makes a snapshot due, also if nothing has changed since the last one. */
+    /** Requests a snapshot, even if nothing has changed since the last one. */
     void request() {
         requested = true;
     }
@@ -150,8 +150,8 @@ final class SnapshotScheduler {
     }
 
     /**
-     * Ends the running snapshot because the storage replaces the tree. The storage has a snapshot of the new tree, or a
-     * log that leads to it. An operator's request stays, and the new tree fulfils it.
+     * Aborts the running snapshot because the storage is replacing the tree. The storage already has a snapshot of the
+     * new tree, or a log that leads to it. An operator's request stays pending and applies to the new tree.
      */
     void replacingTree() {
         if (running != null) {
@@ -184,10 +184,14 @@ final class SnapshotScheduler {
     /** Throws if the running snapshots keep more old state than they may. */
     void verify() {
         long bytes = context.tree.oldStateBytes();
-        Verify.that(bytes <= policy.oldStateBytesMax(), "old state has a limit", bytes, policy.oldStateBytesMax());
+        Verify.that(
+                bytes <= policy.oldStateBytesMax(),
+                "the old state kept for a snapshot must stay within its limit",
+                bytes,
+                policy.oldStateBytesMax());
     }
 
-    /** Draws a share from 0.5 to less than 1. */
+    /** Picks a random fraction of the thresholds for the next snapshot, from 0.5 (inclusive) to 1 (exclusive). */
     private void drawShare() {
         seed += 0x9E3779B97F4A7C15L;
         long mixed = (seed ^ seed >>> 30) * 0xBF58476D1CE4E5B9L;

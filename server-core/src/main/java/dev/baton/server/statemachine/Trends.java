@@ -18,20 +18,20 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recent past of all members, for operators: a sample for each 10 seconds of 30 minutes, and the last changes of
- * state. The memory for a member is fixed.
+ * The recent history of all members, for operators: one sample every 10 seconds for the last 30 minutes, and the latest
+ * state changes. Memory use per member is fixed.
  *
- * <p>Each member passes what is new to it to its other quorum connections. These form a tree around the leader, so each
- * entry reaches each member once. A new connection receives the older entries with its first ping, when the fail-over
- * has ended. So a restarted member gets its own past back.
+ * <p>Each member forwards new entries on its other quorum connections. These form a tree rooted at the leader, so each
+ * entry reaches each member once. A new connection receives the older entries with its first ping, after the failover
+ * has completed, which is also how a restarted member gets its own history back.
  *
- * <p>This class only observes. No decision of the protocol depends on it.
+ * <p>This class only observes; no protocol decision depends on it.
  */
 public final class Trends {
     /** The time between two samples. All members take them when their wall clocks show a multiple of it. */
     public static final long INTERVAL_MILLIS = 10_000;
 
-    /** The number of samples of a member. */
+    /** The number of samples kept per member. */
     public static final int SAMPLE_COUNT = 180;
 
     private static final int CHANGES_MAX = 64;
@@ -39,7 +39,7 @@ public final class Trends {
     /** The timer of a sample may fire this much before the wall clock has reached its time. */
     private static final long EARLY_MILLIS_MAX = 500;
 
-    /** Entries from a clock that is further ahead would displace the correct ones. */
+    /** How far in the future an entry's timestamp may be. Entries from a faster clock would displace correct ones. */
     private static final long AHEAD_MILLIS_MAX = 60_000;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -57,7 +57,7 @@ public final class Trends {
     private final ZabMachine zab;
     private final SortedMap<Long, Entries> members = new TreeMap<>();
 
-    /** The peers whose present connection has received the older entries. */
+    /** The peers whose current connection has received the older entries. */
     private final SortedSet<Long> informed = new TreeSet<>();
 
     private @Nullable State state;
@@ -69,7 +69,7 @@ public final class Trends {
         this.zab = context.zab;
     }
 
-    /** Returns the time from a moment of the wall clock until the next sample is due. */
+    /** Returns the time from a given wall clock time until the next sample is due. */
     public static long millisUntilSample(long wallMillis) {
         return sampleTime(wallMillis) + INTERVAL_MILLIS - wallMillis;
     }
@@ -142,7 +142,7 @@ public final class Trends {
         }
         informed.add(peer);
         for (Member member : view()) {
-            // A former leader may have lost the others only because it was cut off.
+            // Skip LOST and RETURNED: a former leader may have lost the others only because it was partitioned.
             member.changes().stream()
                     .filter(change -> change.state() != State.LOST && change.state() != State.RETURNED)
                     .forEach(change -> zab.sendTrend(peer, change));
@@ -193,7 +193,7 @@ public final class Trends {
             return false;
         }
         NavigableMap<Long, StateChange> changes = entriesOf(change.member()).changes;
-        // Of two changes within a millisecond, the later one stays.
+        // If two changes fall in the same millisecond, the later one wins.
         boolean known = change.equals(changes.put(change.wallMillis(), change));
         if (changes.size() > CHANGES_MAX) {
             changes.pollFirstEntry();
@@ -221,7 +221,7 @@ public final class Trends {
         return last;
     }
 
-    /** Returns the members about which this one has entries, by their numbers. */
+    /** Returns the members for which there are entries, ordered by server ID. */
     public List<Member> view() {
         List<Member> all = new ArrayList<>();
         members.forEach((id, entries) -> {

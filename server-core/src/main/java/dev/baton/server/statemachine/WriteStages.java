@@ -12,20 +12,21 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Finds out in which stage a write took long. Each turn of the event loop records how far the log has grown and how far
- * it is durable. So a write stores no times after it was proposed.
+ * Breaks the latency of a write down into stages. Each turn of the event loop records how far the log has grown and how
+ * far it is durable, so individual writes need no timestamps after they are proposed.
  */
 final class WriteStages {
     /** A write that takes at least this time is slow. */
     static final long SLOW_NANOS = 1_000_000_000L;
 
+    private static final int PATH_CHARS_MAX = 1_024;
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long NANOS_PER_MICRO = 1_000;
 
-    /** The time at which a position of the log reached a zxid. */
+    /** The time at which a log position (appended or durable) reached a zxid. */
     private record Mark(long zxid, long nanos) {}
 
-    /** The latest marks of one position. Their zxids and times ascend. */
+    /** The most recent marks of one log position, in ascending order of zxid and time. */
     private static final class Marks {
         private static final int COUNT_MAX = 4_096;
 
@@ -45,8 +46,8 @@ final class WriteStages {
         }
 
         /**
-         * Returns when the position reached a zxid, or {@code now} if it has not done so. The search begins with the
-         * latest marks, since the server replies soon.
+         * Returns when the position reached a zxid, or {@code now} if it has not yet. Searches from the newest mark,
+         * since most writes are answered quickly.
          */
         long reached(long zxid, long now) {
             long found = now;
@@ -71,7 +72,7 @@ final class WriteStages {
     private final DurationSummary logMicros = new DurationSummary();
     private final DurationSummary quorumMicros = new DurationSummary();
 
-    /** The members that lacked transactions in the turn of this time. */
+    /** The lagging members, cached for the current turn. */
     private List<Long> behind = List.of();
 
     private long behindNanos = Long.MIN_VALUE;
@@ -87,10 +88,7 @@ final class WriteStages {
         durable.add(context.zab.persistedZxid(), context.nowNanos);
     }
 
-    /**
-     * Measures the stages of a write, and reports it to the operator if it took long. The server calls this method when
-     * it replies.
-     */
+    /** Measures the stages of a write when it is answered, and reports it to the operator if it was slow. */
     void answered(long sessionId, QueuedRequest write, OpRequest request, long zxid) {
         long now = context.nowNanos;
         long total = now - write.sinceNanos;
@@ -105,7 +103,7 @@ final class WriteStages {
         }
         ServerEvents.SlowWrite slow = new ServerEvents.SlowWrite(
                 request.op(),
-                pathOf(request),
+                shortened(pathOf(request)),
                 sessionId,
                 total / NANOS_PER_MILLI,
                 (write.proposedNanos - write.sinceNanos) / NANOS_PER_MILLI,
@@ -122,7 +120,10 @@ final class WriteStages {
                 queueMicros.view(), leaderMicros.view(), logMicros.view(), quorumMicros.view());
     }
 
-    /** Returns the members that lack transactions. After a stall, one turn answers thousands of slow writes. */
+    /**
+     * Returns the lagging members. The result is cached because, after a stall, one turn can answer thousands of slow
+     * writes.
+     */
     private List<Long> membersBehind(long now) {
         if (behindNanos != now) {
             behindNanos = now;
@@ -132,6 +133,11 @@ final class WriteStages {
                     .toList();
         }
         return behind;
+    }
+
+    /** Shortens a path for the log and for the list of recent slow writes, which keeps it in memory. */
+    static String shortened(String path) {
+        return path.length() <= PATH_CHARS_MAX ? path : path.substring(0, PATH_CHARS_MAX) + "...";
     }
 
     /** Returns the path that a write changes; for a multi, the path of its first operation. */

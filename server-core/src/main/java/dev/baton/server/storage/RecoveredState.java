@@ -7,19 +7,19 @@ import dev.baton.server.zab.log.Zxid;
 import dev.baton.server.zab.log.ZxidRanges;
 
 /**
- * The state that a server finds on its disk when it starts.
+ * The state that a server recovers from disk at startup.
  *
- * @param tree the state at {@code lastZxid}, owned by the caller from now on
- * @param lastZxid last transaction on this disk, 0 for an empty database
- * @param snapshotZxid zxid of the loaded snapshot, -1 if there was none
- * @param logBytesSinceSnapshot bytes of log after that snapshot, which count towards the next one
- * @param logTxnsSinceSnapshot transactions after that snapshot, which also count towards the next one
- * @param digestMismatches transactions whose recorded digest differs from the digest of the resulting tree
- * @param acceptedEpoch highest epoch promised to a leader
- * @param currentEpoch epoch of the history; may be older than that of {@code lastZxid}
- * @param history the zxids of the log, ending at {@code lastZxid}. Transactions below its floor are only in the
- *     snapshot. The caller owns this object from now on
- * @param ensemble which ensemble the directory belongs to
+ * @param tree the state at {@code lastZxid}, which the caller now owns
+ * @param lastZxid the last transaction on disk, or 0 for an empty database
+ * @param snapshotZxid the zxid of the loaded snapshot, or -1 if there was none
+ * @param logBytesSinceSnapshot the size of the log after that snapshot, which counts towards the next one
+ * @param logTxnsSinceSnapshot the number of transactions after that snapshot, which also counts towards the next one
+ * @param digestMismatches the number of transactions whose recorded digest differs from that of the resulting tree
+ * @param acceptedEpoch the highest epoch promised to a leader
+ * @param currentEpoch the epoch of the history, which may be older than that of {@code lastZxid}
+ * @param history the zxids in the log, ending at {@code lastZxid}. Transactions below its floor are only in the
+ *     snapshot. The caller now owns this object
+ * @param ensemble the ensemble that the directory belongs to
  */
 public record RecoveredState(
         DataTree tree,
@@ -32,10 +32,10 @@ public record RecoveredState(
         long currentEpoch,
         ZxidRanges history,
         EnsembleRecord ensemble) {
-    /** The {@link #snapshotZxid()} of a start without a snapshot. */
+    /** The value of {@link #snapshotZxid()} if no snapshot was found at startup. */
     public static final long NO_SNAPSHOT = -1;
 
-    /** Creates the state of a directory that does not name its ensemble. */
+    /** Creates the state of a directory that has no ensemble record. */
     public RecoveredState(
             DataTree tree,
             long lastZxid,
@@ -84,7 +84,7 @@ public record RecoveredState(
         return new RecoveredState(new DataTree(), 0, NO_SNAPSHOT, 0, 0, 0);
     }
 
-    /** Returns the same state with another record of the ensemble. */
+    /** Returns a copy with a different ensemble record. */
     public RecoveredState withEnsemble(EnsembleRecord owner) {
         return new RecoveredState(
                 tree,

@@ -4,8 +4,8 @@ import dev.baton.server.zab.StorageOp;
 
 /**
  * Receives the body of a snapshot from another member: sessions, ACLs, znodes and terminator, but not the signature
- * after them. Calls return at once, because a queue of the storage does the work. The bytes go to a temporary file, so
- * a broken transfer changes nothing (ZOOKEEPER-2872, 3642).
+ * that follows. Calls return immediately, and the storage does the work asynchronously. The bytes go to a temporary
+ * file, so a failed transfer changes nothing (ZOOKEEPER-2872, 3642).
  */
 public interface SnapshotReceiver {
     /** Returns the zxid that the sender named. */

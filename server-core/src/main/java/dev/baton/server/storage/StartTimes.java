@@ -1,14 +1,14 @@
 package dev.baton.server.storage;
 
 /**
- * How long the server took to read its data at the start.
+ * How long the server took to load its data at startup.
  *
- * @param totalMillis time for everything
- * @param snapshotMillis time to find and load the snapshot
- * @param logMillis time to replay the log after the snapshot
- * @param txnCount transactions that were replayed
+ * @param totalMillis the total time
+ * @param snapshotMillis the time to find and load the snapshot
+ * @param logMillis the time to replay the log after the snapshot
+ * @param txnCount the number of transactions replayed
  */
 public record StartTimes(long totalMillis, long snapshotMillis, long logMillis, long txnCount) {
-    /** The times before the start. */
+    /** The value before startup. */
     public static final StartTimes NONE = new StartTimes(0, 0, 0, 0);
 }

@@ -4,25 +4,25 @@ import dev.baton.server.zab.StorageOp;
 import java.util.List;
 
 /**
- * The durable state of a server. After {@link #recover()}, every call returns at once and throws nothing, unless its
- * description says otherwise. The {@link StorageListener} of the implementation receives the results.
+ * The durable state of a server. After {@link #recover()}, every call returns immediately and throws nothing, unless
+ * documented otherwise. Results are delivered to the implementation's {@link StorageListener}.
  *
- * <p>Operations take effect in the order of their submission, and so do their completions. After a crash, no operation
- * is visible without all earlier ones.
+ * <p>Operations take effect and complete in the order in which they were submitted. After a crash, no operation is
+ * visible without all earlier ones.
  *
- * <p>The storage never repeats a failed write or sync, because the operating system may have lost the data. It reports
- * {@link StorageListener#failed(Throwable)}, and completes nothing more.
+ * <p>The storage never retries a failed write or fsync, because the operating system may have discarded the data. It
+ * reports {@link StorageListener#failed(Throwable)} and completes no further operations.
  */
 public interface Storage extends AutoCloseable {
     /**
-     * Loads the newest usable snapshot and replays the log after it. The server calls this method once, before all
-     * others. It blocks.
+     * Loads the newest usable snapshot and replays the log after it. This method blocks, and is called once, before any
+     * other.
      *
-     * <p>If a file with an epoch is missing, the epoch of the last zxid counts. A crash can leave
-     * {@code epoch(lastZxid) > currentEpoch}, because a learner writes a leader's history before its epoch. This is
-     * valid. The storage rejects {@code acceptedEpoch < currentEpoch}.
+     * <p>If an epoch file is missing, the epoch of the last zxid is used. A crash can leave {@code epoch(lastZxid) >
+     * currentEpoch}, which is valid, because a learner writes a leader's history before its epoch. The storage rejects
+     * {@code acceptedEpoch < currentEpoch}.
      *
-     * @throws StorageException if the files are not valid; the message says what an operator can do
+     * @throws StorageException if the files are invalid; the message says what an operator can do
      * @protocol quorum-wire.md#1-persistent-epoch-state
      */
     RecoveredState recover();

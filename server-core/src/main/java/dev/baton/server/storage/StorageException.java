@@ -2,7 +2,7 @@ package dev.baton.server.storage;
 
 import org.jspecify.annotations.Nullable;
 
-/** Reports that the storage is not usable. The message names the fault, its place and the remedy. */
+/** Indicates that the storage is unusable. The message describes the problem, its location and the remedy. */
 public final class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -4,9 +4,8 @@ import dev.baton.server.tree.DataTree;
 import dev.baton.server.zab.StorageOp;
 
 /**
- * Receives the results of the storage, on the threads of its queues. Implementations pass them to the event loop as
- * inputs, and return at once. The event loop must receive the reports of one queue in their order, see
- * {@link #treeRebuilt}.
+ * Receives the results of storage operations, on the storage's own threads. Implementations hand them to the event loop
+ * and return immediately. The event loop must receive the results from each queue in order; see {@link #treeRebuilt}.
  */
 public interface StorageListener {
     /**
@@ -42,16 +41,17 @@ public interface StorageListener {
     void snapshotReceived(SnapshotReceiver receiver, boolean ok);
 
     /**
-     * Reports a sync of the transaction log that took long.
+     * Reports a slow fsync of the transaction log.
      *
-     * @param count slow syncs since the start
+     * @param count the number of slow fsyncs since startup
      */
     void slowSync(String directory, long millis, long count);
 
     /**
-     * Reports that a disk has little free space, or has enough again.
+     * Reports that a disk is low on free space, or has enough again.
      *
-     * @param fullInSeconds when there will be none if it shrinks as before; negative if it does not shrink
+     * @param fullInSeconds the time until the disk is full at the recent rate, or negative if free space is not
+     *     shrinking
      */
     void diskSpace(String directory, int freePercent, boolean low, long fullInSeconds);
 

@@ -1,34 +1,46 @@
 package dev.baton.server.tree;
 
 import dev.baton.data.Acl;
+import dev.baton.server.auth.AclOrder;
 import dev.baton.wire.io.WireWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores every distinct ACL once, with the number of its uses. References are positive. A reference is stable while a
- * znode uses it. Afterwards, the table can reuse it for another list. {@link #OPEN_REFERENCE} means "no ACL", which
- * allows everything.
+ * Interns ACLs, with reference counting. Each distinct ACL gets a positive reference, which is stable while any znode
+ * uses it and may be reused for another ACL afterwards. {@link #OPEN_REFERENCE} means "no ACL", which allows
+ * everything.
  */
 public final class AclTable {
-    /** The reference of a znode without a list. */
+    /** The reference of a znode without an ACL. */
     public static final int OPEN_REFERENCE = -1;
+
+    private static final int LIST_HEAP_BYTES = 96;
+    private static final int ENTRY_HEAP_BYTES = 192;
+
+    /**
+     * The heap estimate per character. A character takes up to two bytes, and a snapshot encodes the whole table in one
+     * buffer that grows by doubling.
+     */
+    private static final int CHAR_HEAP_BYTES = 8;
+
+    private long heapBytes;
 
     /** The index is the reference. An entry is null if the reference is free. */
     private final List<@Nullable List<Acl>> lists = new ArrayList<>();
 
-    private final Map<List<Acl>, Integer> references = new HashMap<>();
+    private final Map<List<Acl>, Integer> references = new TreeMap<>(AclOrder::compareLists);
     private int[] uses = new int[16];
-    /** Free references. The table first reuses the one that was freed last. */
+    /** A stack of free references. */
     private int[] free = new int[16];
 
     private int freeCount;
     /**
-     * The reference that was used last. Most creates in a row use the same list, and comparing is cheaper than hashing.
+     * The reference that was used last. Most creates in a row use the same list, and comparing is cheaper than a lookup.
      */
     private int latest = OPEN_REFERENCE;
 
@@ -58,8 +70,8 @@ public final class AclTable {
     }
 
     /**
-     * Returns the reference of a list and adds one use. If the list is new, it gets a reference. For null, this method
-     * returns the open reference.
+     * Returns the reference for an ACL, adding the ACL if it is new, and increments its use count. Returns the open
+     * reference for null.
      */
     int acquire(@Nullable List<Acl> acl) {
         if (acl == null) {
@@ -76,14 +88,14 @@ public final class AclTable {
         return reference;
     }
 
-    /** Adds one use to a reference that is in the table. */
+    /** Increments the use count of a reference that is in the table. */
     void retain(int reference) {
         if (reference != OPEN_REFERENCE) {
             uses[reference]++;
         }
     }
 
-    /** Removes one use. Without any use, the reference is free. */
+    /** Decrements the use count of a reference, and frees it at zero. */
     void release(int reference) {
         if (reference == OPEN_REFERENCE || --uses[reference] > 0) {
             return;
@@ -91,7 +103,10 @@ public final class AclTable {
         drop(reference);
     }
 
-    /** Returns the reference of a list, without a use. The list may stay unused until {@link #dropUnused()}. */
+    /**
+     * Returns the reference for an ACL without incrementing its use count. It may stay unused until
+     * {@link #dropUnused()}.
+     */
     int define(List<Acl> acl) {
         Integer known = references.get(acl);
         if (known != null) {
@@ -107,6 +122,7 @@ public final class AclTable {
             lists.set(reference, acl);
         }
         references.put(acl, reference);
+        heapBytes += heapBytesOf(acl);
         return reference;
     }
 
@@ -136,7 +152,21 @@ public final class AclTable {
         return uses[reference];
     }
 
+    /** Estimates the heap that the lists take. */
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    private static long heapBytesOf(List<Acl> acl) {
+        long bytes = LIST_HEAP_BYTES;
+        for (Acl entry : acl) {
+            bytes += ENTRY_HEAP_BYTES + (long) CHAR_HEAP_BYTES * entry.id().id().length();
+        }
+        return bytes;
+    }
+
     private void drop(int reference) {
+        heapBytes -= heapBytesOf(get(reference));
         references.remove(get(reference));
         lists.set(reference, null);
         if (latest == reference) {

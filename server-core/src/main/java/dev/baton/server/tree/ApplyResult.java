@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a transaction, or of an operation in a multi, for the reply to the client.
  *
- * @param type type of the transaction; {@link TxnType#ERROR} for every operation of a failed multi
- * @param err 0, or the code of an {@link dev.baton.server.txn.ErrorTxn}. For a multi, it is the first error of its
- *     operations. A replay over a later state can also return {@code NODE_EXISTS} or {@code NO_NODE}, which are then no
- *     failures.
- * @param path the path of the znode, null for errors and sessions
- * @param stat the znode's stat right after the operation; null if the znode is deleted or {@code err} is not 0
- * @param results one per operation of a multi, otherwise empty
+ * @param type the transaction type; {@link TxnType#ERROR} for every operation of a failed multi
+ * @param err 0, or the code of an {@link dev.baton.server.txn.ErrorTxn}. For a multi, the first error among its
+ *     operations. Replaying over a later state can also yield {@code NODE_EXISTS} or {@code NO_NODE}, which are not
+ *     failures in that case.
+ * @param path the path of the znode, or null for errors and sessions
+ * @param stat the znode's stat right after the operation, or null if it was deleted or {@code err} is not 0
+ * @param results one result per operation of a multi, otherwise empty
  */
 public record ApplyResult(
         TxnType type,

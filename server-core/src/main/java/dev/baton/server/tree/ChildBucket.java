@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChildBucket implements Children {
     /**
-     * The most children in a bucket. With more, a {@link ChildDirectory} replaces it, since growing a larger table
-     * would take long.
+     * The maximum number of children in a bucket. Beyond that, a {@link ChildDirectory} takes over, since resizing a
+     * larger table would take too long.
      */
     static final int SIZE_MAX = 4096;
 
@@ -26,7 +26,7 @@ final class ChildBucket implements Children {
     private static final int INITIAL_CAPACITY = 2;
 
     private @Nullable Znode[] nodes;
-    /** Null for the plain array; otherwise 0 marks a free position. */
+    /** The hash bits of the child in each slot, where 0 marks a free slot. Null while the bucket is a plain array. */
     private short @Nullable [] tags;
 
     private int size;
@@ -35,7 +35,7 @@ final class ChildBucket implements Children {
         this(INITIAL_CAPACITY);
     }
 
-    /** Makes a bucket that holds this many children without growing. */
+    /** Creates a bucket that holds this many children without resizing. */
     ChildBucket(int expected) {
         if (expected <= FLAT_MAX) {
             nodes = new Znode[Math.max(INITIAL_CAPACITY, expected)];
@@ -49,6 +49,15 @@ final class ChildBucket implements Children {
     @Override
     public int size() {
         return size;
+    }
+
+    @Override
+    public long nameBytes() {
+        long bytes = 0;
+        for (Znode node : nodes) {
+            bytes += node == null ? 0 : ZnodeContent.nameLength(node.content);
+        }
+        return bytes;
     }
 
     @Override
@@ -159,7 +168,7 @@ final class ChildBucket implements Children {
         }
     }
 
-    /** Frees a position. This method moves back later entries whose search starts at or before it. */
+    /** Frees a slot, shifting back any later entries whose probe sequence starts at or before it. */
     private void close(short[] table, int freed) {
         int hole = freed;
         int at = freed;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * a full bucket is split in two. A single create therefore never moves all children.
  */
 final class ChildDirectory implements Children {
-    /** The most bits of the hash that select a bucket. The buckets use the other bits. */
+    /** The maximum number of hash bits used to select a bucket. The buckets use the remaining bits. */
     private static final int DEPTH_MAX = 16;
     /** With fewer children, a single bucket replaces the directory. */
     private static final int SIZE_MIN = ChildBucket.SIZE_MAX / 4;
@@ -21,17 +21,24 @@ final class ChildDirectory implements Children {
 
     private int depth;
     private int size;
+    private long nameBytes;
 
     ChildDirectory(ChildBucket full, NameHash hashing) {
         segments = new ChildBucket[] {full};
         depths = new byte[1];
         size = full.size();
+        nameBytes = full.nameBytes();
         split(0, hashing);
     }
 
     @Override
     public int size() {
         return size;
+    }
+
+    @Override
+    public long nameBytes() {
+        return nameBytes;
     }
 
     @Override
@@ -44,14 +51,15 @@ final class ChildDirectory implements Children {
     public Children add(Znode child, NameHash hashing) {
         int hash = child.nameHash(hashing);
         int index = indexOf(hash);
-        // At the greatest depth, the bucket just grows. Then either 65 536 buckets are full, or a client knows the
-        // seed.
+        // At the maximum depth, the bucket just grows. That happens only if 65,536 buckets are full or a client knows
+        // the seed.
         while (segments[index].size() >= ChildBucket.SIZE_MAX && depths[index] < DEPTH_MAX) {
             split(index, hashing);
             index = indexOf(hash);
         }
         segments[index].insert(child, hash, hashing);
         size++;
+        nameBytes += ZnodeContent.nameLength(child.content);
         return this;
     }
 
@@ -60,6 +68,7 @@ final class ChildDirectory implements Children {
         int hash = child.nameHash(hashing);
         segments[indexOf(hash)].extract(child, hash);
         size--;
+        nameBytes -= ZnodeContent.nameLength(child.content);
         return size < SIZE_MIN ? merge(hashing) : this;
     }
 

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 sealed interface Children permits ChildBucket, ChildDirectory {
     int size();
 
+    /** Returns the total length of the names. Visits at most a few thousand children. */
+    long nameBytes();
+
     /** Returns the child whose name is this range of bytes. */
     @Nullable
     Znode find(byte[] bytes, int offset, int length, NameHash hashing);

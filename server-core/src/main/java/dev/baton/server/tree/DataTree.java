@@ -1,42 +1,54 @@
 package dev.baton.server.tree;
 
 import dev.baton.data.Acl;
+import dev.baton.server.txn.CloseSessionTxn;
 import dev.baton.server.txn.SetDataTxn;
 import dev.baton.server.txn.Txn;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data tree. A new one contains the reserved znodes {@code /}, {@code /zookeeper}, {@code /zookeeper/quota} and
- * {@code /zookeeper/config}. It has one owner, and only the owner may call its methods.
+ * The data tree. A new tree contains the reserved znodes {@code /}, {@code /zookeeper}, {@code /zookeeper/quota} and
+ * {@code /zookeeper/config}. It has a single owner, and only the owner may call its methods.
  */
 public final class DataTree {
-    /** For trees whose clients do not search for names with colliding hashes. */
+    /** A fixed seed, for trees whose clients can be trusted not to choose names with colliding hashes. */
     public static final long DEFAULT_HASH_SEED = 0x2545F4914F6CDD1DL;
 
     /** The znode that contains the configuration of the ensemble. */
     public static final String CONFIG_PATH = ReservedZnodes.CONFIG;
 
+    /** Bounds the result of {@link #reapable}: many small znodes can share a parent with a very long path. */
+    public static final int REAPABLE_CHARS_MAX = 4 << 20;
+
     private static final int CONFIG_DATA_VERSION = -1;
+
+    /**
+     * The result of a search for containers and TTL nodes that are due.
+     *
+     * @param complete false if the search stopped at a limit, so that another one may find more
+     */
+    public record Reapable(List<String> paths, boolean complete) {}
 
     private TreeStore store;
     private TxnApplier applier;
 
-    /** Makes an empty tree. */
+    /** Creates an empty tree. */
     public DataTree() {
         this(DEFAULT_HASH_SEED);
     }
 
     /**
-     * Makes an empty tree.
+     * Creates an empty tree.
      *
-     * @param hashSeed a number that clients cannot predict, so that they cannot choose colliding names. It only
-     *     determines the order in which children are listed.
+     * @param hashSeed a number that clients cannot predict, so that they cannot choose colliding names. Its only
+     *     visible effect is the order in which children are listed.
      */
     public DataTree(long hashSeed) {
         this(ReservedZnodes.freshStore(new NameHash(hashSeed)));
@@ -58,20 +70,25 @@ public final class DataTree {
     }
 
     /**
-     * Returns the znode at a path; "" is the root too. Returns null for every string that is not the path of a znode,
-     * even for an invalid one.
+     * Returns the znode at a path, where "" also denotes the root. Returns null if there is no such znode, including
+     * for invalid paths.
      */
     public @Nullable Znode find(String path) {
         byte[] bytes = PathBytes.of(path);
         Znode node = store.walk(bytes, 0, bytes.length);
-        return node == null || PathBytes.isFaithful(path, bytes) ? node : null;
+        return node == null || PathBytes.isLossless(path, bytes) ? node : null;
     }
 
     /** Returns the child with this name, or null. */
     public @Nullable Znode child(Znode parent, String name) {
         byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
         Znode node = store.child(parent, bytes, 0, bytes.length);
-        return node == null || PathBytes.isFaithful(name, bytes) ? node : null;
+        return node == null || PathBytes.isLossless(name, bytes) ? node : null;
+    }
+
+    /** Returns the seeded hash of this tree, for other tables whose keys clients choose. */
+    public NameHash hashing() {
+        return store.hashing;
     }
 
     public Znode root() {
@@ -101,6 +118,11 @@ public final class DataTree {
         return store.dataSizeBytes();
     }
 
+    /** Estimates the heap that the znodes and their ACLs take. Equal trees have equal estimates. */
+    public long heapBytes() {
+        return store.heapBytes();
+    }
+
     public AclTable acls() {
         return store.acls;
     }
@@ -114,13 +136,19 @@ public final class DataTree {
         return store.sessions;
     }
 
+    /** Returns the encoded child lists. The caller must not keep the result, because {@link #become} replaces it. */
+    public ChildListCache childLists() {
+        return store.childLists;
+    }
+
     public Quotas quotas() {
         return store.quotas;
     }
 
     /**
-     * Applies a transaction. Never fails, and changes nothing twice. A replay over a snapshot that was taken during
-     * writes can find the tree in a later state. Then this method keeps what is newer and says so in the result.
+     * Applies a transaction. This method never fails and is idempotent. When a log is replayed over a fuzzy snapshot,
+     * the tree may already be in a later state; the result then says so, and the rest of the replay brings the tree up
+     * to date.
      */
     public ApplyResult apply(TxnHeader header, Txn txn, TreeListener listener) {
         ApplyResult result = applier.apply(header, header.type(), txn, listener);
@@ -129,11 +157,11 @@ public final class DataTree {
     }
 
     /**
-     * Writes the ensemble's configuration into its znode. Every member does this separately, so the znode is outside of
-     * the digest. While no transaction changes it, it is also outside of the committed history. Its data version stays
+     * Writes the ensemble configuration to its znode. Every member does this independently, so the znode is excluded
+     * from the digest, and is not part of the committed history unless a transaction changes it. Its data version stays
      * -1.
      *
-     * @param zxid the version of the configuration, which the znode shows as the zxid of its last change
+     * @param zxid the version of the configuration, which becomes the znode's mzxid
      */
     public void configure(byte[] text, long zxid, long wallMillis, TreeListener listener) {
         TxnHeader header = new TxnHeader(0, 0, zxid, wallMillis, TxnType.RECONFIG);
@@ -141,9 +169,46 @@ public final class DataTree {
         applier.apply(header, TxnType.RECONFIG, txn, listener);
     }
 
+    /**
+     * Closes all sessions and deletes all ephemeral znodes, for a restore. A client that resumed its session on restored
+     * data would keep locks that the data does not show, and would block those that it has released since.
+     *
+     * @param zxid the zxid of the restored state, which is higher than all zxids in this tree
+     */
+    public void closeAllSessions(long zxid) {
+        // A fuzzy snapshot can contain ephemeral znodes without their session.
+        List<Long> sessionIds = new ArrayList<>(ephemeralOwners());
+        store.sessions.forEach((sessionId, timeoutMillis) -> sessionIds.add(sessionId));
+        for (long sessionId : sessionIds) {
+            TxnHeader header = new TxnHeader(sessionId, 0, zxid, 0, TxnType.CLOSE_SESSION);
+            apply(header, new CloseSessionTxn(null), TreeListener.NONE);
+        }
+        store.lastZxid = zxid;
+    }
+
+    /** Returns the highest zxid in the stats of all znodes. Takes time proportional to their number. */
+    public long highestZnodeZxid() {
+        long highest = 0;
+        for (int slot = 0; slot < store.znodes.size(); slot++) {
+            Znode node = store.znodes.get(slot);
+            highest = Math.max(highest, Math.max(node.mzxid, node.pzxid));
+        }
+        return highest;
+    }
+
     /** Returns the paths of a session's ephemeral znodes, in the order of their creation. */
     public List<String> ephemeralsOf(long sessionId) {
         return store.ephemerals.of(sessionId).stream().map(Znode::path).collect(Collectors.toList());
+    }
+
+    /** Returns the number of a session's ephemeral znodes. */
+    public int ephemeralCountOf(long sessionId) {
+        return store.ephemerals.countOf(sessionId);
+    }
+
+    /** Returns the total length of the paths of a session's ephemeral znodes, in bytes. */
+    public long ephemeralPathBytesOf(long sessionId) {
+        return store.ephemerals.pathBytesOf(sessionId);
     }
 
     /** Visits the ephemeral znodes of all sessions. The caller must not change the tree meanwhile. */
@@ -162,7 +227,8 @@ public final class DataTree {
     }
 
     /**
-     * Returns the paths of containers and TTL nodes that are due. They stay due until they are deleted.
+     * Searches for containers and TTL nodes that are due. They stay due until they are deleted. One search examines only
+     * a few thousand znodes that are not due.
      *
      * <ul>
      *   <li>A container without children is due if it had a child once. If requested, it is also due if it never had
@@ -171,10 +237,11 @@ public final class DataTree {
      * </ul>
      *
      * @param wallMillis time by the leader's clock
-     * @param neverUsedMillis age at which a container that never had a child is due; 0 for never
-     * @param max the most paths to return
+     * @param neverUsedMillis age at which a container that never had a child is due; 0 for never. Once it is not 0, it
+     *     must stay the same for this tree
+     * @param max the most paths to return; the list also ends once it has {@link #REAPABLE_CHARS_MAX} characters
      */
-    public List<String> reapable(long wallMillis, long neverUsedMillis, int max) {
+    public Reapable reapable(long wallMillis, long neverUsedMillis, int max) {
         return store.reaping.due(wallMillis, neverUsedMillis, max);
     }
 
@@ -184,11 +251,11 @@ public final class DataTree {
     }
 
     /**
-     * Starts a snapshot of the present state. Several snapshots may run at the same time: one for the disk, and one for
-     * each learner that needs it.
+     * Starts a snapshot of the current state. Several snapshots may run concurrently: one to disk, and one for each
+     * learner that needs it.
      *
-     * @param oldStateBytesMax the most bytes of old state that all running snapshots together may keep in memory. Beyond
-     *     that, the newest snapshot ends
+     * @param oldStateBytesMax the maximum bytes of old state that all running snapshots together may retain in memory.
+     *     Beyond that, the newest snapshot is cancelled
      */
     public TreeSnapshotter beginSnapshot(long oldStateBytesMax) {
         return store.beginSnapshot(oldStateBytesMax);

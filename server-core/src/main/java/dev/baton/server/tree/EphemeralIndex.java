@@ -10,33 +10,51 @@ import java.util.function.Consumer;
 
 /** The ephemeral znodes of each session, in the order of their creation. */
 final class EphemeralIndex {
-    private final Map<Long, Set<Znode>> bySession = new LinkedHashMap<>();
+    private static final class Owned {
+        final Set<Znode> nodes = new LinkedHashSet<>(4);
+        long pathBytes;
+    }
+
+    private final Map<Long, Owned> bySession = new LinkedHashMap<>();
     private int count;
 
-    void add(Znode node) {
-        bySession.computeIfAbsent(node.owner, id -> new LinkedHashSet<>(4)).add(node);
+    void add(Znode node, int pathLength) {
+        Owned owned = bySession.computeIfAbsent(node.owner, id -> new Owned());
+        owned.nodes.add(node);
+        owned.pathBytes += pathLength;
         count++;
     }
 
-    void remove(Znode node) {
-        Set<Znode> nodes = bySession.get(node.owner);
-        if (nodes == null || !nodes.remove(node)) {
+    void remove(Znode node, int pathLength) {
+        Owned owned = bySession.get(node.owner);
+        if (owned == null || !owned.nodes.remove(node)) {
             throw new IllegalStateException(node + " is missing among its session's ephemerals");
         }
+        owned.pathBytes -= pathLength;
         count--;
-        if (nodes.isEmpty()) {
+        if (owned.nodes.isEmpty()) {
             bySession.remove(node.owner);
         }
     }
 
     /** Returns a copy, so that the caller can delete the znodes while it uses the list. */
     List<Znode> of(long sessionId) {
-        Set<Znode> nodes = bySession.get(sessionId);
-        return nodes == null ? List.of() : new ArrayList<>(nodes);
+        Owned owned = bySession.get(sessionId);
+        return owned == null ? List.of() : new ArrayList<>(owned.nodes);
+    }
+
+    int countOf(long sessionId) {
+        Owned owned = bySession.get(sessionId);
+        return owned == null ? 0 : owned.nodes.size();
+    }
+
+    long pathBytesOf(long sessionId) {
+        Owned owned = bySession.get(sessionId);
+        return owned == null ? 0 : owned.pathBytes;
     }
 
     void forEach(Consumer<Znode> visitor) {
-        bySession.values().forEach(nodes -> nodes.forEach(visitor));
+        bySession.values().forEach(owned -> owned.nodes.forEach(visitor));
     }
 
     List<Long> sessions() {

@@ -6,9 +6,9 @@ import java.nio.ByteOrder;
 
 /**
  * Hashes names with a seed. Clients choose the names. If they knew the seed, a client could make the hashes of all
- * children of a znode collide.
+ * children of a znode, or of all watched paths, collide.
  */
-final class NameHash {
+public final class NameHash {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
     private static final long TAIL_MULTIPLIER = 0xD6E8FEB86659FD93L;
@@ -21,7 +21,7 @@ final class NameHash {
         this.multiplier = mix(seed ^ MULTIPLIER, TAIL_MULTIPLIER) | 1;
     }
 
-    /** Returns the hash of a range of bytes. All 32 bits are equally good. */
+    /** Returns the hash of a range of bytes. All 32 bits are well distributed. */
     int of(byte[] bytes, int offset, int length) {
         long state = seed ^ length;
         int at = offset;
@@ -35,6 +35,33 @@ final class NameHash {
         }
         state = mix(state ^ TAIL_MULTIPLIER, MULTIPLIER);
         return (int) (state >>> Integer.SIZE);
+    }
+
+    /**
+     * Returns the initial state of an incremental hash over characters, which can yield a hash for every prefix of a
+     * string.
+     */
+    public long begin() {
+        return seed;
+    }
+
+    /** Returns the state after one more character. */
+    public long next(long state, char c) {
+        return mix(state ^ c, multiplier);
+    }
+
+    /** Returns the hash of the characters that led to this state. */
+    public int end(long state) {
+        return (int) (mix(state ^ TAIL_MULTIPLIER, MULTIPLIER) >>> Integer.SIZE);
+    }
+
+    /** Returns the hash of all characters of a text. */
+    public int of(String text) {
+        long state = begin();
+        for (int i = 0; i < text.length(); i++) {
+            state = next(state, text.charAt(i));
+        }
+        return end(state);
     }
 
     private static long tail(byte[] bytes, int from, int to) {

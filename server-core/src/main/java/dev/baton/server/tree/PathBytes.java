@@ -18,7 +18,7 @@ final class PathBytes {
      * Returns whether {@code bytes} represent {@code path} without loss. The conversion turns half a surrogate pair
      * into a question mark.
      */
-    static boolean isFaithful(String path, byte[] bytes) {
+    static boolean isLossless(String path, byte[] bytes) {
         for (byte b : bytes) {
             if (b == '?') {
                 return StandardCharsets.UTF_8.newEncoder().canEncode(path);
@@ -36,7 +36,7 @@ final class PathBytes {
         return at;
     }
 
-    /** Returns whether a znode at this path is outside of the digest. */
+    /** Returns whether a znode at this path is excluded from the digest. */
     static boolean isReserved(byte[] path, int length) {
         return startsWith(path, length, BELOW_ZOOKEEPER);
     }

@@ -76,7 +76,7 @@ public final class Quotas {
         return end > ROOT.length() && path.endsWith(STATS_NAME) ? path.substring(ROOT.length(), end) : null;
     }
 
-    /** Counts the znodes of a subtree and the bytes of their data. Takes time in proportion to the number of znodes. */
+    /** Counts the znodes of a subtree and the bytes of their data. Takes time proportional to the number of znodes. */
     public QuotaValues count(String top) {
         return count(PathBytes.of(top), 0);
     }
@@ -144,7 +144,7 @@ public final class Quotas {
         }
         QuotaValues used = QuotaValues.parse(stats.data());
         if (used == null) {
-            // A client has written another text into the statistics node.
+            // A client has overwritten the statistics node with something unparsable.
             recount(stats);
         } else {
             write(stats, used.count() + countDelta, used.bytes() + bytesDelta);

@@ -2,6 +2,7 @@ package dev.baton.server.tree;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -11,20 +12,52 @@ import java.util.Set;
  * Finds the containers and TTL nodes that are due. The cost depends on the number that are due, not on the number that
  * exist.
  *
- * <p>The index contains the containers without children. A queue contains the TTL nodes, ordered by the earliest time
- * at which they can be due. The index does not follow changes of TTL nodes. If an entry is not due when its time comes,
- * the index adds it to the queue again.
+ * <p>The index contains the containers without children. A queue contains the znodes that become due by age, ordered by
+ * the earliest time at which they can be due. The index does not follow changes of their data. If an entry is not due
+ * when its time comes, the index adds it to the queue again.
  */
 final class ReapIndex {
+    /** The maximum number of znodes that one search adds to the queue, and that it takes from it. */
+    static final int VISITS_MAX = 4_096;
+
     private static final int SPARE_ENTRIES = 64;
 
-    private record Ttl(long dueMillis, long sequence, Znode node) {}
+    private record Aging(long dueMillis, long sequence, Znode node) {}
+
+    private static final class Found {
+        final List<String> paths = new ArrayList<>();
+        private final int max;
+        private long chars;
+
+        Found(int max) {
+            this.max = max;
+        }
+
+        boolean isFull() {
+            return paths.size() >= max || chars >= DataTree.REAPABLE_CHARS_MAX;
+        }
+
+        void add(Znode node) {
+            String path = node.path();
+            paths.add(path);
+            chars += path.length();
+        }
+    }
 
     private final Set<Znode> usedContainers = new LinkedHashSet<>();
+
+    /** The containers that never had a child, until a search for such containers moves them to the queue. */
     private final Set<Znode> unusedContainers = new LinkedHashSet<>();
-    private final PriorityQueue<Ttl> ttls =
-            new PriorityQueue<>(Comparator.comparingLong(Ttl::dueMillis).thenComparingLong(Ttl::sequence));
-    private int ttlCount;
+
+    private final PriorityQueue<Aging> aging =
+            new PriorityQueue<>(Comparator.comparingLong(Aging::dueMillis).thenComparingLong(Aging::sequence));
+
+    /** The TTL nodes that had children when their TTL elapsed. They are requeued when the last child is deleted. */
+    private final Set<Znode> ttlParents = new LinkedHashSet<>();
+
+    /** The number of containers and TTL nodes. */
+    private int nodeCount;
+
     private long sequence;
 
     /** Adds a new znode. */
@@ -34,35 +67,31 @@ final class ReapIndex {
         }
         ZnodeLifetime lifetime = node.lifetime();
         if (lifetime == ZnodeLifetime.CONTAINER) {
+            nodeCount++;
             childless(node);
         } else if (lifetime == ZnodeLifetime.TTL) {
-            ttlCount++;
-            queue(node, dueMillis(node));
+            nodeCount++;
+            queue(node, dueMillis(node, 0));
         }
     }
 
     /** Removes a deleted znode. Its children were removed before. */
     void removed(Znode node) {
-        if (node.owner >= 0) {
+        if (node.owner >= 0 || node.lifetime() == ZnodeLifetime.EPHEMERAL) {
             return;
         }
-        ZnodeLifetime lifetime = node.lifetime();
-        if (lifetime == ZnodeLifetime.CONTAINER) {
-            usedContainers.remove(node);
-            unusedContainers.remove(node);
-        } else if (lifetime == ZnodeLifetime.TTL) {
-            ttlCount--;
-            // Entries of deleted znodes stay until their time comes, but there are never more of them than of the
-            // others.
-            if (ttls.size() > 2 * ttlCount + SPARE_ENTRIES) {
-                ttls.removeIf(entry -> entry.node.slot == Znode.NO_SLOT);
-            }
+        usedContainers.remove(node);
+        unusedContainers.remove(node);
+        nodeCount--;
+        // Entries for deleted znodes are removed lazily when they come due, unless they outnumber the live znodes.
+        if (aging.size() > 2 * nodeCount + SPARE_ENTRIES) {
+            aging.removeIf(entry -> entry.node.slot == Znode.NO_SLOT);
         }
     }
 
     /** Records that a znode has its first child, or is about to get it. */
     void hasChildren(Znode node) {
-        if (node.owner == ZnodeLifetime.CONTAINER_OWNER) {
+        if (isContainer(node)) {
             usedContainers.remove(node);
             unusedContainers.remove(node);
         }
@@ -70,70 +99,88 @@ final class ReapIndex {
 
     /** Records that a znode has no children any more. */
     void childless(Znode node) {
-        if (node.owner == ZnodeLifetime.CONTAINER_OWNER) {
+        if (isContainer(node)) {
             (node.cversion > 0 ? usedContainers : unusedContainers).add(node);
+        } else if (node.owner < 0 && ttlParents.remove(node)) {
+            queue(node, dueMillis(node, 0));
         }
     }
 
     /** Implements {@link DataTree#reapable(long, long, int)}. */
-    List<String> due(long wallMillis, long neverUsedMillis, int max) {
-        List<String> paths = new ArrayList<>();
+    DataTree.Reapable due(long wallMillis, long neverUsedMillis, int max) {
+        Found found = new Found(max);
         for (Znode node : usedContainers) {
-            if (paths.size() >= max) {
-                return paths;
+            if (found.isFull()) {
+                return new DataTree.Reapable(found.paths, false);
             }
-            paths.add(node.path());
+            found.add(node);
         }
-        if (neverUsedMillis != 0) {
-            for (Znode node : unusedContainers) {
-                if (paths.size() >= max) {
-                    return paths;
-                }
-                if (wallMillis - node.mtime > neverUsedMillis) {
-                    paths.add(node.path());
-                }
-            }
-        }
-        dueTtls(wallMillis, max, paths);
-        return paths;
+        boolean allQueued = neverUsedMillis == 0 || queueUnusedContainers(neverUsedMillis);
+        boolean allSeen = findAged(wallMillis, neverUsedMillis, found);
+        return new DataTree.Reapable(found.paths, allQueued && allSeen);
     }
 
-    private void dueTtls(long wallMillis, int max, List<String> paths) {
-        List<Ttl> again = new ArrayList<>();
-        while (paths.size() < max) {
-            Ttl first = ttls.peek();
-            if (first == null || first.dueMillis >= wallMillis) {
-                break;
-            }
-            ttls.remove();
-            Znode node = first.node;
-            if (node.slot == Znode.NO_SLOT) {
+    /** Moves a batch of never-used containers to the queue. Returns whether none are left. */
+    private boolean queueUnusedContainers(long neverUsedMillis) {
+        Iterator<Znode> unused = unusedContainers.iterator();
+        for (int visits = 0; visits < VISITS_MAX && unused.hasNext(); visits++) {
+            Znode node = unused.next();
+            unused.remove();
+            queue(node, dueMillis(node, neverUsedMillis));
+        }
+        return unusedContainers.isEmpty();
+    }
+
+    /**
+     * Collects the queued znodes that are due, and requeues the others at their new due times. Returns whether all
+     * entries that have come due were examined.
+     */
+    private boolean findAged(long wallMillis, long neverUsedMillis, Found found) {
+        List<Znode> again = new ArrayList<>();
+        for (int visits = 0; visits < VISITS_MAX && !found.isFull() && hasAged(wallMillis); visits++) {
+            Znode node = aging.remove().node;
+            if (node.slot == Znode.NO_SLOT || isContainer(node) && (node.cversion > 0 || node.childCount() > 0)) {
                 continue;
             }
-            again.add(first);
-            if (node.childCount() == 0 && dueMillis(node) < wallMillis) {
-                paths.add(node.path());
+            if (node.childCount() > 0) {
+                ttlParents.add(node);
+                continue;
+            }
+            again.add(node);
+            if (dueMillis(node, neverUsedMillis) < wallMillis) {
+                found.add(node);
             }
         }
-        // A znode that is due stays due while it exists: the server may refuse the delete, or a leader may fail before
-        // it is committed.
-        for (Ttl entry : again) {
-            queue(entry.node, Math.max(dueMillis(entry.node), entry.dueMillis));
-        }
+        boolean allSeen = !hasAged(wallMillis);
+        // Requeue due znodes too: the server may not delete them, or the leader may fail before the commit.
+        again.forEach(node -> queue(node, dueMillis(node, neverUsedMillis)));
+        return allSeen;
     }
 
-    /** Returns the number of entries for TTL nodes, including deleted ones. */
+    private boolean hasAged(long wallMillis) {
+        Aging first = aging.peek();
+        return first != null && first.dueMillis < wallMillis;
+    }
+
+    /** Returns the number of entries in the queue, including those of deleted znodes. */
     int queued() {
-        return ttls.size();
+        return aging.size();
     }
 
     private void queue(Znode node, long dueMillis) {
-        ttls.add(new Ttl(dueMillis, sequence++, node));
+        aging.add(new Aging(dueMillis, sequence++, node));
     }
 
-    /** Returns the last millisecond at which the znode is not due yet, or the largest long on overflow. */
-    private static long dueMillis(Znode node) {
-        long due = node.mtime + ZnodeLifetime.ttlMillis(node.owner);
+    private static boolean isContainer(Znode node) {
+        return node.owner == ZnodeLifetime.CONTAINER_OWNER;
+    }
+
+    /** Returns the last millisecond at which the znode is not due yet, or the largest long if it never will be. */
+    private static long dueMillis(Znode node, long neverUsedMillis) {
+        if (isContainer(node) && neverUsedMillis == 0) {
+            return Long.MAX_VALUE;
+        }
+        long due = node.mtime + (isContainer(node) ? neverUsedMillis : ZnodeLifetime.ttlMillis(node.owner));
         return due < node.mtime ? Long.MAX_VALUE : due;
     }
 }

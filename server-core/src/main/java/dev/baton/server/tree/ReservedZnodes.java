@@ -34,7 +34,10 @@ final class ReservedZnodes {
         }
     }
 
-    /** Returns the new znode, or null if it existed. If it is outside of the digest, the caller may still change it. */
+    /**
+     * Adds a reserved znode and returns it, or null if it already exists. The caller may still modify a znode that is
+     * excluded from the digest.
+     */
     private static @Nullable Znode add(TreeStore store, String path) {
         byte[] bytes = path.getBytes(StandardCharsets.UTF_8);
         if (store.walk(bytes, 0, bytes.length) != null) {

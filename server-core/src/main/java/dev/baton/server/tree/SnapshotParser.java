@@ -11,9 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the body of a snapshot: sessions, ACLs, znodes, and the path "/" at the end. The bytes can arrive in parts of
- * any size, from a file or from another member. The parser keeps one path or ACL at a time, and copies the data of a
- * znode directly into their final array.
+ * Parses the body of a snapshot: sessions, ACLs, znodes and the terminating path "/". The bytes can arrive in chunks of
+ * any size, from a file or from another member. The parser holds one path or ACL at a time, and copies znode data
+ * directly into its final array.
  *
  * @protocol storage.md#51-body-also-the-snap-stream-between-servers
  */
@@ -55,7 +55,9 @@ public final class SnapshotParser {
         }
     }
 
-    /** The fields of a body, in their order. Numbers in a row count as one field, because each field costs time. */
+    /**
+     * The fields of a body, in order. Consecutive numbers are combined into one field, because each field has overhead.
+     */
     private enum Field {
         SESSION_COUNT,
         SESSION,
@@ -84,7 +86,7 @@ public final class SnapshotParser {
     private int targetAt;
     private int targetEnd = Integer.BYTES;
 
-    /** The number of sessions or ACLs that have not begun. */
+    /** The number of sessions or ACLs still to be read. */
     private int recordsLeft;
 
     private long aclReference;
@@ -114,8 +116,8 @@ public final class SnapshotParser {
     /**
      * Parses the next bytes.
      *
-     * @return the number of bytes that belong to the body; fewer than {@code length} only at its end
-     * @throws MalformedRecordException if the bytes are no valid body
+     * @return the number of bytes that belong to the body, which is less than {@code length} only at its end
+     * @throws MalformedRecordException if the bytes are not a valid body
      */
     public int parse(byte[] bytes, int offset, int length) {
         int taken = 0;
@@ -179,7 +181,7 @@ public final class SnapshotParser {
                     field = Field.END;
                 }
             }
-            case END -> throw new IllegalStateException("no field follows the end");
+            case END -> throw new IllegalStateException("cannot parse past the end of the snapshot");
         }
     }
 

@@ -5,9 +5,9 @@ import dev.baton.wire.io.WireRecord;
 import dev.baton.wire.io.WireWriter;
 
 /**
- * The stored numbers of a znode, without data and ACL, in the format of snapshots. They differ from the
- * {@link dev.baton.data.Stat} that clients receive in two fields. {@code cversion} counts only the creations of
- * children, and {@code ephemeralOwner} is the raw value (see {@link ZnodeLifetime}).
+ * The metadata of a znode as stored in snapshots, without its data and ACL. It differs from the
+ * {@link dev.baton.data.Stat} that clients receive in two fields: {@code cversion} counts only child creations, and
+ * {@code ephemeralOwner} is the raw value (see {@link ZnodeLifetime}).
  */
 public record StoredStat(
         long czxid,

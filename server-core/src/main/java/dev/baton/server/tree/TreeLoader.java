@@ -15,23 +15,23 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a tree from what a {@link SnapshotParser} finds. The server may have taken the snapshot at one moment, or
- * during writes.
+ * Builds a tree from the output of a {@link SnapshotParser}. The snapshot may be exact, or fuzzy: taken while the tree
+ * was being modified.
  *
- * <p>The loader repairs what a snapshot taken during writes may lack:
+ * <p>The loader repairs what may be inconsistent in a fuzzy snapshot:
  *
  * <ul>
- *   <li>It numbers the ACL references without gaps and drops unused ones.
- *   <li>If a znode's reference is not in the table, only a super user may access the znode until the replay sets its
- *       ACL.
+ *   <li>It renumbers the ACL references without gaps and drops unused ones.
+ *   <li>If a znode's ACL reference is not in the table, only a super user may access the znode until the log replay
+ *       sets its ACL.
  *   <li>It adds missing reserved znodes.
- *   <li>It counts the statistics of quotas again, as Apache ZooKeeper does.
+ *   <li>It recomputes the quota statistics, as Apache ZooKeeper does.
  * </ul>
  *
- * <p>The loader rejects what no server writes: a znode without a parent, and a path that occurs twice.
+ * <p>It rejects what no server writes: a znode without a parent, or a duplicate path.
  *
- * <p>The loader works in two steps, which two threads can share. As a visitor, it collects znodes with their digests in a
- * batch. The task from {@link #takeBatch} then adds them to the tree.
+ * <p>Loading has two steps, which can run on two threads. As a visitor, the loader collects znodes and their digests in
+ * a batch. The task from {@link #takeBatch} then adds them to the tree.
  */
 public final class TreeLoader implements SnapshotParser.Visitor {
     /** The ACL of a znode whose reference is not in the table. */
@@ -42,7 +42,7 @@ public final class TreeLoader implements SnapshotParser.Visitor {
     private final AclTable acls = new AclTable();
     private final Map<Long, Integer> references = new HashMap<>();
 
-    // Only the first step uses these fields.
+    // These fields are used only by the first step, which collects znodes from the parser.
     private final ZnodeDigest digests = new ZnodeDigest();
     private Batch filling = new Batch();
     private Batch taken = new Batch();
@@ -50,18 +50,21 @@ public final class TreeLoader implements SnapshotParser.Visitor {
     private byte[] visitedPath = {};
     private int visitedLength;
 
-    // Only the second step uses the other fields.
+    // The remaining fields are used only by the second step, which adds the znodes to the tree.
 
     /** Null until the root is added. */
     private @Nullable TreeStore store;
 
-    /** The last ACL reference in the snapshot, and its number in the tree. Most znodes in a row have the same ACL. */
+    /**
+     * The last ACL reference read from the snapshot, and its reference in the tree. Consecutive znodes mostly share an
+     * ACL.
+     */
     private long storedReference = AclTable.OPEN_REFERENCE;
 
     private int reference = AclTable.OPEN_REFERENCE;
     private byte[] path = new byte[256];
     private int pathLength;
-    /** Path and znode of the latest parent. Most siblings follow each other. */
+    /** The path and znode of the last parent, cached because siblings are mostly consecutive. */
     private byte[] parentPath = new byte[256];
 
     private int parentLength = -1;
@@ -69,7 +72,7 @@ public final class TreeLoader implements SnapshotParser.Visitor {
     private @Nullable Znode previous;
     private int previousLength;
 
-    /** Znodes that wait for the second step. The loader uses its two batches again and again. */
+    /** Znodes waiting for the second step. The loader alternates between two batches. */
     private static final class Batch {
         final List<byte[]> contents = new ArrayList<>();
 
@@ -84,7 +87,7 @@ public final class TreeLoader implements SnapshotParser.Visitor {
 
     /**
      * Returns a task that adds the znodes visited so far to the tree. Another thread can run it while the parser
-     * continues. The task must end before the next call of this method or of {@link #finish}. It throws
+     * continues, but it must finish before the next call to this method or to {@link #finish}. It throws
      * {@link MalformedRecordException} if a znode does not fit into the tree.
      */
     public Runnable takeBatch() {
@@ -114,7 +117,7 @@ public final class TreeLoader implements SnapshotParser.Visitor {
     }
 
     private static MalformedRecordException withoutRoot() {
-        return new MalformedRecordException("a snapshot does not begin with the root");
+        return new MalformedRecordException("the snapshot does not begin with the root znode");
     }
 
     @Override
@@ -194,7 +197,8 @@ public final class TreeLoader implements SnapshotParser.Visitor {
         int name = pathLength - nameLength;
         Znode found = parentOf(store, name - 1);
         if (store.child(found, path, name, nameLength) != null) {
-            throw new MalformedRecordException("a snapshot has the znode '" + text(path, pathLength) + "' twice");
+            throw new MalformedRecordException(
+                    "the snapshot contains the znode '" + text(path, pathLength) + "' twice");
         }
         return found;
     }
@@ -231,6 +235,7 @@ public final class TreeLoader implements SnapshotParser.Visitor {
         }
         if (stored != storedReference) {
             Integer known = references.get(stored);
+            // A fuzzy snapshot can refer to an ACL that was added after its table was written. Deny by default.
             reference = known == null ? acls.define(CLOSED) : known;
             storedReference = stored;
         }

@@ -6,26 +6,25 @@ import java.util.BitSet;
 import java.util.function.Consumer;
 
 /**
- * Writes the body of a snapshot in slices between transactions. The result is the tree exactly as it was at
- * {@link DataTree#beginSnapshot}. Before the tree changes a znode, this class writes the old state of the znode.
+ * Writes the body of a snapshot in slices, between transactions. The result is the tree exactly as it was at
+ * {@link DataTree#beginSnapshot}, because a znode's old state is written out before the tree changes it.
  *
- * <p>A cursor moves over the {@link ZnodeTable}. A bit for each slot says whether its znode is done. These rules keep
- * the snapshot exact:
+ * <p>A cursor moves over the {@link ZnodeTable}, and one bit per slot records whether its znode is done. These rules
+ * keep the snapshot exact:
  *
  * <ul>
- *   <li>If a znode is not done, this class writes it before it changes or is deleted. It first writes those of its
- *       ancestors that are not done, since the format requires parents before children. These ancestors have not
- *       changed, or they would be done.
- *   <li>A znode that was created since the beginning is done. The snapshot does not contain it.
- *   <li>When a znode is deleted, the last znode of the table takes over its slot. If the moved znode is not done, the
+ *   <li>A znode that is not done is written before it is changed or deleted. Any ancestors that are not done are
+ *       written first, since the format requires parents before children. Those ancestors have not changed, or they
+ *       would be done.
+ *   <li>A znode created since the snapshot began counts as done, and is not included.
+ *   <li>When a znode is deleted, the last znode in the table moves into its slot. If the moved znode is not done, the
  *       cursor goes back to that slot.
  * </ul>
  *
- * <p>Meanwhile, the table may reuse ACL references for other lists. A znode that is not done still has its old
- * reference.
+ * <p>ACL references may be reused in the meantime, but a znode that is not done still holds its original reference.
  *
- * <p>The old state stays in memory until the next slices. All snapshots of a tree share one limit for it. Beyond that,
- * the tree cancels the newest snapshot, so that the oldest one can end.
+ * <p>The old state stays in memory until it is emitted in later slices. All snapshots of a tree share one limit for it.
+ * Beyond that, the tree cancels the newest snapshot, so that the oldest one can finish.
  */
 public final class TreeSnapshotter {
     private static final String TERMINATOR = "/";
@@ -40,7 +39,7 @@ public final class TreeSnapshotter {
     private final long digest;
     private final long oldStateBytesMax;
 
-    /** Slices of old state. */
+    /** Full slices of znodes that were encoded early because they were about to change, waiting to be emitted. */
     private final ArrayDeque<byte[]> ahead = new ArrayDeque<>();
 
     /** The old state that does not fill a slice yet. */
@@ -48,12 +47,12 @@ public final class TreeSnapshotter {
 
     private long oldStateBytes;
 
-    /** The first bytes of the old state that wait, and do not count towards the limit. */
+    /** The number of leading bytes of the pending old state that do not count towards the limit. */
     private long uncountedBytes;
 
     private final WireWriter slice = new WireWriter(0);
 
-    /** The slots whose znodes the snapshot contains already, or does not contain. */
+    /** The slots whose znodes have been written or are excluded from the snapshot. */
     private final BitSet done = new BitSet();
 
     /** All znodes before this slot are done. */
@@ -71,10 +70,10 @@ public final class TreeSnapshotter {
     }
 
     /**
-     * Keeps the sessions and the ACLs. The store calls this method once, when it knows this snapshot.
+     * Captures the sessions and ACLs. The store calls this once, after registering this snapshot.
      *
-     * @param alone whether no other snapshot runs. Then these bytes do not count towards the limit, or a tree with many
-     *     sessions or ACLs could never have a snapshot
+     * @param alone whether no other snapshot is running. If so, these bytes do not count towards the limit; otherwise a
+     *     tree with many sessions or ACLs could never be snapshotted
      */
     void begin(boolean alone) {
         store.sessions.write(latest);
@@ -97,8 +96,8 @@ public final class TreeSnapshotter {
     }
 
     /**
-     * Passes the slices of one turn to the receiver: a quarter of the old state that waits, and one more. With a single
-     * slice, old state would pile up whenever the changes of a turn are larger, even for a fast receiver.
+     * Passes one turn's slices to the receiver: a quarter of the pending old state, plus one more slice. With only one
+     * slice per turn, old state would pile up whenever a turn changed more than that, even for a fast receiver.
      *
      * @return whether there is more; after false, the body is complete and this object is done
      * @throws IllegalStateException if it {@linkplain #hasEnded() has ended}

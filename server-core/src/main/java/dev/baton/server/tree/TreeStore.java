@@ -6,9 +6,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The znodes and everything that is derived from them. Each change goes through this class, which updates the digest,
- * the size, the indices, the quotas and the running snapshots. {@link TxnApplier} decides what a transaction changes.
+ * the size, the indices, the quotas, the cached child lists and the running snapshots. {@link TxnApplier} decides what
+ * a transaction changes.
  */
 final class TreeStore {
+    /** The heap used by a znode object and by its entries in its parent and in the znode table. */
+    private static final int ZNODE_HEAP_BYTES = 160;
+
+    /** The entry of an ephemeral znode, container or TTL node in its index. */
+    private static final int INDEX_HEAP_BYTES = 64;
+
+    /**
+     * The smallest region size of the G1 collector, which allocates whole regions for an array of half a region or
+     * more.
+     */
+    private static final int REGION_BYTES = 1 << 20;
+
     final NameHash hashing;
     final Znode root;
     final ZnodeTable znodes = new ZnodeTable();
@@ -16,6 +29,7 @@ final class TreeStore {
     final SessionTable sessions;
     final EphemeralIndex ephemerals = new EphemeralIndex();
     final ReapIndex reaping = new ReapIndex();
+    final ChildListCache childLists = new ChildListCache();
     final Quotas quotas = new Quotas(this);
     long lastZxid;
     private final ZnodeDigest digests = new ZnodeDigest();
@@ -26,8 +40,9 @@ final class TreeStore {
     private long oldStateBytes;
     private long digest;
     private long dataSizeBytes;
+    private long znodeHeapBytes;
 
-    /** Makes a store that contains only the root. The use of the root's ACL reference is already counted. */
+    /** Creates a store that contains only the root, whose ACL reference must already be counted. */
     TreeStore(NameHash hashing, SessionTable sessions, AclTable acls, Znode root) {
         this.hashing = hashing;
         this.sessions = sessions;
@@ -37,6 +52,7 @@ final class TreeStore {
         root.digest = digests.of(new byte[0], 0, root);
         digest = root.digest();
         dataSizeBytes = root.dataLength();
+        znodeHeapBytes = heapBytesOf(root);
     }
 
     long digest() {
@@ -45,6 +61,15 @@ final class TreeStore {
 
     long dataSizeBytes() {
         return dataSizeBytes;
+    }
+
+    long heapBytes() {
+        return znodeHeapBytes + acls.heapBytes();
+    }
+
+    private static long heapBytesOf(Znode node) {
+        long bytes = ZNODE_HEAP_BYTES + (node.owner == 0 ? 0 : INDEX_HEAP_BYTES) + (long) node.content.length;
+        return bytes < REGION_BYTES / 2 ? bytes : (bytes + REGION_BYTES - 1) / REGION_BYTES * REGION_BYTES;
     }
 
     /** Returns the znode at the path in these bytes. The path begins with a slash, or is empty for the root. */
@@ -99,6 +124,7 @@ final class TreeStore {
             reaping.hasChildren(parent);
         }
         parent.children = parent.children.add(node, hashing);
+        childLists.invalidate(parent);
         znodes.add(node);
         if (!snapshotters.isEmpty()) {
             snapshotters.forEach(running -> running.created(node));
@@ -106,9 +132,10 @@ final class TreeStore {
         node.digest = nodeDigest;
         digest += node.digest();
         dataSizeBytes += length + node.dataLength();
+        znodeHeapBytes += heapBytesOf(node);
         if (node.owner != 0) {
             if (node.lifetime() == ZnodeLifetime.EPHEMERAL) {
-                ephemerals.add(node);
+                ephemerals.add(node, length);
             }
             reaping.added(node);
         }
@@ -137,6 +164,7 @@ final class TreeStore {
         touch(node);
         Znode parent = parentOf(node);
         parent.children = parent.children == null ? null : parent.children.remove(node, hashing);
+        childLists.invalidate(parent);
         if (parent.children == null) {
             reaping.childless(parent);
         }
@@ -146,10 +174,11 @@ final class TreeStore {
         znodes.remove(node);
         digest -= node.digest();
         dataSizeBytes -= length + node.dataLength();
+        znodeHeapBytes -= heapBytesOf(node);
         acls.release(node.aclRef);
         if (node.owner != 0) {
             if (node.lifetime() == ZnodeLifetime.EPHEMERAL) {
-                ephemerals.remove(node);
+                ephemerals.remove(node, length);
             }
             reaping.removed(node);
         }
@@ -158,7 +187,7 @@ final class TreeStore {
 
     /** Prepares for a change. The caller must call this method before it changes a znode. */
     void touch(Znode node) {
-        // A snapshot can end here. This removes only the last of the list, so the loop misses none.
+        // This can cancel a snapshot, but only the last one in the list, so the loop skips none.
         for (int i = 0; i < snapshotters.size(); i++) {
             snapshotters.get(i).changing(node);
         }
@@ -171,6 +200,22 @@ final class TreeStore {
         digest += node.digest();
     }
 
+    /** Updates a parent's cversion and pzxid, and the digest. */
+    void childrenChanged(Znode parent, int cversion, long pzxid, byte[] path, int length) {
+        touch(parent);
+        // One transaction can change thousands of children, so avoid rehashing a large parent's data each time.
+        StoredStat before = parent.dataLength() > ZnodeDigest.SMALL_DATA_BYTES ? parent.storedStat() : null;
+        parent.cversion = cversion;
+        parent.pzxid = pzxid;
+        if (before == null) {
+            refreshDigest(parent, path, length);
+        } else {
+            digest -= parent.digest();
+            parent.digest = (int) digests.withStat(path, length, parent.digest(), before, parent.storedStat());
+            digest += parent.digest();
+        }
+    }
+
     /**
      * Replaces the data of a znode after {@link #touch}. The caller must update the digest. Returns the growth in
      * bytes.
@@ -178,7 +223,9 @@ final class TreeStore {
     int replaceData(Znode node, byte @Nullable [] data) {
         byte[] old = node.content;
         byte[] content = ZnodeContent.of(old, ZnodeContent.nameOffset(old), ZnodeContent.nameLength(old), data);
+        znodeHeapBytes -= heapBytesOf(node);
         node.content = content;
+        znodeHeapBytes += heapBytesOf(node);
         int growth = content.length - old.length;
         dataSizeBytes += growth;
         return growth;
@@ -202,7 +249,7 @@ final class TreeStore {
         snapshotters.remove(ended);
     }
 
-    /** Counts old state that a snapshot keeps in memory. While there is too much, the newest snapshot ends. */
+    /** Counts old state that a snapshot retains in memory, and cancels the newest snapshots while over the limit. */
     void keepOldState(long bytes, long max) {
         oldStateBytes += bytes;
         while (oldStateBytes > max) {
@@ -221,7 +268,7 @@ final class TreeStore {
     private static Znode parentOf(Znode node) {
         Znode parent = node.parent;
         if (parent == null) {
-            throw new IllegalArgumentException("the root neither comes nor goes");
+            throw new IllegalArgumentException("the root znode cannot be created or deleted");
         }
         return parent;
     }

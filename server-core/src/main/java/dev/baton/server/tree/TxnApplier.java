@@ -22,8 +22,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies each type of transaction ({@code storage.md} section 4). Every rule works in every state. A replay over a
- * state that already contains some effects of the transactions ends in the state that contains them all.
+ * Applies each type of transaction ({@code storage.md} section 4). Every rule tolerates any state: replaying
+ * transactions over a tree that already contains some of their effects yields the tree that contains them all.
  */
 final class TxnApplier {
     private final TreeStore store;
@@ -83,7 +83,7 @@ final class TxnApplier {
         }
         Znode existing = store.child(parent, bytes, nameOffset, nameLength);
         if (existing != null) {
-            // The snapshot already contains the znode, perhaps with an ACL that is missing in the snapshot's table.
+            // A fuzzy snapshot already had this znode, possibly with an ACL that is missing from the snapshot's table.
             store.touch(existing);
             store.replaceAcl(existing, store.acls.acquire(acl));
             countChild(parent, parentCversion, header.zxid(), bytes, slash);
@@ -102,18 +102,14 @@ final class TxnApplier {
     }
 
     /**
-     * Raises the parent's count of creations and its pzxid, unless the parent is from a later state. This method does
-     * so for all types of creation, even if the child already exists. Apache ZooKeeper does it for an existing child
-     * only if the type is {@code CREATE}. After a replay over a snapshot that was taken during writes, it could
-     * therefore use a sequence number twice.
+     * Advances the parent's creation count and pzxid, unless the parent is already in a later state. This is done for
+     * every type of create, even if the child already exists. For an existing child, Apache ZooKeeper does it only for
+     * {@code CREATE}, and so could reuse a sequence number after replaying over a fuzzy snapshot.
      */
     private void countChild(Znode parent, int parentCversion, long zxid, byte[] path, int parentLength) {
         int cversion = parentCversion == CreateTxn.CVERSION_UNKNOWN ? parent.cversion + 1 : parentCversion;
         if (cversion > parent.cversion) {
-            store.touch(parent);
-            parent.cversion = cversion;
-            parent.pzxid = zxid;
-            store.refreshDigest(parent, path, parentLength);
+            store.childrenChanged(parent, cversion, zxid, path, parentLength);
         }
     }
 
@@ -124,12 +120,10 @@ final class TxnApplier {
         if (parent == null) {
             return ApplyResult.error(type, path, ErrorCode.NO_NODE);
         }
-        // This also applies if the znode does not exist: in a snapshot taken during writes, the parent may be older
-        // than its children.
+        // Update the parent's pzxid even if the znode doesn't exist: in a fuzzy snapshot, a parent may be older than
+        // its children.
         if (header.zxid() > parent.pzxid) {
-            store.touch(parent);
-            parent.pzxid = header.zxid();
-            store.refreshDigest(parent, bytes, slash);
+            store.childrenChanged(parent, parent.cversion, header.zxid(), bytes, slash);
         }
         Znode node = store.child(parent, bytes, slash + 1, bytes.length - slash - 1);
         if (node == null) {
@@ -183,8 +177,8 @@ final class TxnApplier {
                 delete(header, TxnType.DELETE, path, listener);
             }
         }
-        // Without a list in the transaction, these are all ephemeral znodes. With a list, there are none left, unless
-        // this is a replay over a later state.
+        // Delete whatever the session still owns: everything if the transaction has no list, and otherwise the znodes
+        // that didn't fit into the list or that come from a later state during a replay.
         for (Znode node : store.ephemerals.of(header.clientId())) {
             if (node.slot != Znode.NO_SLOT) {
                 delete(header, TxnType.DELETE, node.path(), listener);

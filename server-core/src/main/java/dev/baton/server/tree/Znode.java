@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One node of the data tree. Only the owner of the tree may change it. All others may only read it. A deleted znode
  * keeps its last state.
+ *
+ * <p>Znodes have identity hashes, because clients could make any hash of their content collide. A set of znodes must
+ * therefore be a linked one to have a reproducible order.
  */
 public final class Znode {
     static final int NO_SLOT = -1;
@@ -45,7 +48,7 @@ public final class Znode {
         this.owner = owner;
     }
 
-    /** Makes a znode with the numbers of an encoded {@link StoredStat}. */
+    /** Creates a znode from an encoded {@link StoredStat}. */
     static Znode read(@Nullable Znode parent, byte[] content, WireReader in) {
         StoredStat stat = StoredStat.read(in);
         Znode node = new Znode(parent, content, stat.czxid(), stat.ctime(), stat.ephemeralOwner());
@@ -153,12 +156,12 @@ public final class Znode {
         return path.length == 0 ? "/" : new String(path, StandardCharsets.UTF_8);
     }
 
-    /** Returns the numbers in the form that snapshots store. */
+    /** Returns the metadata in the form that snapshots store. */
     public StoredStat storedStat() {
         return new StoredStat(czxid, mzxid, ctime, mtime, version, cversion, aversion, owner, pzxid);
     }
 
-    /** Returns the numbers in the form that clients receive. */
+    /** Returns the metadata in the form that clients receive. */
     public Stat stat() {
         return new Stat(
                 czxid,
@@ -166,9 +169,9 @@ public final class Znode {
                 ctime,
                 mtime,
                 version,
-                toldCversion(),
+                clientCversion(),
                 aversion,
-                toldOwner(),
+                clientOwner(),
                 dataLength(),
                 childCount(),
                 pzxid);
@@ -181,9 +184,9 @@ public final class Znode {
         out.writeLong(ctime);
         out.writeLong(mtime);
         out.writeInt(version);
-        out.writeInt(toldCversion());
+        out.writeInt(clientCversion());
         out.writeInt(aversion);
-        out.writeLong(toldOwner());
+        out.writeLong(clientOwner());
         out.writeInt(dataLength());
         out.writeInt(childCount());
         out.writeLong(pzxid);
@@ -193,11 +196,11 @@ public final class Znode {
      * Returns the number of creations plus deletions of children. The number of deletions is that of creations minus
      * the existing children.
      */
-    private int toldCversion() {
+    private int clientCversion() {
         return 2 * cversion - childCount();
     }
 
-    private long toldOwner() {
+    private long clientOwner() {
         return ZnodeLifetime.of(owner) == ZnodeLifetime.EPHEMERAL ? owner : 0;
     }
 
@@ -220,8 +223,21 @@ public final class Znode {
 
     /** Appends the children's names as a vector of strings, in the same order, without creating strings. */
     public void writeChildNames(WireWriter out) {
+        writeChildNames(out, () -> {});
+    }
+
+    /** Appends the children's names and runs an action after each one, which may drain the writer. */
+    public void writeChildNames(WireWriter out, Runnable afterEach) {
         out.writeInt(childCount());
-        forEachChild(child -> child.writeName(out));
+        forEachChild(child -> {
+            child.writeName(out);
+            afterEach.run();
+        });
+    }
+
+    /** Returns the number of bytes that {@link #writeChildNames} appends. */
+    public long childNamesBytes() {
+        return Integer.BYTES * (1L + childCount()) + (children == null ? 0 : children.nameBytes());
     }
 
     private void writeName(WireWriter out) {
@@ -230,7 +246,7 @@ public final class Znode {
         out.writeBytes(content, ZnodeContent.nameOffset(content), length);
     }
 
-    /** Returns the number of znodes below this one. Takes time in proportion to it. */
+    /** Returns the number of descendants, in linear time. */
     public int descendantCount() {
         SubtreeWalker below = new SubtreeWalker(this);
         int count = -1;
@@ -282,20 +298,6 @@ public final class Znode {
             System.arraycopy(node.content, ZnodeContent.nameOffset(node.content), target, at, nameLength);
             target[--at] = '/';
         }
-    }
-
-    /**
-     * Returns a reproducible hash. Identity decides equality, but an identity hash would differ from run to run, and
-     * with it the order of sets of znodes.
-     */
-    @Override
-    public int hashCode() {
-        int nameOffset = ZnodeContent.nameOffset(content);
-        int hash = Long.hashCode(czxid * 0x9E3779B97F4A7C15L);
-        for (int at = nameOffset, end = nameOffset + ZnodeContent.nameLength(content); at < end; at++) {
-            hash = 31 * hash + content[at];
-        }
-        return hash;
     }
 
     @Override

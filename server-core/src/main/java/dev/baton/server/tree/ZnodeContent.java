@@ -4,10 +4,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name and the data of a znode in one array. Separate arrays would cost a sixth of the memory of a small znode.
+ * Packs a znode's name and data into one array. Separate arrays would cost a sixth of a small znode's memory.
  *
- * <p>The array begins with a base-128 number, low part first. It is twice the length of the name, plus one if there is
- * no data. Then follow the name and the data.
+ * <p>The array starts with a little-endian base-128 varint: twice the length of the name, plus one if there is no data.
+ * The name and the data follow.
  */
 final class ZnodeContent {
     private static final int MORE = 0x80;

@@ -5,14 +5,17 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calculates what a znode adds to the digest of the tree ({@code storage.md} section 7). The calculator contains
- * buffers, so each owner needs a separate instance.
+ * Computes a znode's contribution to the tree digest ({@code storage.md} section 7). Instances hold buffers, so each
+ * owner needs its own.
  *
- * <p>To get the digest after a change that is not applied yet, start with {@code tree.digest()}. Subtract the present
- * digest of each changed znode, and add its future digest. A znode that does not exist has the digest 0.
+ * <p>To get the digest after a change that has not been applied yet, start with {@code tree.digest()}, subtract the
+ * current digest of each changed znode, and add its future digest. A znode that does not exist has digest 0.
  */
 public final class ZnodeDigest {
-    /** The calculator copies only smaller inputs into one array first. */
+    /** The data length up to which recomputing a digest is about as fast as {@link #withStat}. */
+    static final int SMALL_DATA_BYTES = 256;
+
+    /** Inputs up to this size are copied into one array before they are hashed. */
     private static final int COPY_MAX = 1024;
 
     private final CRC32 crc = new CRC32();
@@ -28,6 +31,28 @@ public final class ZnodeDigest {
         if (data != null) {
             add(data, 0, data.length);
         }
+        return endWith(stat);
+    }
+
+    /** Returns the digest of a znode after a change of its stat alone. The time does not depend on its data. */
+    public long withStat(String path, long digest, StoredStat before, StoredStat after) {
+        byte[] bytes = PathBytes.of(path);
+        return withStat(bytes, bytes.length, digest, before, after);
+    }
+
+    long withStat(byte[] path, int pathLength, long digest, StoredStat before, StoredStat after) {
+        if (PathBytes.isReserved(path, pathLength)) {
+            return 0;
+        }
+        // CRC-32 is linear: replacing a suffix by another of the same length changes it by the same bits, whatever
+        // comes before the suffix.
+        crc.reset();
+        long change = endWith(before);
+        crc.reset();
+        return digest ^ change ^ endWith(after);
+    }
+
+    private long endWith(StoredStat stat) {
         writeStat(
                 stat.czxid(),
                 stat.mzxid(),
@@ -64,10 +89,10 @@ public final class ZnodeDigest {
     }
 
     /**
-     * Returns the digest of a znode that was just read, from the bytes that contained its numbers. Encoding the numbers
-     * is most of the work for a digest, and here they are already encoded.
+     * Returns the digest of a znode that was just read, reusing its encoded stat. Encoding the stat is otherwise most
+     * of the work.
      *
-     * @param stat the {@link StoredStat} in its stored form, at the offset
+     * @param stat an array with the encoded {@link StoredStat} at the offset
      */
     int ofStored(byte[] path, int pathLength, byte[] content, byte[] stat, int offset) {
         if (PathBytes.isReserved(path, pathLength)) {
@@ -96,7 +121,7 @@ public final class ZnodeDigest {
         }
     }
 
-    /** Writes the numbers in the order of the digest, which differs from the order of a {@link StoredStat}. */
+    /** Writes the stat fields in digest order, which differs from that of a {@link StoredStat}. */
     private void writeStat(
             long czxid,
             long mzxid,

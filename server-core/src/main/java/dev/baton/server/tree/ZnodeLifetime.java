@@ -4,13 +4,13 @@ package dev.baton.server.tree;
  * The lifetime of a znode, which the server encodes in the owner field.
  *
  * <ul>
- *   <li>0: until a client deletes it.
- *   <li>{@code Long.MIN_VALUE}: a container, until some time after its last child.
- *   <li>{@code 0xff0000} in the upper 24 bits: a TTL node. The other 40 bits contain its time to live in milliseconds.
- *   <li>Any other value: an ephemeral znode, until the end of the session with this id.
+ *   <li>0: persistent, until a client deletes it.
+ *   <li>{@code Long.MIN_VALUE}: a container, until some time after its last child is deleted.
+ *   <li>{@code 0xff0000} in the upper 24 bits: a TTL node. The other 40 bits hold its time to live in milliseconds.
+ *   <li>Any other value: ephemeral, until the session with this ID is closed or expires.
  * </ul>
  *
- * <p>A session id therefore cannot begin with the byte {@code 0xff}, and the largest server id is 254.
+ * <p>A session ID therefore cannot start with the byte {@code 0xff}, and the low byte of a server ID is at most 254.
  */
 public enum ZnodeLifetime {
     PERSISTENT,

@@ -51,7 +51,7 @@ final class ZnodeTable {
         pages[last >> PAGE_BITS][last & PAGE_MASK] = null;
         node.slot = Znode.NO_SLOT;
         size = last;
-        // One spare page stays. Otherwise, a tree whose size changes around the border would allocate again and again.
+        // Keep one spare page, so that a tree whose size hovers around a page boundary doesn't keep reallocating.
         if (pageCount > 1 && size <= (pageCount - 2) << PAGE_BITS) {
             pages[--pageCount] = new Znode[0];
         }

@@ -6,10 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the session in the header and deletes its ephemeral znodes.
+ * Closes the session in the header and deletes its ephemeral znodes.
  *
- * @param paths the ephemeral znodes to delete. It is null if the record is absent, as in logs of servers before 3.6.
- *     Then the server deletes those that the tree contains.
+ * @param paths the ephemeral znodes to delete, as many as fit into a transaction, or null if the record is absent, as
+ *     in logs written before ZooKeeper 3.6. The server also deletes any others that the session owns in the tree.
  */
 public record CloseSessionTxn(@Nullable List<String> paths) implements Txn {
     public CloseSessionTxn {

@@ -7,10 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a container: a znode that the server deletes some time after its last child.
+ * Creates a container: a znode that the server deletes some time after its last child is deleted.
  *
- * @param path final path, with the sequence suffix
- * @param acl normalised list; null means the open list
+ * @param path the final path, including the sequence suffix
+ * @param acl the normalized ACL; null means the open ACL
  * @param parentCversion the parent's stored cversion after this create
  */
 public record CreateContainerTxn(

@@ -7,12 +7,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a TTL node: the server deletes it if it has no children and has not changed for some time.
+ * Creates a TTL node, which the server deletes if it has no children and has not changed within its time to live.
  *
- * @param path final path, with the sequence suffix
- * @param acl normalised list; null means the open list
+ * @param path the final path, including the sequence suffix
+ * @param acl the normalized ACL; null means the open ACL
  * @param parentCversion the parent's stored cversion after this create
- * @param ttlMillis that time in milliseconds, 1 to 2^40 - 1
+ * @param ttlMillis the time to live in milliseconds, 1 to 2^40 - 1
  */
 public record CreateTtlTxn(
         String path, byte @Nullable [] data, @Nullable List<Acl> acl, int parentCversion, long ttlMillis)

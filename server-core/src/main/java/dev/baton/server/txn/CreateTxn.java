@@ -9,16 +9,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates a persistent or ephemeral znode. The types {@code CREATE} and {@code CREATE2} differ only in the reply.
  *
- * @param path final path, with the sequence suffix
- * @param acl normalised list; null means the open list
+ * @param path the final path, including the sequence suffix
+ * @param acl the normalized ACL; null means the open ACL
  * @param ephemeral whether the session in the header owns the znode
- * @param parentCversion the parent's stored cversion after this create; -1 in very old logs, which means one more than
- *     before
+ * @param parentCversion the parent's stored cversion after this create; -1 in very old logs, meaning an increment by
+ *     one
  */
 public record CreateTxn(
         String path, byte @Nullable [] data, @Nullable List<Acl> acl, boolean ephemeral, int parentCversion)
         implements Txn {
-    /** Means "one more than the parent has". */
+    /** The {@code parentCversion} in old logs that lack the field. The parent's cversion is then incremented by one. */
     public static final int CVERSION_UNKNOWN = -1;
 
     public CreateTxn {
@@ -30,7 +30,7 @@ public record CreateTxn(
         byte[] data = in.readNullableBuffer();
         List<Acl> acl = TxnAcls.read(in);
         boolean ephemeral = in.readBoolean();
-        // In logs of servers before 3.4, the record and the entry end here.
+        // Logs written before ZooKeeper 3.4 have no parentCversion, so the entry ends here.
         int parentCversion = in.remaining() == 0 ? CVERSION_UNKNOWN : in.readInt();
         return new CreateTxn(path, data, acl, ephemeral, parentCversion);
     }

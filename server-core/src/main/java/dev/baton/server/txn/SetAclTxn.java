@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Replaces the ACL of a znode.
  *
- * @param acl normalised list; null means the open list
+ * @param acl the normalized ACL; null means the open ACL
  * @param version the aversion after this change
  */
 public record SetAclTxn(String path, @Nullable List<Acl> acl, int version) implements Txn {

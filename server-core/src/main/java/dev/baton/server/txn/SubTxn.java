@@ -5,14 +5,15 @@ import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireRecord;
 import dev.baton.wire.io.WireWriter;
 
-/** One operation of a multi. Its record has a separate length. */
+/** One operation of a multi. Its record has its own length prefix. */
 public record SubTxn(TxnType type, Txn body) implements WireRecord {
     /** The size of the smallest encoding in bytes: type and length. */
     static final int MIN_BYTES = 8;
 
     public SubTxn {
         if (type.kind() != body.kind() || !type.allowedInMulti()) {
-            throw new IllegalArgumentException("no multi has an operation " + type + " of kind " + body.kind());
+            throw new IllegalArgumentException(
+                    "a multi cannot contain the operation " + type + " of kind " + body.kind());
         }
     }
 

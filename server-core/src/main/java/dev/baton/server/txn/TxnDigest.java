@@ -10,7 +10,7 @@ import dev.baton.wire.io.WireWriter;
  * @param version the version of the calculation; only digests of {@link #VERSION} can be compared
  */
 public record TxnDigest(int version, long treeDigest) implements WireRecord {
-    /** The calculation of Apache ZooKeeper 3.9. */
+    /** The digest version of Apache ZooKeeper 3.9. */
     public static final int VERSION = 2;
 
     /** Size of the encoding in bytes. */

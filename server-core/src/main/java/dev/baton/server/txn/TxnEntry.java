@@ -35,8 +35,8 @@ public record TxnEntry(TxnHeader header, Txn txn, @Nullable TxnDigest digest) {
     /**
      * Decodes an entry that fills the rest of {@code in}.
      *
-     * @throws dev.baton.wire.io.MalformedRecordException if the bytes are no valid entry
-     * @throws UnknownTxnTypeException if the header, or an operation of a multi, has a type of a later version
+     * @throws dev.baton.wire.io.MalformedRecordException if the bytes are not a valid entry
+     * @throws UnknownTxnTypeException if the header, or an operation of a multi, has a type from a later version
      */
     public static TxnEntry decode(WireReader in) {
         TxnHeader header = TxnHeader.read(in);

@@ -6,12 +6,13 @@ import dev.baton.wire.io.WireWriter;
 import java.nio.ByteBuffer;
 
 /**
- * The origin of a transaction, and its position in the order of all transactions.
+ * The origin of a transaction, and its position in the total order.
  *
- * @param clientId session that made the request, 0 for the server itself
- * @param cxid a number by which the client's server finds the request again; 0 if the server started the transaction
- * @param zxid position in the total order
- * @param timeMillis wall clock of the leader when it prepared the transaction, milliseconds since the epoch
+ * @param clientId the session that made the request, or 0 for the server itself
+ * @param cxid the number that the client's server uses to match the transaction to its request; 0 if the server
+ *     initiated the transaction
+ * @param zxid the position in the total order
+ * @param timeMillis the leader's wall clock time when it prepared the transaction, in milliseconds since the Unix epoch
  */
 public record TxnHeader(long clientId, int cxid, long zxid, long timeMillis, TxnType type) implements WireRecord {
     /** Size of the encoding in bytes. */
@@ -23,7 +24,7 @@ public record TxnHeader(long clientId, int cxid, long zxid, long timeMillis, Txn
         return new TxnHeader(in.readLong(), in.readInt(), in.readLong(), in.readLong(), TxnType.of(in.readInt()));
     }
 
-    /** Returns only the time of an encoded header, which a transaction begins with. */
+    /** Reads only the timestamp from the header of an encoded transaction. */
     public static long timeMillisOf(byte[] entry) {
         return ByteBuffer.wrap(entry).getLong(TIME_OFFSET);
     }

@@ -1,8 +1,8 @@
 package dev.baton.server.txn;
 
 /**
- * Reports that a transaction has a type that this version does not know. The transaction is not damaged: a newer server
- * wrote it. If the reader skipped it, this tree would differ from all others, so the reader must stop.
+ * Indicates a transaction type that this version does not know. The transaction is not corrupt; a newer server wrote
+ * it. The reader must stop, because skipping it would make this tree diverge from the others.
  */
 public final class UnknownTxnTypeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -14,7 +14,7 @@ public final class UnknownTxnTypeException extends RuntimeException {
         this.type = type;
     }
 
-    /** Returns the unknown number. */
+    /** Returns the unknown type code. */
     public int type() {
         return type;
     }

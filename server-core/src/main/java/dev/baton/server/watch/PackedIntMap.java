@@ -1,8 +1,8 @@
 package dev.baton.server.watch;
 
 /**
- * A map from small numbers to mode bits, with one int per entry and open addressing. Only the history of changes
- * determines the order of visits.
+ * An open-addressing map from small integers to mode bits, with one int per entry. Iteration order depends only on the
+ * sequence of changes.
  */
 final class PackedIntMap {
     private static final int CAPACITY_MIN = 4;

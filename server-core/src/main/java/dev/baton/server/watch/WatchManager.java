@@ -8,6 +8,7 @@ import dev.baton.data.WatchEventType;
 import dev.baton.data.WatcherType;
 import dev.baton.server.auth.AccessControl;
 import dev.baton.server.tree.DataTree;
+import dev.baton.server.tree.NameHash;
 import dev.baton.server.tree.TreeListener;
 import dev.baton.server.tree.Znode;
 import dev.baton.wire.io.WireWriter;
@@ -23,8 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Registers watches and turns changes of the tree into event frames. A watcher receives an event only if it may read
- * the znode. A one-shot registration ends even if the watcher does not receive the event. The manager encodes a frame
- * for many watchers once.
+ * the znode, but a one-shot watch is consumed either way. A frame is encoded once for all its watchers.
  *
  * @protocol client-wire.md#9-watches
  */
@@ -32,7 +32,7 @@ public final class WatchManager implements TreeListener {
     /** The zxid in events about changes that happened before a reconnection. */
     private static final long NO_ZXID = -1;
 
-    /** Receives the number of watchers of each event that has some. */
+    /** Receives the number of watchers for each event that has any. */
     @FunctionalInterface
     public interface EventCounter {
         void fired(WatchEventType type, int watcherCount);
@@ -41,7 +41,8 @@ public final class WatchManager implements TreeListener {
     private final DataTree tree;
     private final AccessControl access;
     private final EventCounter counter;
-    private final WatchTable table = new WatchTable();
+    private final NameHash hashing;
+    private final WatchTable table;
     private final WireWriter frame = new WireWriter();
     private long change;
     private int notifiedCount;
@@ -50,6 +51,8 @@ public final class WatchManager implements TreeListener {
         this.tree = tree;
         this.access = access;
         this.counter = counter;
+        this.hashing = tree.hashing();
+        this.table = new WatchTable(hashing);
     }
 
     /** Adds a connection. */
@@ -62,18 +65,18 @@ public final class WatchManager implements TreeListener {
         table.removeWatcher(watcher);
     }
 
-    /** Registers for one event about the znode itself. The znode need not exist. */
+    /** Sets a one-shot watch on the znode itself, which need not exist. */
     public void watchData(String path, Watcher watcher) {
         table.add(path, watcher, WatchModes.DATA);
     }
 
-    /** Registers for one event about the children. */
+    /** Sets a one-shot watch on the znode's children. */
     public void watchChildren(String path, Watcher watcher) {
         table.add(path, watcher, WatchModes.CHILD);
     }
 
-    /** Registers for every event until the client removes the registration. */
-    public void watchAlways(String path, Watcher watcher, AddWatchMode mode) {
+    /** Sets a persistent watch, which fires on every event until the client removes it. */
+    public void watchPersistent(String path, Watcher watcher, AddWatchMode mode) {
         table.add(path, watcher, mode == AddWatchMode.PERSISTENT ? WatchModes.PERSISTENT : WatchModes.RECURSIVE);
     }
 
@@ -101,7 +104,7 @@ public final class WatchManager implements TreeListener {
         }
     }
 
-    /** Does the same for a znode that did not exist. */
+    /** Restores a watch on a znode that did not exist, or sends the event if it has since been created. */
     public void restoreExist(String path, Watcher watcher) {
         Znode node = tree.find(path);
         if (node == null) {
@@ -111,7 +114,7 @@ public final class WatchManager implements TreeListener {
         }
     }
 
-    /** Does the same for the children of a znode. */
+    /** Restores a child watch, or sends the event if the client has missed it. */
     public void restoreChildren(String path, Watcher watcher, long sinceZxid) {
         Znode node = tree.find(path);
         if (node == null) {
@@ -141,8 +144,8 @@ public final class WatchManager implements TreeListener {
     public void deleted(String path, List<Acl> acl, List<Acl> parentAcl, long zxid) {
         change++;
         fire(WatchModes.DATA_TABLE, WatchEventType.NODE_DELETED, path, acl, zxid);
-        // This is not a new change. A watcher that has just received the deletion for its data watch does not receive
-        // it again.
+        // The child watches fire as part of the same change, so a watcher that also has a data watch gets the deletion
+        // only once.
         fire(WatchModes.CHILD_TABLE, WatchEventType.NODE_DELETED, path, acl, zxid);
         change++;
         fire(WatchModes.CHILD_TABLE, WatchEventType.NODE_CHILDREN_CHANGED, ZnodePath.parent(path), parentAcl, zxid);
@@ -153,12 +156,17 @@ public final class WatchManager implements TreeListener {
         return table.dataCount() + table.childCount();
     }
 
+    /** Estimates the heap that all registrations take. */
+    public long sizeBytes() {
+        return table.sizeBytes();
+    }
+
     /** Returns the number of registrations for data events. */
     public int dataCount() {
         return table.dataCount();
     }
 
-    /** The extent of the registrations for data events. */
+    /** The number of distinct watchers and paths with registrations for data events. */
     public record Extent(int watcherCount, int pathCount) {}
 
     /** Counts the watchers and the paths with registrations for data events. For operators. */
@@ -214,7 +222,7 @@ public final class WatchManager implements TreeListener {
         }
         frame.clear();
         notifiedCount = 0;
-        int entry = table.find(path, path.length(), path.hashCode());
+        int entry = table.find(path);
         if (entry >= 0) {
             fireAt(entry, modes, type, path, acl, zxid);
         }
@@ -226,10 +234,7 @@ public final class WatchManager implements TreeListener {
         }
     }
 
-    /**
-     * Sends an event to the registrations at the path itself, with all modes of the table. One-shot registrations then
-     * end.
-     */
+    /** Sends an event to the matching registrations on the path itself, and removes those that are one-shot. */
     private void fireAt(int entry, int modes, WatchEventType type, String path, List<Acl> acl, long zxid) {
         int[] all = table.registrations(entry);
         for (int i = 0; all[i] != 0; i++) {
@@ -248,16 +253,16 @@ public final class WatchManager implements TreeListener {
 
     /** Sends an event to the recursive registrations at the ancestors. */
     private void fireAbove(WatchEventType type, String path, List<Acl> acl, long zxid) {
-        int hash = 0;
+        long state = hashing.begin();
         int last = path.length() - 1;
         for (int i = 0; i < last; i++) {
             boolean ancestorEnds = i > 0 && path.charAt(i) == '/';
             if (ancestorEnds) {
-                fireRecursive(table.find(path, i, hash), type, path, acl, zxid);
+                fireRecursive(table.find(path, i, hashing.end(state)), type, path, acl, zxid);
             }
-            hash = 31 * hash + path.charAt(i);
+            state = hashing.next(state, path.charAt(i));
             if (i == 0) {
-                fireRecursive(table.find(path, 1, hash), type, path, acl, zxid);
+                fireRecursive(table.find(path, 1, hashing.end(state)), type, path, acl, zxid);
             }
         }
     }

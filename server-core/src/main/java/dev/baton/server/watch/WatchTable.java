@@ -1,5 +1,6 @@
 package dev.baton.server.watch;
 
+import dev.baton.server.tree.NameHash;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -7,14 +8,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores registrations: path, watcher and mode bits. The table suits many paths with few watchers each. A path with one
- * watcher costs its string and about 24 bytes in arrays. Several watchers of a path share a {@link PackedIntMap}.
+ * watcher costs its string and about 28 bytes in arrays. Several watchers of a path share a {@link PackedIntMap}.
  *
  * <p>Paths are entries of arrays without gaps, and their numbers are stable. An index with open addressing finds them.
- * It uses the same hash as {@link String#hashCode()}, so it can find a prefix of a path without creating a string.
+ * Its hash is seeded, because clients choose the paths, and incremental, so that it can find a prefix of a path without
+ * creating a string.
  */
 final class WatchTable {
     private static final int CAPACITY_MIN = 16;
     private static final int NONE = -1;
+
+    /** The heap that a path takes apart from its characters. */
+    private static final int PATH_BYTES = 64;
+
+    private static final int REGISTRATION_BYTES = 16;
+
+    private final NameHash hashing;
 
     /** The path of an entry, null if the entry is free. */
     private @Nullable String[] paths = new @Nullable String[CAPACITY_MIN];
@@ -25,6 +34,8 @@ final class WatchTable {
      */
     private int[] values = new int[CAPACITY_MIN];
 
+    private int[] hashes = new int[CAPACITY_MIN];
+    private long sizeBytes;
     private int entriesUsed;
     private int firstFree = NONE;
     private int pathCount;
@@ -40,6 +51,15 @@ final class WatchTable {
     private int childCount;
     private int recursiveCount;
     private int[] scratch = new int[CAPACITY_MIN];
+
+    WatchTable(NameHash hashing) {
+        this.hashing = hashing;
+    }
+
+    /** Estimates the heap that all registrations take. */
+    long sizeBytes() {
+        return sizeBytes;
+    }
 
     Watcher addWatcher(Watcher.Sink sink) {
         int slot = freeSlots.isEmpty() ? watchers.size() : freeSlots.remove(freeSlots.size() - 1);
@@ -90,15 +110,16 @@ final class WatchTable {
     }
 
     int bits(String path, Watcher watcher) {
-        int entry = find(path, path.length(), path.hashCode());
+        int entry = find(path);
         return entry == NONE ? 0 : bitsAt(entry, watcher.slot);
     }
 
     void add(String path, Watcher watcher, int bits) {
-        int entry = find(path, path.length(), path.hashCode());
+        int hash = hashing.of(path);
+        int entry = find(path, path.length(), hash);
         if (entry == NONE) {
-            entry = insert(path, watcher.slot << WatchModes.BITS | bits);
-            watcher.entries.put(entry, WatchModes.ANY);
+            entry = insert(path, hash, watcher.slot << WatchModes.BITS | bits);
+            register(entry, watcher, true);
             count(0, bits);
             return;
         }
@@ -107,12 +128,17 @@ final class WatchTable {
 
     /** Removes mode bits from a watcher. Returns those that it had. */
     int remove(String path, Watcher watcher, int bits) {
-        int entry = find(path, path.length(), path.hashCode());
+        int entry = find(path);
         int present = entry == NONE ? 0 : bitsAt(entry, watcher.slot);
         if ((present & bits) != 0) {
             setBits(entry, watcher, present & ~bits);
         }
         return present & bits;
+    }
+
+    /** Returns the entry of a path, or a negative number if there is none. */
+    int find(String path) {
+        return find(path, path.length(), hashing.of(path));
     }
 
     /**
@@ -125,7 +151,7 @@ final class WatchTable {
         while (index[at] != 0) {
             int entry = index[at] - 1;
             String candidate = pathAt(entry);
-            if (candidate.length() == length && path.startsWith(candidate)) {
+            if (hashes[entry] == hash && candidate.length() == length && path.startsWith(candidate)) {
                 return entry;
             }
             at = at + 1 & mask;
@@ -164,10 +190,8 @@ final class WatchTable {
         }
         count(before, bits);
         int value = values[entry];
-        if (before == 0) {
-            watcher.entries.put(entry, WatchModes.ANY);
-        } else if (bits == 0) {
-            watcher.entries.put(entry, 0);
+        if (before == 0 || bits == 0) {
+            register(entry, watcher, before == 0);
         }
         if (value < 0) {
             PackedIntMap group = groups.get(~value);
@@ -206,6 +230,17 @@ final class WatchTable {
     /** Receives one registration per call. */
     interface Visitor {
         void registration(String path, int entry, Watcher watcher, int bits);
+    }
+
+    private void register(int entry, Watcher watcher, boolean added) {
+        int sign = added ? 1 : -1;
+        watcher.entries.put(entry, added ? WatchModes.ANY : 0);
+        watcher.sizeBytes += sign * (REGISTRATION_BYTES + bytesOf(pathAt(entry)));
+        sizeBytes += (long) sign * REGISTRATION_BYTES;
+    }
+
+    private static long bytesOf(String path) {
+        return PATH_BYTES + (long) Character.BYTES * path.length();
     }
 
     private int bitsAt(int entry, int slot) {
@@ -249,7 +284,7 @@ final class WatchTable {
         return path;
     }
 
-    private int insert(String path, int value) {
+    private int insert(String path, int hash, int value) {
         int entry = firstFree;
         if (entry != NONE) {
             firstFree = values[entry];
@@ -258,23 +293,26 @@ final class WatchTable {
             if (entry == paths.length) {
                 paths = Arrays.copyOf(paths, entry + entry / 2);
                 values = Arrays.copyOf(values, entry + entry / 2);
+                hashes = Arrays.copyOf(hashes, entry + entry / 2);
             }
         }
         paths[entry] = path;
         values[entry] = value;
+        hashes[entry] = hash;
+        sizeBytes += bytesOf(path);
         pathCount++;
         if (4 * pathCount > 3 * index.length) {
             rehash(2 * index.length);
         } else {
-            enter(entry, path.hashCode());
+            enter(entry, hash);
         }
         return entry;
     }
 
     private void delete(int entry) {
-        String path = pathAt(entry);
+        sizeBytes -= bytesOf(pathAt(entry));
         int mask = index.length - 1;
-        int hole = home(path.hashCode(), mask);
+        int hole = home(hashes[entry], mask);
         while (index[hole] != entry + 1) {
             hole = hole + 1 & mask;
         }
@@ -284,7 +322,7 @@ final class WatchTable {
             if (index[next] == 0) {
                 break;
             }
-            int home = home(pathAt(index[next] - 1).hashCode(), mask);
+            int home = home(hashes[index[next] - 1], mask);
             if ((next - home & mask) >= (next - hole & mask)) {
                 index[hole] = index[next];
                 hole = next;
@@ -302,6 +340,7 @@ final class WatchTable {
         if (pathCount == 0 && paths.length > CAPACITY_MIN) {
             paths = new @Nullable String[CAPACITY_MIN];
             values = new int[CAPACITY_MIN];
+            hashes = new int[CAPACITY_MIN];
             index = new int[2 * CAPACITY_MIN];
             entriesUsed = 0;
             firstFree = NONE;
@@ -311,9 +350,8 @@ final class WatchTable {
     private void rehash(int capacity) {
         index = new int[capacity];
         for (int entry = 0; entry < entriesUsed; entry++) {
-            String path = paths[entry];
-            if (path != null) {
-                enter(entry, path.hashCode());
+            if (paths[entry] != null) {
+                enter(entry, hashes[entry]);
             }
         }
     }
@@ -328,7 +366,6 @@ final class WatchTable {
     }
 
     private static int home(int hash, int mask) {
-        int mixed = hash * 0x9E3779B9;
-        return (mixed ^ mixed >>> 15) & mask;
+        return hash & mask;
     }
 }

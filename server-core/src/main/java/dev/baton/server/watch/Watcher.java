@@ -7,7 +7,7 @@ import dev.baton.wire.io.WireWriter;
 public final class Watcher {
     /** Receives the events of a connection. */
     public interface Sink {
-        /** Returns the present identities of the connection. They decide which events it may receive. */
+        /** Returns the connection's current identities, which determine the events that it may receive. */
         Identities identities();
 
         /** Returns the session of the connection. For operators. */
@@ -19,7 +19,7 @@ public final class Watcher {
 
     private final Sink sink;
 
-    /** Unique number among the present watchers. */
+    /** An index that is unique among the current watchers. */
     final int slot;
 
     /** The entries of the table that contain this watcher. The bits are always {@link WatchModes#ANY}. */
@@ -28,9 +28,16 @@ public final class Watcher {
     /** The last change that the manager has checked for this watcher, so that the watcher receives each change once. */
     long seenChange;
 
+    long sizeBytes;
+
     Watcher(Sink sink, int slot) {
         this.sink = sink;
         this.slot = slot;
+    }
+
+    /** Estimates the heap that the registrations would take if no other watcher shared their paths. */
+    public long sizeBytes() {
+        return sizeBytes;
     }
 
     Sink sink() {

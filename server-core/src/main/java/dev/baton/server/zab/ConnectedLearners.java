@@ -10,12 +10,17 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The learners that are connected to the leader or to an observer master, in the order of their numbers. */
+/** The learners that are connected to the leader or to an observer master, ordered by server ID. */
 final class ConnectedLearners {
     private final ZabContext context;
     private final SortedMap<Long, LearnerProgress> byId = new TreeMap<>();
+
+    /** The time of the last call of {@link #overdue}. */
+    private long checkedAt = Long.MIN_VALUE;
 
     ConnectedLearners(ZabContext context) {
         this.context = context;
@@ -30,9 +35,38 @@ final class ConnectedLearners {
         return byId.get(id);
     }
 
-    /** Removes a learner. Returns whether it was connected. */
-    boolean remove(long id) {
-        return byId.remove(id) != null;
+    /**
+     * Removes a learner. Returns whether it was connected.
+     *
+     * @param reason why this member closes the connection, or null if the other side or the network did
+     */
+    boolean remove(long id, @Nullable TransitionReason reason) {
+        LearnerProgress learner = byId.remove(id);
+        if (learner != null) {
+            reportAbandoned(learner, reason);
+        }
+        return learner != null;
+    }
+
+    /** Logs why a learner's synchronization was abandoned, if one was in progress. */
+    void reportAbandoned(LearnerProgress learner, @Nullable TransitionReason reason) {
+        if (!learner.isSyncing() && !learner.hasBacklog()) {
+            return;
+        }
+        String cause = reason == null
+                ? "the connection was closed; see also the log of member " + learner.id
+                : switch (reason) {
+                    case LEARNER_SILENT, NO_QUORUM_CAME ->
+                        "it made no progress for " + (learner.isSyncing() ? "initLimit" : "syncLimit");
+                    case QUORUM_SILENT -> "this leader has not heard from a quorum for syncLimit";
+                    case FELL_BEHIND -> "clients are writing faster than it can receive the transactions";
+                    case SYNC_FAILED -> "this member could not complete the snapshot or read its log";
+                    default -> reason.toString();
+                };
+        context.ready.reportProblem(
+                Severity.WARN,
+                "synchronization of member " + learner.id + " by " + learner.sync + " abandoned after "
+                        + TimeUnit.NANOSECONDS.toMillis(context.nowNanos() - learner.transferSince) + " ms: " + cause);
     }
 
     Collection<LearnerProgress> all() {
@@ -44,20 +78,37 @@ final class ConnectedLearners {
         return byId.values().stream().filter(LearnerProgress::isSynced).toList();
     }
 
-    int count(boolean voters, boolean servingOnly) {
-        return (int) byId.values().stream()
-                .filter(learner ->
-                        voters == (!learner.observer && context.active().isVoter(learner.id)))
-                .filter(learner -> !servingOnly || learner.stage == LearnerProgress.Stage.SERVING)
-                .count();
+    int countVoters() {
+        return count(this::isActiveVoter);
     }
 
-    /** Returns the number of served learners without a vote: observers, or followers that are not voters yet. */
-    int countNonVoters(boolean observers) {
-        return (int) byId.values().stream()
-                .filter(learner -> learner.stage == LearnerProgress.Stage.SERVING && learner.observer == observers)
-                .filter(learner -> observers || !context.active().isVoter(learner.id))
-                .count();
+    int countServingVoters() {
+        return count(learner -> isActiveVoter(learner) && isServing(learner));
+    }
+
+    int countNonVoters() {
+        return count(learner -> !isActiveVoter(learner));
+    }
+
+    int countServingObservers() {
+        return count(learner -> learner.observer && isServing(learner));
+    }
+
+    /** Returns the number of serving followers that are not voters yet. */
+    int countServingNonVotingFollowers() {
+        return count(learner -> !learner.observer && !isActiveVoter(learner) && isServing(learner));
+    }
+
+    private int count(Predicate<LearnerProgress> condition) {
+        return (int) byId.values().stream().filter(condition).count();
+    }
+
+    private boolean isActiveVoter(LearnerProgress learner) {
+        return !learner.observer && context.active().isVoter(learner.id);
+    }
+
+    private static boolean isServing(LearnerProgress learner) {
+        return learner.stage == LearnerProgress.Stage.SERVING;
     }
 
     /** Returns whether {@code id} is connected, and not as an observer. */
@@ -66,12 +117,12 @@ final class ConnectedLearners {
         return learner != null && !learner.observer;
     }
 
-    /** Returns whether this member and the connected voters are a quorum. */
+    /** Returns whether this member and the connected voters form a quorum. */
     boolean isQuorum() {
         return context.quorum().isQuorum(sid -> sid == context.self() || isVoting(sid));
     }
 
-    /** Returns whether this member and the voters that it serves are a quorum of {@code next}. */
+    /** Returns whether this member and its serving followers form a quorum of {@code next}. */
     boolean isServedQuorum(QuorumVerifier next) {
         return next.isQuorum(sid -> {
             LearnerProgress learner = byId.get(sid);
@@ -81,20 +132,20 @@ final class ConnectedLearners {
     }
 
     /**
-     * Confirms the identity of the ensemble once a quorum has it on disk, and then reports this to the learners that
-     * serve. Only members that keep identities count.
+     * Confirms the ensemble identity once a quorum has it on disk, and then tells the serving learners. Only members
+     * that store identities count towards this quorum.
      *
-     * @param haveHistory voters that have acknowledged the history of this epoch, and the identity with it
+     * @param syncedVoters the voters that have acknowledged this epoch's history, and with it the identity
      */
-    void confirmEnsemble(long epoch, Set<Long> haveHistory) {
+    void confirmEnsemble(long epoch, Set<Long> syncedVoters) {
         EnsembleGuard guard = context.guard;
         if (!guard.id().isKnown()) {
             return;
         }
         if (!guard.id().isConfirmed()) {
             boolean agreed = context.quorum()
-                    .isQuorum(
-                            sid -> sid == context.self() || haveHistory.contains(sid) && keepsEnsemble(byId.get(sid)));
+                    .isQuorum(sid ->
+                            sid == context.self() || syncedVoters.contains(sid) && supportsEnsembleId(byId.get(sid)));
             if (!agreed) {
                 return;
             }
@@ -108,7 +159,7 @@ final class ConnectedLearners {
         for (LearnerProgress learner : byId.values()) {
             if (!learner.ensembleConfirmed
                     && learner.stage == LearnerProgress.Stage.SERVING
-                    && keepsEnsemble(learner)) {
+                    && supportsEnsembleId(learner)) {
                 learner.ensembleConfirmed = true;
                 context.send(
                         learner.id,
@@ -121,34 +172,49 @@ final class ConnectedLearners {
         }
     }
 
-    private static boolean keepsEnsemble(@Nullable LearnerProgress learner) {
+    private static boolean supportsEnsembleId(@Nullable LearnerProgress learner) {
         return learner != null && PeerFeatures.has(learner.features, PeerFeatures.ENSEMBLE_ID);
     }
 
     /**
-     * Records the transactions that the voters cannot lose any more, and reports news to all members. If a voter later
-     * returns with less, other members than this leader know it too.
+     * Raises each voter's mark to its last transaction that is both committed and durable, and broadcasts the marks if
+     * they changed. That way the followers also notice if a voter later returns with less data.
      */
     void reportHistories(long epoch) {
         boolean news = context.reportCommitted();
         for (LearnerProgress learner : synced()) {
+            // An acknowledged but uncommitted entry may still be truncated, which would then look like data loss.
             long kept = Math.min(learner.acked, context.log.committed());
-            news |= !learner.observer && context.election.histories().report(learner.id, new HistoryEnd(epoch, kept));
+            news |= !learner.observer && context.election.histories().raise(learner.id, new HistoryEnd(epoch, kept));
         }
         if (news) {
-            context.guard.keepReports();
             context.election.sendReports();
         }
     }
 
     /** Returns the learners that have been silent, or have owed an acknowledgement, for too long. */
     List<LearnerProgress> overdue(long nowNanos) {
+        checkedAt = nowNanos;
         return byId.values().stream()
-                .filter(learner -> nowNanos >= learner.toleratedUntil(context.config))
+                .filter(learner -> nowNanos >= learner.disconnectAt(context.config))
                 .toList();
     }
 
-    /** Returns whether the leader can send more to one of the learners at once. */
+    /**
+     * Returns the voters that only send PROGRESS instead of answering, if there is no quorum without them. Otherwise
+     * returns an empty list.
+     */
+    List<LearnerProgress> lateForQuorum(long nowNanos) {
+        List<LearnerProgress> late = byId.values().stream()
+                .filter(learner -> !learner.observer && nowNanos >= learner.inQuorumUntil(context.config))
+                .toList();
+        boolean spared = late.isEmpty()
+                || context.quorum()
+                        .isQuorum(sid -> isVoting(sid) ? !late.contains(byId.get(sid)) : sid == context.self());
+        return spared ? List.of() : late;
+    }
+
+    /** Returns whether the leader can immediately send more to any learner. */
     boolean haveMore() {
         for (LearnerProgress learner : byId.values()) {
             if (learner.hasMore && !learner.congested) {
@@ -158,11 +224,14 @@ final class ConnectedLearners {
         return false;
     }
 
-    /** Returns the time at which the next learner is overdue. */
+    /** Returns the time at which the next learner is overdue, or stops counting for the quorum. */
     long deadlineNanos() {
         long first = Long.MAX_VALUE;
         for (LearnerProgress learner : byId.values()) {
-            first = Math.min(first, learner.toleratedUntil(context.config));
+            long counts = learner.inQuorumUntil(context.config);
+            // A learner that has stopped counting may stay connected. Don't keep returning that past deadline, or the
+            // event loop would spin.
+            first = Math.min(first, counts > checkedAt ? counts : learner.disconnectAt(context.config));
         }
         return first;
     }

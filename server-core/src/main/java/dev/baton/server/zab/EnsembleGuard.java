@@ -1,8 +1,7 @@
 package dev.baton.server.zab;
 
 import dev.baton.server.ensemble.EnsembleConfig;
-import dev.baton.server.zab.election.HistoryReport;
-import dev.baton.server.zab.election.Notification;
+import dev.baton.server.zab.election.Election;
 import dev.baton.server.zab.election.ReportedHistories;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.identity.EnsembleRecord;
@@ -12,19 +11,20 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.SortedSet;
 
 /**
- * Knows to which ensemble this member's history belongs. It keeps the member from replacing that history by the history
- * of another ensemble.
+ * Tracks which ensemble this member's history belongs to, and prevents the member from replacing that history with
+ * another ensemble's.
  *
- * <p>The members agree on the identity in the same way as on the history. A leader takes the latest identity that its
- * quorum knows, or chooses a new one. Followers make it durable before the epoch. The identity is confirmed once a
- * quorum has it on disk. Only members that know identities count for this quorum. A confirmed identity never changes.
+ * <p>Members agree on the identity in the same way as on the history. A leader adopts the latest identity known to its
+ * quorum, or chooses a new one, and followers persist it before the epoch. The identity is confirmed once a quorum has
+ * it on disk, counting only members that support identities. A confirmed identity never changes.
  */
 final class EnsembleGuard {
-    private static final long REPEAT_NANOS = 60_000_000_000L;
-    private static final long KEEP_REPORTS_NANOS = 10_000_000_000L;
+    /** The minimum interval between repeated log messages about a persistent problem. */
+    static final long REPEAT_NANOS = 60_000_000_000L;
+
+    private static final long STORE_MARKS_NANOS = 5_000_000_000L;
     private static final long RETRY_NANOS_MIN = 100_000_000;
     private static final int RETRY_DOUBLINGS_MAX = 10;
 
@@ -33,7 +33,9 @@ final class EnsembleGuard {
     private final EnsembleRecord found;
     private EnsembleRecord stored;
     private EnsembleRecord ensemble;
-    private long reportsKeptAt;
+    private long marksSeen;
+    private long marksStoredAt = Long.MIN_VALUE;
+    private long storeMarksAt = Election.NEVER;
     private long refusedLeader = ZabContext.NOBODY;
     private long refusedUntil;
     private int refusals;
@@ -45,7 +47,7 @@ final class EnsembleGuard {
         this.ensemble = found;
     }
 
-    /** Returns the record that the data directory had at the start. */
+    /** Returns the record that was in the data directory at startup. */
     EnsembleRecord found() {
         return found;
     }
@@ -56,55 +58,61 @@ final class EnsembleGuard {
     }
 
     /**
-     * Returns the identity that binds this member. A member without a transaction has nothing to lose, so it may join
-     * any ensemble.
+     * Returns the identity that this member is bound to. A member without transactions has nothing to lose, so it may
+     * join any ensemble.
      */
     EnsembleId binding() {
         return context.log.last() == Zxid.NONE ? EnsembleId.NONE : ensemble.id();
     }
 
     /**
-     * Returns the identity that this member sends to a leader. A member with data that it wrote alone sends none. If
-     * the leader took over the identity of such data, it would seem to know the data.
+     * Returns the identity that this member sends to a leader, or none if it has data that it wrote in standalone mode.
+     * A leader that adopted the identity of such data would wrongly appear to have that data.
      */
     EnsembleId idForLeader() {
-        return ensemble.isAlone() ? EnsembleId.NONE : binding();
+        return ensemble.hasStandaloneData() ? EnsembleId.NONE : binding();
+    }
+
+    /** Returns whether this member has data that it wrote in standalone mode and that no ensemble has adopted. */
+    boolean hasStandaloneData() {
+        return ensemble.hasStandaloneData();
     }
 
     /**
-     * Returns whether {@code other} certainly is another ensemble. Its members and this member must not vote for each
-     * other.
+     * Returns whether {@code other} is definitely a different ensemble, whose members must not exchange votes with this
+     * one.
      */
     boolean isForeign(EnsembleId other) {
         return other.isConfirmed() && binding().isConfirmed() && binding().differsFrom(other);
     }
 
-    /** Returns whether this member has data that a leader of this ensemble does not know. */
+    /** Returns whether this member's data belongs to a different ensemble than the leader's. */
     boolean mustNotFollow(EnsembleId leader) {
         return binding().isConfirmed() && binding().differsFrom(leader);
     }
 
     /**
-     * Returns whether this member has transactions from a time when it served alone, and the leader cannot know them.
-     * Only a leader that names the same identity can know them. Members of Apache ZooKeeper name none.
+     * Returns whether this member has transactions from standalone mode that the leader cannot have. Only a leader with
+     * the same identity can have them, and Apache ZooKeeper members send no identity.
      */
     boolean hasUnsharedHistory(EnsembleId leader) {
-        return ensemble.isAlone()
+        return ensemble.hasStandaloneData()
                 && binding().isKnown()
                 && leader.value() != binding().value();
     }
 
     /**
-     * Returns whether unshared transactions may have the same zxids as other transactions of the ensemble that this
-     * member left.
+     * Returns whether this member went standalone after being part of an ensemble, so that its unshared transactions
+     * may have the same zxids as different transactions in that ensemble.
      */
     boolean hasForkedHistory(EnsembleId leader) {
-        return hasUnsharedHistory(leader) && ensemble.aloneSince() > Zxid.NONE;
+        return hasUnsharedHistory(leader) && ensemble.standaloneSince() > Zxid.NONE;
     }
 
     /**
-     * Takes the latest identity that a quorum knows for the ensemble that this member is about to lead, or a new one. A
-     * leader without data does not take the identity of a learner, because it does not know the learner's data.
+     * Chooses the identity of the ensemble that this member is about to lead: the latest one known to its quorum, or
+     * else a new one. A leader without data never adopts a learner's identity, because it does not have that learner's
+     * data.
      */
     void lead(long epoch, Collection<EnsembleId> learners) {
         EnsembleId best = ensemble.id();
@@ -118,27 +126,30 @@ final class EnsembleGuard {
         if (!best.isKnown()) {
             best = new EnsembleId(context.config.newEnsembleId(), epoch);
         }
+        // Tag an unconfirmed identity with this epoch, so that the next leader prefers it to earlier proposals.
         ensemble = ensemble.withId(best.isConfirmed() || !best.isKnown() ? best : new EnsembleId(best.value(), epoch));
     }
 
     /**
-     * Takes the identity that a leader sends together with its history. Under a leader without one, this member gives up
-     * the identity of data that it wrote alone. Other followers can have another one.
+     * Adopts the identity that a leader sends with its history. If the leader has none, this member drops the identity
+     * of any data that it wrote in standalone mode, because other followers may have a different one.
      */
     void follow(EnsembleId leader) {
         EnsembleId own = ensemble.id();
-        boolean keeps = leader.isKnown() ? own.isConfirmed() && !own.differsFrom(leader) : !ensemble.isAlone();
+        boolean keeps =
+                leader.isKnown() ? own.isConfirmed() && !own.differsFrom(leader) : !ensemble.hasStandaloneData();
         ensemble = ensemble.withId(keeps ? own : leader).shared();
         save();
     }
 
     /**
-     * Returns the identity that this leader sends to its learners. Data that it wrote alone have a final identity only
-     * for itself. Members of Apache ZooKeeper store none, so other members may not know it later.
+     * Returns the identity that this leader sends to its learners. The identity of standalone data is final only for
+     * this member, so it is sent as unconfirmed: Apache ZooKeeper members do not store it, and other members may never
+     * learn it.
      */
     EnsembleId idForLearners(long epoch) {
         EnsembleId own = ensemble.id();
-        return ensemble.isAlone() && own.isKnown() ? new EnsembleId(own.value(), epoch) : own;
+        return ensemble.hasStandaloneData() && own.isKnown() ? new EnsembleId(own.value(), epoch) : own;
     }
 
     /** Records that a quorum has the history of this leader. */
@@ -153,11 +164,11 @@ final class EnsembleGuard {
         save();
     }
 
-    /** Writes changes to the disk, before everything that this member gives to the storage thread later. */
+    /** Persists any changes, ordered before all storage operations that this member submits later. */
     void save() {
         EnsembleConfig active = context.active();
         EnsembleConfig pending = context.pending();
-        if (context.lists.areByFiles() || context.isReconfiguring()) {
+        if (context.lists.areFromFiles() || context.isReconfiguring()) {
             ensemble = ensemble.withConfigs(
                     active.version() == 0 ? null : active, pending == null || isInHistory(pending) ? null : pending);
         }
@@ -168,82 +179,51 @@ final class EnsembleGuard {
     }
 
     /**
-     * Stores how far the histories of the voters have reached: at once if the epoch of one has changed, and otherwise at
-     * most every ten seconds. So this costs no sync for each write. After a restart, this member may not know the last
-     * seconds of another one.
+     * Persists changed marks after an event. To avoid an fsync for every write, marks are stored at most every five
+     * seconds. They are stored immediately if an epoch has changed or if this member has lost data, which it must still
+     * know after a crash.
      */
-    void keepReports() {
-        SortedMap<Long, HistoryEnd> known = context.election.histories().reported();
-        SortedMap<Long, HistoryEnd> kept = ensemble.reported();
-        boolean newEpoch = known.entrySet().stream()
-                .anyMatch(entry -> entry.getValue().epoch()
-                        != kept.getOrDefault(entry.getKey(), HistoryEnd.NONE).epoch());
-        if (newEpoch || context.nowNanos() >= reportsKeptAt + KEEP_REPORTS_NANOS) {
-            reportsKeptAt = context.nowNanos();
-            ensemble = ensemble.withReported(known);
+    void storeMarks() {
+        ReportedHistories histories = context.election.histories();
+        long now = context.nowNanos();
+        if (histories.changeCount() != marksSeen) {
+            marksSeen = histories.changeCount();
+            boolean urgent = hasNewEpoch(histories.marks())
+                    || histories.hasLostData(context.self())
+                            && !histories
+                                    .mark(context.self())
+                                    .equals(ensemble.reported().get(context.self()));
+            storeMarksAt = urgent ? now : marksStoredAt + STORE_MARKS_NANOS;
+        }
+        if (now >= storeMarksAt) {
+            storeMarksAt = Election.NEVER;
+            marksStoredAt = now;
+            ensemble = ensemble.withReported(histories.marks());
             save();
         }
     }
 
+    private boolean hasNewEpoch(SortedMap<Long, HistoryEnd> marks) {
+        SortedMap<Long, HistoryEnd> kept = ensemble.reported();
+        return marks.entrySet().stream()
+                .anyMatch(mark -> mark.getValue().epoch()
+                        != kept.getOrDefault(mark.getKey(), HistoryEnd.NONE).epoch());
+    }
+
+    /** Returns when {@link #storeMarks()} must next be called, even if no other event occurs. */
+    long deadlineNanos() {
+        return storeMarksAt;
+    }
+
     /**
-     * Handles what a notification says about the histories of the voters. A late notification can show less than its
-     * sender has now, so the sender counts as incomplete only if it says so itself.
+     * Returns whether the list came from a reconfiguration transaction, as opposed to being proposed by a leader along
+     * with its epoch.
      */
-    void onReport(long from, Notification notification) {
-        HistoryReport report = notification.report();
-        if (report != null && report.isIncomplete(from)) {
-            reportIncomplete(from);
-        }
-        reportIncomplete(context.self());
-        keepReports();
-    }
-
-    /** Reports a member that has returned with less than it had. */
-    void reportIncomplete(long member) {
-        ReportedHistories histories = context.election.histories();
-        if (histories.isIncomplete(member)) {
-            report(
-                    Severity.WARN,
-                    "incomplete " + member,
-                    (member == context.self() ? "this member" : "member " + member) + " has returned with less than it"
-                            + " had: " + histories.present(member) + " instead of "
-                            + histories.reported().get(member) + ". Its disk is new, or an old copy. It does not help"
-                            + " to elect a leader until it has the data of one.");
-        }
-    }
-
-    /** Reports which members are necessary to elect a leader that has all acknowledged transactions. */
-    void reportNeeded(SortedSet<Long> needed) {
-        if (!needed.isEmpty()) {
-            context.quorum().voters().forEach(this::reportIncomplete);
-            report(
-                    Severity.WARN,
-                    "needed " + needed,
-                    "no leader can be elected without members " + needed
-                            + ", because only they can have all acknowledged"
-                            + " transactions. Start them. If their data are lost, see 'No quorum' in the runbook.");
-        }
-    }
-
-    /** Warns when an ensemble continues with the best history that remains. */
-    void reportLost() {
-        ReportedHistories histories = context.election.histories();
-        if (histories.isBestRemaining()) {
-            report(
-                    Severity.WARN,
-                    "lost",
-                    "every voter has returned, and too few have all the data that they had. The ensemble continues with"
-                            + " the latest history that remains, which can lack acknowledged transactions. The voters"
-                            + " had " + histories.reported() + ".");
-        }
-    }
-
-    /** Returns whether a transaction has changed the members. Otherwise a leader has proposed the list with its epoch. */
     private static boolean isInHistory(EnsembleConfig list) {
         return Zxid.counter(list.version()) != 0;
     }
 
-    /** Reports an event to the operator, and repeats it at most once a minute while it lasts. */
+    /** Logs a problem, at most once a minute for each key. */
     void report(Severity severity, String key, String text) {
         long now = context.nowNanos();
         Long quiet = quietUntil.get(key);
@@ -253,36 +233,9 @@ final class EnsembleGuard {
         }
     }
 
-    /** Reports that a member of another ensemble takes part in the election. */
-    void reportForeign(long peer, EnsembleId other, boolean leads) {
-        if (leads) {
-            reportKept(peer, "ensemble " + other);
-        } else {
-            report(
-                    Severity.WARN,
-                    "foreign " + peer,
-                    "member " + peer + " belongs to ensemble " + other + " and this member to ensemble " + binding()
-                            + ". They do not vote for each other, and keep their data. To unite them, see 'No quorum' in"
-                            + " the runbook.");
-        }
-    }
-
-    /** Reports that this member does not follow a leader, because it would lose data. */
-    void reportKept(long leader, String whose) {
-        report(
-                Severity.ERROR,
-                "kept " + leader,
-                "this member stays out of the ensemble and keeps its data: member " + leader + " leads " + whose
-                        + ", which does not know the transactions up to " + Zxid.format(context.log.last())
-                        + " of this member (ensemble " + binding() + "). To join with the data of the others, stop this"
-                        + " member, move its directory version-2 away, and start it again. To go on with the data of"
-                        + " this member, stop all members, move the directories version-2 of the others away, and"
-                        + " start all of them.");
-    }
-
     /**
-     * Records that this member has left a leader that it cannot follow. It tries again at once, and then after longer
-     * and longer pauses.
+     * Records that this member has left a leader that it cannot follow. The first retry is immediate, and later ones
+     * back off exponentially.
      */
     void refuse(long leader) {
         refusals = leader == refusedLeader ? Math.min(refusals + 1, RETRY_DOUBLINGS_MAX) : 0;
@@ -291,13 +244,13 @@ final class EnsembleGuard {
         refusedUntil = context.nowNanos() + pause;
     }
 
-    /** Records that this member serves, as the leader or under one. */
+    /** Resets the backoff, because this member is now serving as a leader or learner. */
     void onServing() {
         refusedLeader = ZabContext.NOBODY;
     }
 
     /**
-     * Returns the time from which this member may follow {@code leader} again. It is in the past if the member may do
+     * Returns the earliest time at which this member may follow {@code leader} again, which is in the past if it may do
      * so now.
      */
     long refusedUntil(long leader) {

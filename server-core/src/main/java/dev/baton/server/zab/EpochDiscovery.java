@@ -2,14 +2,16 @@ package dev.baton.server.zab;
 
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.zab.discovery.EpochAgreement;
+import dev.baton.server.zab.election.Hold;
 import dev.baton.server.zab.election.ReportedHistories;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.log.Zxid;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the epoch of a new leader. The leader chooses an epoch that is later than all epochs that a quorum has
- * promised. Then a quorum must promise the new one. The leader proposes the same epoch to each learner that connects
- * later.
+ * Establishes the epoch of a new leader. The leader chooses an epoch greater than any that the members of a quorum have
+ * promised, and a quorum must then promise the new one. Learners that connect later are offered the same epoch.
  */
 final class EpochDiscovery {
     private final ZabContext context;
@@ -22,13 +24,15 @@ final class EpochDiscovery {
         this.context = context;
         this.learners = learners;
         ReportedHistories histories = context.election.histories();
+        // Include the epochs in the stored marks: a voter that has lost its disk no longer reports the epoch that it
+        // once promised.
         agreement = new EpochAgreement(
                 context.quorum(),
                 context.self(),
                 Math.max(context.acceptedEpoch(), histories.highestEpoch()),
                 context.currentEpoch(),
                 context.log.last(),
-                histories::counts);
+                histories::suffice);
     }
 
     /** Returns the epoch, or 0 before the leader has chosen it. */
@@ -50,8 +54,8 @@ final class EpochDiscovery {
     }
 
     /**
-     * Sends the identity of this ensemble to a learner that does not count. The message contains the epoch, so it too
-     * waits until the epoch is on disk.
+     * Sends the ensemble identity to a learner that belongs to another ensemble. The message contains the epoch, so it
+     * too is held back until the epoch is on disk.
      */
     void introduceTo(PeerMessage.LearnerInfo learner) {
         context.sendAfter(
@@ -82,12 +86,12 @@ final class EpochDiscovery {
     }
 
     /**
-     * Gives a version to the configuration from the members' files, which has none. Members can then tell it from the
-     * configuration of a future member, which may list only a part of the ensemble (ZOOKEEPER-1783). The members agree
-     * on it together with the history of the epoch.
+     * Assigns a version to the initial, unversioned configuration from the members' files. Members can then distinguish
+     * it from the configuration of a joining member, which may list only part of the ensemble (ZOOKEEPER-1783). It is
+     * agreed on together with the history of the epoch.
      */
     private void adoptFirstConfiguration() {
-        if (context.lists.areByFiles()) {
+        if (context.lists.areFromFiles()) {
             EnsembleConfig list = context.lists.toPropose(context.active(), context.pending(), epoch);
             if (list != null) {
                 context.see(list);
@@ -130,5 +134,24 @@ final class EpochDiscovery {
 
     boolean isAgreed() {
         return epoch != 0 && agreement.isAgreed();
+    }
+
+    /** Returns whether a voter has promised the epoch. */
+    boolean hasPromised(long voter) {
+        return agreement.hasPromised(voter);
+    }
+
+    /**
+     * Returns the voters that this leader is waiting for even though it has a quorum, or null if there are none. The
+     * election cannot rule this out: an Apache ZooKeeper member may reveal its data loss only in its promise, and a
+     * voter can fail after voting.
+     */
+    @Nullable
+    Hold hold() {
+        ReportedHistories histories = context.election.histories();
+        LongPredicate supporters = epoch == 0 ? agreement::isConnected : agreement::hasPromised;
+        return context.quorum().isQuorum(supporters) && !histories.suffice(supporters)
+                ? new Hold(Hold.Cause.LOST_DATA, histories.missingFrom(supporters))
+                : null;
     }
 }

@@ -6,8 +6,8 @@ import dev.baton.server.zab.discovery.EpochAgreement;
 import dev.baton.server.zab.election.Election;
 import dev.baton.server.zab.election.ElectionResult;
 import dev.baton.server.zab.election.PeerState;
+import dev.baton.server.zab.election.Vote;
 import dev.baton.server.zab.identity.EnsembleId;
-import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.zab.log.InvariantViolationException;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
@@ -17,18 +17,21 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows one leader, as a voter or an observer. An observer can do that through a follower, its observer master, which
- * then sends all messages of the leader.
+ * Follows one leader, as a voter or as an observer. An observer may instead connect to a follower, its observer master,
+ * which then plays the leader's part in the protocol.
  *
- * <p>The storage thread keeps an order that protects the data in a crash. It first writes the entries that this member
- * lacked, and then the current epoch. Only then does this member acknowledge NEWLEADER. So a member that has the epoch
- * on disk also has its history.
+ * <p>Crash safety depends on the order of writes. The storage thread first writes the entries that this member was
+ * missing and then the current epoch, and only then does this member acknowledge NEWLEADER. A member that has the epoch
+ * on disk therefore also has its history.
+ *
+ * <p>Synchronization uses bounded memory, no matter how much the leader sends; see {@link #limitBuffer}.
  */
 final class FollowingState implements RoleState {
-    /** The steps from the first connection to the leader until this member serves. */
+    /** The stages from connecting to the leader to serving clients. */
     private enum Stage {
         CONNECTING,
         /** Waiting for LEADERINFO. */
@@ -37,13 +40,21 @@ final class FollowingState implements RoleState {
         PROMISED,
         /** Waiting for NEWLEADER, and after SNAP also for the snapshot. */
         SYNCING,
-        /** This member acknowledges NEWLEADER as soon as everything is durable, or has done so. */
+        /** NEWLEADER has been acknowledged, or will be as soon as everything is durable. */
         SYNCED,
         SERVING
     }
 
-    /** The most syncs that wait here before this follower refuses those of observers. */
+    /** The maximum number of pending syncs. Beyond it, an observer that sends another sync is disconnected. */
     private static final int SYNCS_MAX = 100_000;
+
+    /**
+     * The first interval of {@link #askLeader}. It is well above Apache ZooKeeper's finalize wait of 200 ms, which
+     * every notification restarts, so that the questions cannot keep that member from ending its election.
+     */
+    private static final long ASK_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long ASK_NANOS_MAX = TimeUnit.SECONDS.toNanos(4);
 
     private final ZabContext context;
     private final TransitionReason entered;
@@ -53,11 +64,11 @@ final class FollowingState implements RoleState {
     /** The member at the other end of the connection: the leader, or an observer master. */
     private final long master;
 
-    /** The epoch of the leader, as the election has reported it. */
+    /** The leader's epoch according to the election. */
     private final long electedEpoch;
 
     /** Whether this member acknowledges nothing, because it has promised a later epoch to another leader. */
-    private final boolean withoutVote;
+    private final boolean nonVoting;
 
     private final Map<Long, SessionTouch> touched = new LinkedHashMap<>();
     private final ArrayDeque<PendingSync> pendingSyncs = new ArrayDeque<>();
@@ -72,27 +83,56 @@ final class FollowingState implements RoleState {
     private int leaderFeatures;
     private EnsembleId ensemble = EnsembleId.NONE;
 
-    /** The configuration from NEWLEADER. It is in force from UPTODATE on. */
+    /** The configuration from NEWLEADER, which becomes active on UPTODATE. */
     private @Nullable EnsembleConfig leaderConfiguration;
 
-    /** The leader that the last activated configuration names. */
+    /** The leader designated by the most recently activated configuration. */
     private long designated;
 
     private long epoch;
     private long acknowledged;
 
     /**
-     * The end of the log when this member began to serve. A large backlog is normal until the disk has reached this
+     * The end of the log when this member began serving. A large backlog is normal until the disk has reached this
      * zxid.
      */
     private long caughtUpAt;
 
-    /** Attempts to reach a closed port. An open port ends them. */
+    /** The number of connection attempts so far. Set to the maximum once a connection succeeds. */
     private int attempts;
 
     private long connectUntil;
     private long retryAt = Election.NEVER;
-    private long giveUpAt;
+    private long timeoutAt;
+
+    /** The earliest time to ask a leader that has not accepted this member for its vote, and the last interval. */
+    private long askAt;
+
+    private long askIntervalNanos = ASK_NANOS_MIN;
+
+    /** Whether the master has opened a new election connection, and has sent nothing on the quorum connection since. */
+    private boolean masterReconnected;
+
+    /** The start of the synchronization, and the time of the next {@link PeerMessage.Progress}. */
+    private long syncSince;
+
+    private long progressAt = Election.NEVER;
+
+    /** When this member last began serving, answered a ping, or sent PROGRESS instead. */
+    private long answeredAt;
+
+    /** The token of the operation that stores the leader's epoch. */
+    private long adoptedToken;
+
+    /**
+     * When further entries may be appended after the leader's epoch is stored: just after the ACK of NEWLEADER is sent.
+     */
+    private long appendableAt = Election.NEVER;
+
+    /** Whether the buffer has overflowed, so that entries were appended to the log early. */
+    private boolean overflowed;
+
+    private boolean readingPaused;
 
     /** @param entered why this member follows the leader */
     FollowingState(ZabContext context, ElectionResult result, TransitionReason entered) {
@@ -101,7 +141,7 @@ final class FollowingState implements RoleState {
         this.leader = result.leader();
         this.designated = result.leader();
         this.observer = result.role() == PeerState.OBSERVING;
-        this.withoutVote = context.takeWithoutVote(leader);
+        this.nonVoting = context.takeWithoutVote(leader);
         this.master = observer ? context.chooseMaster(leader) : leader;
         this.electedEpoch = result.vote().peerEpoch();
     }
@@ -110,8 +150,17 @@ final class FollowingState implements RoleState {
         return master;
     }
 
-    boolean exchangesTrends() {
-        return stage == Stage.SERVING && PeerFeatures.has(leaderFeatures, PeerFeatures.TRENDS);
+    boolean relaysAdminCommands() {
+        return exchanges(PeerFeatures.ADMIN_RELAY);
+    }
+
+    /** Returns whether this learner is serving, and both ends of its connection support a feature. */
+    boolean exchanges(int feature) {
+        return stage == Stage.SERVING && PeerFeatures.has(leaderFeatures, feature);
+    }
+
+    boolean followsBaton() {
+        return leaderFeatures != PeerFeatures.NONE;
     }
 
     @Nullable
@@ -123,8 +172,9 @@ final class FollowingState implements RoleState {
     public void enter(long nowNanos) {
         context.role(role(), ZabPhase.DISCOVERY, leader, 0, entered);
         connectUntil = nowNanos + context.config.initLimitNanos();
-        // Other followers can replace an observer master that does not answer.
-        giveUpAt = master == leader ? connectUntil : nowNanos + context.config.tickNanos();
+        askAt = nowNanos + askIntervalNanos;
+        // Give up on an unresponsive observer master early, since another follower can take its place.
+        timeoutAt = master == leader ? connectUntil : nowNanos + context.config.tickNanos();
         connect();
     }
 
@@ -137,9 +187,35 @@ final class FollowingState implements RoleState {
     @Override
     public void exit(TransitionReason reason) {
         if (stage == Stage.CONNECTING) {
-            // Cancels the attempt to connect, since its outcome no longer matters.
+            // Cancel the connection attempt, whose outcome no longer matters.
             context.close(master, reason);
+        } else if (isSyncing()) {
+            reportAbandoned(reason);
+            // The tree may have been dropped to make room for a snapshot that now won't be installed.
+            context.restoreTree();
         }
+    }
+
+    private boolean isSyncing() {
+        return stage == Stage.SYNCING || stage == Stage.SYNCED;
+    }
+
+    private void reportAbandoned(TransitionReason reason) {
+        String cause = switch (reason) {
+            case LEADER_SILENT ->
+                masterReconnected
+                        ? "nothing was received for syncLimit, and member " + master + " seems to have restarted"
+                        : "nothing was received for " + (stage == Stage.SYNCED ? "syncLimit" : "initLimit") + " ("
+                                + TimeUnit.NANOSECONDS.toMillis(toleratedSilence()) + " ms)";
+            case LEADER_LOST -> "the connection was closed; see also the log of member " + master;
+            case STORAGE_BEHIND -> "this member's disk made no progress for syncLimit";
+            default -> reason.toString();
+        };
+        context.ready.reportProblem(
+                Severity.WARN,
+                "synchronization with member " + master + " abandoned after "
+                        + TimeUnit.NANOSECONDS.toMillis(context.nowNanos() - syncSince) + " ms, "
+                        + (snapshotAwaited ? "during a snapshot" : "at " + Zxid.format(buffer.last())) + ": " + cause);
     }
 
     @Override
@@ -152,11 +228,11 @@ final class FollowingState implements RoleState {
         }
         stage = Stage.INTRODUCED;
         attempts = ZabConfig.CONNECT_ATTEMPTS;
-        giveUpAt = nowNanos + context.config.initLimitNanos();
+        timeoutAt = nowNanos + context.config.initLimitNanos();
         context.send(
                 master,
                 new PeerMessage.LearnerInfo(
-                        observer || withoutVote,
+                        observer || nonVoting,
                         Zxid.start(context.acceptedEpoch()),
                         context.self(),
                         PeerMessage.LearnerInfo.PROTOCOL_VERSION,
@@ -167,6 +243,7 @@ final class FollowingState implements RoleState {
 
     private int offeredFeatures() {
         int features = context.config.features();
+        // In a LearnerInfo, this bit is a request for a snapshot and not just a capability.
         return context.snapshotNeeded ? features : features & ~PeerFeatures.SNAPSHOT_ON_DEMAND;
     }
 
@@ -174,12 +251,14 @@ final class FollowingState implements RoleState {
     public void onPeerDown(long nowNanos, long peer) {
         if (peer != master) {
             if (observerMaster != null) {
-                observerMaster.observers().remove(peer);
+                observerMaster.observers().remove(peer, null);
             }
         } else if (master == leader && mayAcceptLater(nowNanos)) {
             stage = Stage.CONNECTING;
             retryAt = nowNanos + ZabConfig.CONNECT_RETRY_NANOS;
+            askLeader(nowNanos);
         } else {
+            // Back off before trying this leader again. The next election is likely to have the same result.
             if (stage != Stage.SERVING) {
                 context.guard.refuse(leader);
             }
@@ -188,9 +267,9 @@ final class FollowingState implements RoleState {
     }
 
     /**
-     * Returns whether the leader may accept this member soon. Apache ZooKeeper opens the port for learners only after
-     * the election, and a proxy before it closes early connections. If this member gave up, that leader would wait for
-     * it until {@code initLimit}, and would not take part in another election.
+     * Returns whether the leader may still accept this member if it retries. Apache ZooKeeper opens its quorum port
+     * only after the election, and a proxy in front of it accepts and then closes early connections. If this member
+     * gave up, that leader would wait for it until {@code initLimit} and would not take part in another election.
      */
     private boolean mayAcceptLater(long nowNanos) {
         boolean awaited = nowNanos < connectUntil && context.election.isAboutToLead(leader);
@@ -202,14 +281,39 @@ final class FollowingState implements RoleState {
     }
 
     /**
-     * Leaves an elected member that has given up before it accepted this one. It accepts connections during its next
-     * election, too, so this member would wait for it until {@code initLimit}.
+     * Checks with backoff that the elected member still intends to lead. It may have joined an established leader
+     * or be waiting for a stalled disk, and would then refuse this member until {@code initLimit}.
+     */
+    private void askLeader(long nowNanos) {
+        if (nowNanos >= askAt && context.election.isAboutToLead(leader)) {
+            askIntervalNanos = Math.min(2 * askIntervalNanos, ASK_NANOS_MAX);
+            askAt = nowNanos + askIntervalNanos;
+            context.election.repeatVoteTo(leader);
+        }
+    }
+
+    /**
+     * Leaves an elected member that is not going to lead, because it has given up or now votes for a better candidate.
+     * That member also accepts connections during an election, so this one would otherwise wait for it until
+     * {@code initLimit}.
      */
     @Override
-    public void onLookingPeer(long nowNanos, long peer) {
+    public void onLookingPeer(long nowNanos, long peer, Vote vote) {
         boolean accepted = stage != Stage.CONNECTING && stage != Stage.INTRODUCED;
-        if (peer == leader && !accepted && context.election.hasLaterRound(leader)) {
+        if (peer == leader && !accepted && context.election.isSupersededBy(vote)) {
             context.leave(TransitionReason.LEADER_LOST);
+        }
+    }
+
+    /**
+     * Shortens the timeout when the leader opens a new election connection, because it has probably restarted. A
+     * machine that loses power does not close its connections, so this member would otherwise wait for
+     * {@code initLimit}, which can be hours. Any byte from the leader restores the full timeout.
+     */
+    void onElectionConnection(long nowNanos, long peer) {
+        if (peer == master && stage != Stage.CONNECTING && stage != Stage.SERVING && timeoutAt != Election.NEVER) {
+            masterReconnected = true;
+            timeoutAt = Math.min(timeoutAt, nowNanos + context.config.syncLimitNanos());
         }
     }
 
@@ -229,7 +333,8 @@ final class FollowingState implements RoleState {
         boolean forServer =
                 from == master ? onMasterMessage(nowNanos, message) : onObserverMessage(nowNanos, from, message);
         if (observerMaster != null) {
-            // This also sends a new configuration before this member leaves because of it.
+            // Update the observers now, so that they get a new configuration even if it makes this member leave its
+            // role.
             observerMaster.advance(nowNanos);
         }
         return forServer;
@@ -243,6 +348,7 @@ final class FollowingState implements RoleState {
         LearnerProgress sender = serving.observers().find(from);
         if (sender != null && message instanceof PeerMessage.Request request && request.isSync()) {
             if (pendingSyncs.size() + sender.syncsOwed.size() < SYNCS_MAX) {
+                // A SYNC reply does not identify its request, so the observers' syncs share one queue with local ones.
                 pendingSyncs.add(new PendingSync(sender, request));
                 context.send(master, request);
             } else {
@@ -252,10 +358,16 @@ final class FollowingState implements RoleState {
         return LeadingState.isForServer(message);
     }
 
-    private boolean onMasterMessage(long nowNanos, PeerMessage message) {
-        if (giveUpAt != Election.NEVER) {
-            giveUpAt = nowNanos + toleratedSilence();
+    /** Resets the timeout after data has arrived from the leader. */
+    void onHeard(long nowNanos) {
+        masterReconnected = false;
+        if (timeoutAt != Election.NEVER) {
+            timeoutAt = nowNanos + toleratedSilence();
         }
+    }
+
+    private boolean onMasterMessage(long nowNanos, PeerMessage message) {
+        onHeard(nowNanos);
         boolean allowed = switch (stage) {
             case CONNECTING -> false;
             case INTRODUCED -> message instanceof PeerMessage.LeaderInfo info && onLeaderInfo(info);
@@ -268,8 +380,10 @@ final class FollowingState implements RoleState {
                     + Zxid.format(context.log.last()));
             context.leave(TransitionReason.PROTOCOL_VIOLATION);
         }
+        limitBuffer(nowNanos);
         return switch (message.kind()) {
-            case REVALIDATED, SAMPLE, STATE_CHANGE -> allowed;
+            case REVALIDATED, SAMPLE, STATE_CHANGE, DIGESTS, HEALTH -> allowed;
+            case ADMIN_CALL, ADMIN_REPLY -> allowed;
             default -> false;
         };
     }
@@ -282,19 +396,22 @@ final class FollowingState implements RoleState {
         ensemble = info.ensemble();
         epoch = info.epoch();
         if (master != leader && epoch != electedEpoch) {
-            // The follower may have another leader than the elected one. The next election tells which one it is.
+            // The observer master may be following a different leader. Another election will tell which is current.
             context.leave(TransitionReason.EPOCH_OVERTAKEN);
             return true;
         }
         if (context.guard.mustNotFollow(ensemble)) {
-            return keepData("ensemble " + ensemble);
+            return leaveAndKeepData("ensemble " + ensemble);
         }
         if (epoch < context.currentEpoch()) {
             // A quorum follows this leader, so a later history cannot come from this ensemble.
-            return keepData("an ensemble in epoch " + epoch);
+            return leaveAndKeepData("an ensemble in epoch " + epoch);
         }
-        if (epoch < context.acceptedEpoch() != withoutVote) {
-            if (withoutVote) {
+        // A member that has promised a later epoch must not acknowledge anything to this leader. It can still learn
+        // from it, or it would be locked out for as long as this leader lasts. LearnerInfo has already told the leader
+        // whether this member votes, so if that turns out to be wrong, it has to reconnect.
+        if (epoch < context.acceptedEpoch() != nonVoting) {
+            if (nonVoting) {
                 context.leave(TransitionReason.EPOCH_OVERTAKEN);
             } else {
                 context.leaveToRejoinWithoutVote(leader);
@@ -302,15 +419,19 @@ final class FollowingState implements RoleState {
             return true;
         }
         if (epoch > context.acceptedEpoch()) {
-            // A crash must not undo the promise, so this member sends it once it is durable. The storage thread has
-            // then also written all earlier entries, so the reply names a history that exists on disk (ZOOKEEPER-335,
-            // 1081). A member that has lost transactions cannot confirm that the leader has them.
-            boolean counts = context.election.histories().counts(context.self());
+            // A crash must not undo the promise, so send it only once it is durable. By then all earlier entries are
+            // durable too, so the reply describes a history that is on disk (ZOOKEEPER-335, 1081). A member that has
+            // lost transactions cannot vouch that the leader has them, and only a leader that exchanges marks takes
+            // this into account.
+            boolean counts =
+                    context.election.mayPromise(PeerFeatures.has(leaderFeatures, PeerFeatures.HISTORY_REPORTS));
             int current = counts ? (int) context.currentEpoch() : PeerMessage.AckEpoch.NOT_A_PROMISE;
             long promise = context.setEpochs(epoch, context.currentEpoch());
-            context.sendAfter(promise, master, new PeerMessage.AckEpoch(current, context.log.last()));
+            context.sendAfter(promise, master, new PeerMessage.AckEpoch(current, reportedZxid()));
         } else {
-            context.send(master, new PeerMessage.AckEpoch(PeerMessage.AckEpoch.NOT_A_PROMISE, context.log.last()));
+            // This epoch is not new to this member, which may have promised it to a different leader. Promising an
+            // epoch only once is what prevents two leaders from sharing it.
+            context.send(master, new PeerMessage.AckEpoch(PeerMessage.AckEpoch.NOT_A_PROMISE, reportedZxid()));
         }
         stage = Stage.PROMISED;
         context.role(role(), ZabPhase.SYNCHRONIZATION, leader, epoch, TransitionReason.PROGRESS);
@@ -318,12 +439,21 @@ final class FollowingState implements RoleState {
     }
 
     /**
-     * Leaves a leader that would replace transactions of this member that it does not know. For an observer master this
-     * is no error, since it can be behind the leader.
+     * Returns the zxid to report in ACKEPOCH. A diverged member needs a snapshot, and the only way to get one from an
+     * Apache ZooKeeper leader is to report an empty history.
      */
-    private boolean keepData(String whose) {
+    private long reportedZxid() {
+        boolean canDemand = PeerFeatures.has(leaderFeatures, PeerFeatures.SNAPSHOT_ON_DEMAND);
+        return context.diverged && !canDemand ? Zxid.NONE : context.log.last();
+    }
+
+    /**
+     * Leaves a leader that would overwrite transactions that this member has and the leader does not know. This is not
+     * reported as an error for an observer master, which may just be lagging behind the leader.
+     */
+    private boolean leaveAndKeepData(String whose) {
         if (master == leader) {
-            context.guard.reportKept(leader, whose);
+            context.waits.onRefused(leader, whose);
         }
         context.guard.refuse(leader);
         context.leave(TransitionReason.DATA_KEPT);
@@ -332,10 +462,22 @@ final class FollowingState implements RoleState {
 
     private boolean onSyncStart(PeerMessage message) {
         boolean replaces = !(message instanceof PeerMessage.Diff);
+        // TRUNC or SNAP would discard what this member wrote in standalone mode. If the histories have forked, even a
+        // DIFF is unsafe, because the same zxid can mean different transactions.
         if (context.guard.hasForkedHistory(ensemble) || replaces && context.guard.hasUnsharedHistory(ensemble)) {
-            return keepData("an ensemble");
+            return leaveAndKeepData("an ensemble");
         }
         stage = Stage.SYNCING;
+        syncSince = context.nowNanos();
+        if (PeerFeatures.has(leaderFeatures, PeerFeatures.PROGRESS)) {
+            progressAt = syncSince + progressIntervalNanos();
+        }
+        if (context.diverged && !(message instanceof PeerMessage.Snap)) {
+            // Applying entries on top of diverged data would not repair it.
+            context.guard.refuse(leader);
+            context.leave(TransitionReason.DATA_DIFFERS);
+            return true;
+        }
         if (message instanceof PeerMessage.Diff) {
             buffer = SyncBuffer.behind(context.log.last());
             return true;
@@ -344,13 +486,14 @@ final class FollowingState implements RoleState {
             return onTrunc(trunc.zxid());
         }
         if (message instanceof PeerMessage.Snap snap) {
-            if (snap.zxid() < context.log.committed()) {
-                return keepData("an ensemble");
+            // A legitimate leader has every committed transaction, so this one must have lost data.
+            if (snap.zxid() < context.knownCommitted()) {
+                return leaveAndKeepData("an ensemble");
             }
             if (Zxid.epoch(snap.zxid()) > epoch) {
                 return false;
             }
-            buffer = SyncBuffer.behindSnapshot(snap.zxid());
+            buffer = SyncBuffer.afterSnapshot(snap.zxid());
             snapshotAwaited = true;
             return true;
         }
@@ -358,23 +501,26 @@ final class FollowingState implements RoleState {
     }
 
     /**
-     * Truncates the log, if it has an entry at {@code zxid}. Otherwise the result would differ from the history that
-     * the leader expects, so this member refuses. It cannot truncate below its own snapshot. Such a snapshot came from
-     * a leader that did not last (ZOOKEEPER-4837), and only another snapshot can replace it.
+     * Truncates the log, provided that it has an entry at {@code zxid}; otherwise the result would differ from the
+     * history that the leader expects. The log cannot be truncated below this member's own snapshot either. Such a
+     * snapshot came from a short-lived leader (ZOOKEEPER-4837), and only another snapshot can replace it.
      */
     private boolean onTrunc(long zxid) {
-        if (zxid < context.log.committed()) {
-            return keepData("an ensemble");
+        if (zxid < context.knownCommitted()) {
+            return leaveAndKeepData("an ensemble");
         }
         if (zxid < context.log.history().floor()) {
+            // If this member has already asked for a snapshot and still got TRUNC, asking again won't help.
             if (context.snapshotNeeded) {
-                return keepData("an ensemble");
+                return leaveAndKeepData("an ensemble");
             }
             context.snapshotNeeded = true;
             context.leave(TransitionReason.SYNC_FAILED);
             return true;
         }
         if (!context.log.history().contains(zxid)) {
+            // The log has no entry at this zxid, so ask for a snapshot. A plain retry would get the same TRUNC.
+            context.snapshotNeeded = true;
             return false;
         }
         if (zxid < context.log.last()) {
@@ -403,8 +549,7 @@ final class FollowingState implements RoleState {
             }
             case NEW_LEADER -> onNewLeader((PeerMessage.NewLeader) message);
             case UP_TO_DATE -> stage == Stage.SYNCED && onUpToDate();
-            case PING ->
-                true; // no reply yet: leaders of Apache ZooKeeper would take it for the acknowledgement of NEWLEADER
+            case PING -> true; // don't reply: an Apache ZooKeeper leader would take it for the ACK of NEWLEADER
             case REVALIDATED -> stage == Stage.SYNCED;
             default -> false;
         };
@@ -414,14 +559,53 @@ final class FollowingState implements RoleState {
         return Zxid.epoch(entry.zxid()) <= epoch && buffer.onProposal(entry);
     }
 
+    /**
+     * Bounds the memory used by synchronization. When too many committed entries are buffered, they are appended to the
+     * log and then applied to the tree, and this member stops reading while its disk catches up. This leaves the same
+     * state as a crash in the middle of {@link #adoptHistory}: a prefix of the leader's history, without its epoch. An
+     * interrupted transfer therefore resumes from there.
+     */
+    private void limitBuffer(long nowNanos) {
+        if (context.isLeaving() || !isSyncing() && !readingPaused) {
+            return;
+        }
+        long bytesMax = context.config.window().syncBytesMax();
+        if (canAppend() && buffer.committedBytes() > bytesMax) {
+            // The identity of the ensemble must reach the disk before its entries do.
+            context.guard.follow(ensemble);
+            buffer.takeCommitted().forEach(context::append);
+            overflowed = true;
+        }
+        if (overflowed && isSyncing()) {
+            // The window holds each entry until it is applied, so apply them now to free the memory.
+            context.log.releaseUncommitted();
+        }
+        boolean full = isSyncing() && buffer.committedBytes() + context.log.backlogBytes() > 2 * bytesMax;
+        if (full != readingPaused) {
+            readingPaused = full;
+            context.ready.add(new PeerCommand.PauseReading(master, full));
+            onHeard(nowNanos);
+        }
+    }
+
+    /**
+     * Returns whether buffered entries may be appended now. They must wait for an expected snapshot, and for a pending
+     * ACK of NEWLEADER, which promises that the whole log is durable.
+     */
+    private boolean canAppend() {
+        return stage == Stage.SYNCING ? !snapshotAwaited : stage == Stage.SYNCED && context.nowNanos() >= appendableAt;
+    }
+
     private boolean onNewLeader(PeerMessage.NewLeader message) {
         if (newLeaderHeard || message.epoch() != epoch) {
             return false;
         }
         newLeaderHeard = true;
-        leaderConfiguration = context.lists.areByFiles()
+        leaderConfiguration = context.lists.areFromFiles()
                 ? context.lists.ofLeader(message.config(), epoch, leaderFeatures, context.active())
                 : context.parse(message.config());
+        // NEWLEADER can arrive while the storage is still checking the snapshot. In that case, onSnapshotReceived
+        // adopts the history.
         if (!snapshotAwaited) {
             adoptHistory();
         }
@@ -429,16 +613,16 @@ final class FollowingState implements RoleState {
     }
 
     /**
-     * Takes over the leader's history and epoch, in three steps:
+     * Adopts the leader's history and epoch, in three steps:
      *
      * <ol>
-     *   <li>The entries go to the storage thread before the epoch. So no crash leaves the epoch without them
+     *   <li>The entries are submitted to the storage thread first, so that a crash cannot leave the epoch without them
      *       (ZOOKEEPER-4643, 4646, 4785).
      *   <li>The epoch follows.
-     *   <li>The acknowledgement waits until both are durable (ZOOKEEPER-3911).
+     *   <li>The acknowledgement is held back until both are durable (ZOOKEEPER-3911).
      * </ol>
      *
-     * <p>Entries without a COMMIT stay in the buffer. They are not part of the history with which the epoch begins
+     * <p>Entries without a COMMIT stay in the buffer, because they are not part of the epoch's initial history
      * (ZOOKEEPER-4394).
      */
     private void adoptHistory() {
@@ -447,26 +631,26 @@ final class FollowingState implements RoleState {
         buffer.takeCommitted().forEach(context::append);
         long adopted = context.setEpochs(context.acceptedEpoch(), epoch);
         context.sendAfter(adopted, master, new PeerMessage.Ack(Zxid.start(epoch)));
+        adoptedToken = adopted;
         acknowledged = context.log.last();
         stage = Stage.SYNCED;
     }
 
     /**
-     * Begins to serve. A quorum has the adopted history, so it is committed. Later entries wait for their own commits.
+     * Starts serving. A quorum has the adopted history, so it is committed. Later entries wait for their own COMMIT.
      */
     private boolean onUpToDate() {
         stage = Stage.SERVING;
+        progressAt = Election.NEVER;
+        answeredAt = context.nowNanos();
         long history = acknowledged;
         buffer.takeRest().forEach(context::append);
         context.guard.onServing();
         caughtUpAt = context.log.last();
-        if (master == leader) {
-            // A leader of Apache ZooKeeper does not report this itself.
-            context.election.histories().report(leader, new HistoryEnd(epoch, 0));
-        } else {
+        if (master != leader) {
             context.trace("this observer follows leader " + leader + " through member " + master);
         }
-        context.established(epoch);
+        context.established(leader, epoch);
         context.role(role(), ZabPhase.BROADCAST, leader, epoch, TransitionReason.PROGRESS);
         context.log.commit(Math.max(history, Math.min(buffer.committed(), context.log.last())));
         if (leaderConfiguration != null) {
@@ -476,12 +660,16 @@ final class FollowingState implements RoleState {
         if (!observer && context.config.observerMasterPort() != 0) {
             observerMaster = new ObserverMaster(context, epoch, ensemble);
         }
+        if (overflowed) {
+            // Entries that followed NEWLEADER may already be durable, and no later fsync would trigger their ACK.
+            onPersisted(context.nowNanos());
+        }
         return true;
     }
 
     /**
-     * Activates a committed configuration. Leaves the phase if the configuration changes the leader or the role of this
-     * member.
+     * Activates the pending configuration if it is committed, and leaves the current role if that changes the leader or
+     * this member's role.
      */
     private void activateCommitted() {
         if (!context.isReconfiguring()) {
@@ -497,6 +685,7 @@ final class FollowingState implements RoleState {
         boolean leads = context.active().isVoter(designated);
         boolean observes = context.isObserver();
         if (!leads) {
+            // The leader is no longer a voter and has named no successor, so an election is needed.
             context.leave(TransitionReason.RECONFIGURED);
         } else if (designated != leader || observes != observer) {
             context.stepDownFor(designated, TransitionReason.RECONFIGURED);
@@ -509,7 +698,7 @@ final class FollowingState implements RoleState {
             case COMMIT -> onCommit(((PeerMessage.Commit) message).zxid());
             case COMMIT_AND_ACTIVATE -> {
                 designated = ((PeerMessage.CommitAndActivate) message).designatedLeader();
-                yield onCommit(((PeerMessage.CommitAndActivate) message).zxid()) && followNamed();
+                yield onCommit(((PeerMessage.CommitAndActivate) message).zxid()) && followDesignatedLeader();
             }
             case INFORM -> onInform(((PeerMessage.Inform) message).entry());
             case INFORM_AND_ACTIVATE -> {
@@ -525,21 +714,26 @@ final class FollowingState implements RoleState {
                 }
                 yield true;
             }
+            case ADMIN_CALL, ADMIN_REPLY -> relaysAdminCommands();
             case REVALIDATED, NEW_LEADER, UP_TO_DATE -> true;
-            case SAMPLE, STATE_CHANGE -> exchangesTrends();
+            case SAMPLE, STATE_CHANGE -> exchanges(PeerFeatures.TRENDS);
+            case HEALTH -> exchanges(PeerFeatures.HEALTH);
+            case DIGESTS -> PeerFeatures.has(leaderFeatures, PeerFeatures.DIGESTS);
             default -> false;
         };
     }
 
     /**
-     * Appends the next proposal. Refuses any other, because a later leader would pass on a log with a gap
-     * (ZOOKEEPER-4925).
+     * Appends a proposal if it is the next one in sequence. Anything else is rejected, because it would leave a gap
+     * that this member could pass on as a later leader (ZOOKEEPER-4925).
      */
     private boolean onEntry(LogEntry entry) {
         if (!Zxid.follows(entry.zxid(), context.log.last()) || Zxid.epoch(entry.zxid()) != epoch) {
             return false;
         }
         context.append(entry);
+        // Leave rather than run out of memory behind a slow disk. The initial backlog from synchronization doesn't
+        // count, or a member that has just caught up could be forced out again immediately.
         if (context.log.persisted() >= caughtUpAt && context.log.isBacklogFull()) {
             context.leave(TransitionReason.STORAGE_BEHIND);
         }
@@ -558,8 +752,8 @@ final class FollowingState implements RoleState {
         return true;
     }
 
-    /** Leaves this leader if it has named another one, although the configuration is the same. */
-    private boolean followNamed() {
+    /** Leaves this leader if it has named a successor without changing the configuration. */
+    private boolean followDesignatedLeader() {
         boolean named = designated != leader && PeerFeatures.has(leaderFeatures, PeerFeatures.NAMED_LEADER);
         if (named && context.active().isVoter(designated)) {
             context.stepDownFor(designated, TransitionReason.LEADER_MOVED);
@@ -568,12 +762,24 @@ final class FollowingState implements RoleState {
     }
 
     private boolean onInform(LogEntry entry) {
+        // Observers send no ACKs, so one would appear silent while the next ping is queued behind many entries.
+        if (context.nowNanos() - answeredAt > progressIntervalNanos()
+                && PeerFeatures.has(leaderFeatures, PeerFeatures.PROGRESS)) {
+            answeredAt = context.nowNanos();
+            context.send(master, new PeerMessage.Progress());
+        }
         return onEntry(entry) && onCommit(entry.zxid());
+    }
+
+    /** Returns the interval between PROGRESS messages: one tick, or half the silence limit if that is shorter. */
+    private long progressIntervalNanos() {
+        return Math.min(context.config.tickNanos(), context.config.silenceLimitNanos() / 2);
     }
 
     private boolean pong(PeerMessage.Ping ping) {
         context.send(master, new PeerMessage.Pong(ping.zxid(), List.copyOf(touched.values())));
         touched.clear();
+        answeredAt = context.nowNanos();
         return true;
     }
 
@@ -582,7 +788,7 @@ final class FollowingState implements RoleState {
         if (sync == null) {
             return false;
         }
-        // The leader sent everything that it had committed before this reply.
+        // Everything that the leader had committed precedes this reply, so it is enough to wait until that is applied.
         LearnerProgress sender = sync.learner();
         if (sender == null) {
             context.answerSync(sync.request(), context.log.committed());
@@ -593,12 +799,17 @@ final class FollowingState implements RoleState {
     }
 
     /**
-     * Acknowledges each proposal once it is durable, never earlier. For Baton leaders, one ACK covers all earlier
+     * Acknowledges proposals once they are durable, and never earlier. For a Baton leader, one ACK covers all earlier
      * proposals.
      */
     @Override
     public void onPersisted(long nowNanos) {
-        if (stage != Stage.SERVING || observer || withoutVote) {
+        if (stage == Stage.SYNCED && appendableAt == Election.NEVER && context.isDurable(adoptedToken)) {
+            // Strictly later than now, so that the ACK of NEWLEADER is sent before anything else is appended.
+            appendableAt = nowNanos + 1;
+        }
+        limitBuffer(nowNanos);
+        if (stage != Stage.SERVING || observer || nonVoting) {
             return;
         }
         long durable = context.log.persisted();
@@ -620,7 +831,9 @@ final class FollowingState implements RoleState {
             zxids.add(entry.zxid());
             entry = context.log.entryAfter(entry.zxid());
         }
-        return zxids;
+        // Entries that are no longer in the in-memory log window are already committed and need no ACK of their own. If
+        // that applies to all of them, acknowledge just the last one, which the leader is waiting for.
+        return zxids.isEmpty() ? List.of(toInclusive) : zxids;
     }
 
     /** Asks the leader to confirm the sync of a local client. */
@@ -631,7 +844,7 @@ final class FollowingState implements RoleState {
         }
     }
 
-    /** Sends a message of the server to the leader, if this member serves. */
+    /** Forwards a message to the leader if this member is serving, and drops it otherwise. */
     void forward(PeerMessage message) {
         if (stage == Stage.SERVING) {
             context.send(master, message);
@@ -644,34 +857,51 @@ final class FollowingState implements RoleState {
     }
 
     /**
-     * Extends the time limit while a snapshot arrives, since a large one takes longer than any limit. After its last
-     * part, the leader waits for this member, so there is no limit.
+     * Extends the timeout while a snapshot is arriving, since a large one can exceed any fixed limit. After the last
+     * chunk there is no timeout, because it is then the leader that waits for this member.
      */
     void onSnapshotProgress(long nowNanos, long peer, boolean complete) {
         if (snapshotAwaited && peer == master) {
-            giveUpAt = complete ? Election.NEVER : nowNanos + context.config.initLimitNanos();
+            masterReconnected = false;
+            timeoutAt = complete ? Election.NEVER : nowNanos + context.config.initLimitNanos();
+            // The storage validates the snapshot by loading it, and the heap may not fit two trees. If validation
+            // fails, the old tree is rebuilt from disk, so drop it only if all writes have completed.
+            context.treeDropped = complete && context.isStorageIdle() && context.log.last() != Zxid.NONE;
         }
     }
 
     /**
-     * Installs the snapshot. Until now the old state was untouched, so a broken transfer has no effect (ZOOKEEPER-2872,
-     * 3642).
+     * Installs the snapshot. The old state on disk is untouched until now, so a failed transfer has no effect
+     * (ZOOKEEPER-2872, 3642).
      */
     void onSnapshotReceived(long nowNanos, long peer, long zxid) {
         if (!snapshotAwaited || peer != master) {
             return;
         }
-        giveUpAt = nowNanos + context.config.initLimitNanos();
+        timeoutAt = nowNanos + context.config.initLimitNanos();
         snapshotAwaited = false;
         context.installSnapshot(zxid);
         if (newLeaderHeard) {
             adoptHistory();
         }
+        limitBuffer(nowNanos);
     }
 
     @Override
     public void onDeadline(long nowNanos) {
-        if (nowNanos >= giveUpAt) {
+        if (readingPaused) {
+            // Reset the timeout: the leader seems silent only because this member has stopped reading. The disk has its
+            // own timeout.
+            onHeard(nowNanos);
+            limitBuffer(nowNanos);
+        }
+        if (nowNanos >= progressAt) {
+            // Send PROGRESS so that the leader keeps waiting. It cannot see how much data is still in flight, or how
+            // long this member needs to load it.
+            progressAt = nowNanos + progressIntervalNanos();
+            context.send(master, new PeerMessage.Progress());
+        }
+        if (nowNanos >= timeoutAt) {
             context.leaveSilent(master);
         } else if (nowNanos >= retryAt) {
             connect();
@@ -682,7 +912,12 @@ final class FollowingState implements RoleState {
 
     @Override
     public long deadlineNanos() {
-        return Math.min(giveUpAt, observerMaster == null ? retryAt : observerMaster.deadlineNanos());
+        long next = Math.min(timeoutAt, progressAt);
+        if (readingPaused && buffer.committedBytes() > context.config.window().syncBytesMax()) {
+            // Only an append can drain the buffer, and no message will trigger one while reading is paused.
+            next = Math.min(next, appendableAt);
+        }
+        return Math.min(next, observerMaster == null ? retryAt : observerMaster.deadlineNanos());
     }
 
     private PeerState role() {
@@ -691,6 +926,12 @@ final class FollowingState implements RoleState {
 
     @Override
     public void verify() {
+        InvariantViolationException.unless(
+                !isSyncing()
+                        || readingPaused
+                        || buffer.committedBytes()
+                                <= 2 * context.config.window().syncBytesMax(),
+                () -> "buffering " + buffer.committedBytes() + " bytes and still reading: " + this);
         InvariantViolationException.unless(
                 stage != Stage.SERVING
                         || context.currentEpoch() == epoch && context.log.applied() <= context.log.committed(),

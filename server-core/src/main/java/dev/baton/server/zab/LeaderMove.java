@@ -7,38 +7,38 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves the leadership to a follower without an election, as an operator has requested:
+ * Transfers the leadership to a follower without an election, at an operator's request:
  *
  * <ol>
- *   <li>The leader accepts no more proposals. It waits until everything is committed and the follower has all of it.
- *   <li>It names the next leader to this follower alone. The follower leaves, and from now on it leads.
- *   <li>It names the next leader to the other learners. They leave and follow that member.
- *   <li>It follows that member itself.
+ *   <li>The leader stops accepting proposals, and waits until everything is committed and the follower has all of it.
+ *   <li>It announces the successor to that follower only, which disconnects and starts leading.
+ *   <li>It announces the successor to the other learners, which disconnect and follow it.
+ *   <li>It follows the successor itself.
  * </ol>
  *
- * <p>The history stays safe whatever happens meanwhile: the next leader needs the promises of a quorum, as it does after
+ * <p>The history is safe whatever happens in between, because the successor needs promises from a quorum, just as after
  * an election.
  */
 final class LeaderMove {
-    /** The leader accepts no proposals for this time at most while it waits for the follower. */
+    /** The timeout for the follower to catch up, and again for it to take over. Proposals are paused meanwhile. */
     private static final long WAIT_NANOS_MAX = 500_000_000;
 
-    /** The leader waits this long at most until the other learners have left. */
+    /** How long the leader waits for the other learners to disconnect. */
     private static final long LEAVE_NANOS_MAX = 100_000_000;
 
-    /** The largest number of missing transactions with which a follower can become the next leader. */
+    /** The maximum number of transactions that a follower may lag behind and still be chosen as the successor. */
     private static final long LAG_MAX = 10_000;
 
     private static final long SILENCE_NANOS_MAX = 1_000_000_000;
 
     private enum Stage {
-        /** There is no move. */
+        /** No transfer is in progress. */
         NONE,
-        /** The follower must still receive or write something. */
+        /** The follower is still catching up. */
         WAITING,
         /** The follower knows that it is the next leader. */
         NAMED,
-        /** The follower has left in order to lead. */
+        /** The follower has disconnected in order to lead. */
         TAKEN
     }
 
@@ -48,7 +48,7 @@ final class LeaderMove {
     private long next = ZabContext.NOBODY;
     private long until = Long.MAX_VALUE;
 
-    /** The learners that know the next leader and have not left. */
+    /** The learners that have been told the successor and have not disconnected yet. */
     private final SortedSet<Long> leaving = new TreeSet<>();
 
     LeaderMove(ZabContext context, ConnectedLearners learners) {
@@ -56,7 +56,7 @@ final class LeaderMove {
         this.learners = learners;
     }
 
-    /** Returns whether the leader must accept no proposals. */
+    /** Returns whether a transfer is in progress, during which the leader must not accept proposals. */
     boolean isRunning() {
         return stage != Stage.NONE;
     }
@@ -65,14 +65,14 @@ final class LeaderMove {
     @Nullable
     String refusal(long member, long nowNanos) {
         if (isRunning()) {
-            return "The leadership is moving to member " + next + " already.";
+            return "Leadership is already being transferred to member " + next + ".";
         }
         if (context.pending() != null) {
-            return "The list of members is changing.";
+            return "A membership change is in progress.";
         }
         if (!context.active().isVoter(member)
                 || QuorumVerifier.of(context.active()).weight(member) == 0) {
-            return "Member " + member + " is no voter, so it cannot lead.";
+            return "Member " + member + " is not a voter, so it cannot lead.";
         }
         LearnerProgress learner = learners.find(member);
         if (learner == null) {
@@ -86,23 +86,24 @@ final class LeaderMove {
             return "Member " + member + " follows without a vote until the next election.";
         }
         if (status.silentNanos() >= SILENCE_NANOS_MAX) {
-            return "Member " + member + " does not answer.";
+            return "Member " + member + " is not responding.";
         }
         if (status.lagCount() > LAG_MAX) {
-            return "Member " + member + " is not in sync: it lacks " + status.lagCount() + " transactions.";
+            return "Member " + member + " is not in sync: it is behind by " + status.lagCount() + " transactions.";
         }
-        if (!isNamingPossible(learner)) {
-            return "Member " + member + " is a server of Apache ZooKeeper, which leads only after an election.";
+        if (!supportsTransfer(learner)) {
+            return "Member " + member + " runs Apache ZooKeeper, which can only become the leader through an election.";
         }
         boolean enough = context.quorum()
                 .isQuorum(
-                        sid -> sid == context.self() || learners.isVoting(sid) && isNamingPossible(learners.find(sid)));
+                        sid -> sid == context.self() || learners.isVoting(sid) && supportsTransfer(learners.find(sid)));
         return enough
                 ? null
-                : "The members that follow a named leader are no quorum. Servers of Apache ZooKeeper do not.";
+                : "Too few members support leadership transfer to form a quorum. Apache ZooKeeper servers"
+                        + " do not support it.";
     }
 
-    /** Returns the follower that has acknowledged most and can become the leader, or -1 if there is none. */
+    /** Returns the most up-to-date follower that is eligible to lead, or -1 if there is none. */
     long bestFollower(long nowNanos) {
         LearnerProgress best = null;
         for (LearnerProgress learner : learners.all()) {
@@ -113,13 +114,13 @@ final class LeaderMove {
         return best == null ? ZabContext.NOBODY : best.id;
     }
 
-    private static boolean isNamingPossible(@Nullable LearnerProgress learner) {
+    private static boolean supportsTransfer(@Nullable LearnerProgress learner) {
         return learner != null
                 && learner.stage == LearnerProgress.Stage.SERVING
                 && PeerFeatures.has(learner.features, PeerFeatures.NAMED_LEADER);
     }
 
-    /** Begins the move, unless there is a {@link #refusal}. */
+    /** Starts the transfer, unless there is a {@link #refusal}. */
     void begin(long member, long nowNanos) {
         String refusal = refusal(member, nowNanos);
         if (refusal != null) {
@@ -131,7 +132,7 @@ final class LeaderMove {
         until = nowNanos + WAIT_NANOS_MAX;
     }
 
-    /** Names the next leader to it as soon as it has everything. */
+    /** Tells the successor to take over as soon as it has caught up. */
     void advance(long nowNanos) {
         if (stage != Stage.WAITING) {
             return;
@@ -145,11 +146,13 @@ final class LeaderMove {
         }
     }
 
-    /** Sends the next leader to a learner that has received everything. */
+    /**
+     * Announces the successor to a learner, provided that all commits have been sent to it. Returns whether they have.
+     */
     private boolean name(LearnerProgress learner) {
         long last = context.log.last();
         boolean complete = context.log.committed() == last && learner.committedSent >= last;
-        if (complete && isNamingPossible(learner)) {
+        if (complete && supportsTransfer(learner)) {
             leaving.add(learner.id);
             context.send(learner.id, new PeerMessage.CommitAndActivate(last, next));
         }
@@ -163,12 +166,13 @@ final class LeaderMove {
         until = Long.MAX_VALUE;
     }
 
-    /** Handles the end of the connection to a learner. Returns whether this member must leave the phase now. */
+    /** Handles a learner's disconnect. Returns whether this member must step down now. */
     boolean onGone(long peer, long nowNanos) {
         leaving.remove(peer);
         if (stage == Stage.WAITING && peer == next) {
             abandon("Member " + next + " has closed its connection.");
         } else if (stage == Stage.NAMED && peer == next) {
+            // Tell the others only now: the successor would reject them while it was still a follower.
             stage = Stage.TAKEN;
             until = nowNanos + LEAVE_NANOS_MAX;
             context.ready.reportLeaderMove(next, null);
@@ -182,7 +186,7 @@ final class LeaderMove {
         return stage == Stage.TAKEN ? next : ZabContext.NOBODY;
     }
 
-    /** Handles the end of a time limit. Returns whether this member must leave the phase now. */
+    /** Handles a timeout. Returns whether this member must step down now. */
     boolean onDeadline(long nowNanos) {
         if (nowNanos < until) {
             return false;
@@ -192,7 +196,7 @@ final class LeaderMove {
             return false;
         }
         if (stage == Stage.NAMED) {
-            // The member may lead at any time, so this one must not continue.
+            // The successor may still take over at any moment, so this leader must not resume.
             context.ready.reportLeaderMove(next, "Member " + next + " did not take over in time.");
         }
         return true;

@@ -5,7 +5,9 @@ import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.broadcast.AckTracker;
 import dev.baton.server.zab.discovery.EpochAgreement;
 import dev.baton.server.zab.election.Election;
+import dev.baton.server.zab.election.Hold;
 import dev.baton.server.zab.election.PeerState;
+import dev.baton.server.zab.election.Vote;
 import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.zab.log.InvariantViolationException;
 import dev.baton.server.zab.log.LogEntry;
@@ -18,35 +20,36 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leads the ensemble. The leader agrees on an epoch with a quorum, and then brings each learner to its own history.
- * Once a quorum has that history, the leader numbers and commits transactions. Learners that connect later take the
- * same steps one by one, while the leader serves the others.
+ * Leads the ensemble. The leader agrees on an epoch with a quorum and then synchronizes each learner with its own
+ * history. Once a quorum has that history, it starts numbering and committing transactions. Learners that connect later
+ * go through the same steps individually while the leader serves the others.
  *
- * <p>A standalone server is a leader that is its own quorum. It never begins an epoch: epoch 0 marks data that no
- * ensemble has, and members without an identity would otherwise accept equal zxids for different transactions.
+ * <p>A standalone server is a leader that is its own quorum. It never establishes an epoch: epoch 0 marks data that no
+ * ensemble has, and without that marker, members that have no ensemble identity could take different transactions with
+ * the same zxid to be equal.
  */
 final class LeadingState implements RoleState {
     private final ZabContext context;
     private final TransitionReason entered;
     private final ConnectedLearners learners;
     private final EpochDiscovery epochDiscovery;
-    private final SortedSet<Long> haveHistory = new TreeSet<>();
+    private final SortedSet<Long> syncedVoters = new TreeSet<>();
     private final AckTracker acks;
     private final ReadIndexTracker readIndex;
     private final LeaderMove move;
     private ZabPhase phase = ZabPhase.DISCOVERY;
     private long currentToken;
     private @Nullable LearnerStream stream;
-    private long giveUpAt = Election.NEVER;
+    private long timeoutAt = Election.NEVER;
     private long pingAt = Election.NEVER;
 
     /**
-     * The next leader, if this leader has activated a configuration that names another one. This leader then commits
-     * nothing more.
+     * The next leader, if this one has activated a configuration that designates another. From then on, this leader
+     * commits nothing.
      */
     private long successor = ZabContext.NOBODY;
 
-    /** Whether the last counter of the epoch is used. A new epoch must begin once everything is committed. */
+    /** Whether the epoch has run out of zxids. A new epoch must begin once everything is committed. */
     private boolean exhausted;
 
     /** @param entered why this member leads */
@@ -66,6 +69,31 @@ final class LeadingState implements RoleState {
                 && successor == ZabContext.NOBODY
                 && !move.isRunning()
                 && !context.isLeaving();
+    }
+
+    /**
+     * Returns whether writes should be throttled because a voter is far behind but still making progress. Otherwise the
+     * quorum would keep committing without that voter until it had to be dropped. A voter whose disk has completed
+     * nothing for a tick is ignored, so that a broken disk cannot stall the ensemble.
+     */
+    boolean awaitsSlowVoter(long nowNanos) {
+        if (context.config.isStandalone()) {
+            return false;
+        }
+        long recently = nowNanos - context.config.tickNanos();
+        if (context.storageWaitingSince() > recently && context.log.isFarBehind(context.log.persisted())) {
+            return true;
+        }
+        for (LearnerProgress learner : learners.all()) {
+            if (learner.stage == LearnerProgress.Stage.SERVING
+                    && learner.unackedSince > recently
+                    && context.log.isFarBehind(learner.acked)
+                    && !learner.observer
+                    && context.isVoter(learner.id)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     LeaderMove move() {
@@ -91,26 +119,30 @@ final class LeadingState implements RoleState {
             return;
         }
         context.role(PeerState.LEADING, ZabPhase.DISCOVERY, context.self(), 0, entered);
-        giveUpAt = nowNanos + context.config.initLimitNanos();
+        timeoutAt = nowNanos + context.config.initLimitNanos();
         List<PeerMessage.LearnerInfo> waiting = new ArrayList<>(context.earlyLearners.values());
         context.earlyLearners.clear();
         waiting.forEach(info -> onLearnerInfo(nowNanos, info));
+        // Try to choose the epoch now, since a sole voter has no learner whose arrival would trigger that.
         epochDiscovery.choose();
     }
 
     @Override
-    public void exit(TransitionReason reason) {}
+    public void exit(TransitionReason reason) {
+        learners.all().forEach(learner -> learners.reportAbandoned(learner, reason));
+    }
 
     @Override
     public void onPeerUp(long nowNanos, long peer) {}
 
     /**
-     * Leaves the phase if the quorum for the epoch is lost, also before it has the history. A voter that ends after each
-     * start would otherwise elect two leaders in turn. Both would wait for it, and neither would follow the other.
+     * Steps down if the quorum is lost after the epoch was chosen, even before that quorum has the history. Otherwise a
+     * voter that crashes after every start could elect two leaders in turn. Both would wait for it, and neither would
+     * follow the other.
      */
     @Override
     public void onPeerDown(long nowNanos, long peer) {
-        forget(peer);
+        forget(peer, null);
         boolean moved = move.onGone(peer, nowNanos);
         if (epoch() != 0 && (moved || !learners.isQuorum())) {
             leaveWithoutQuorum(TransitionReason.QUORUM_LOST);
@@ -118,8 +150,8 @@ final class LeadingState implements RoleState {
     }
 
     /**
-     * Leaves the phase because the quorum is lost. After a reconfiguration that names another leader, learners leave as
-     * soon as they know of it. Then this member follows the new leader without an election.
+     * Steps down because the quorum is lost. That is expected once a successor has been named, since learners
+     * disconnect as soon as they learn of it. In that case this member follows the successor without an election.
      */
     private void leaveWithoutQuorum(TransitionReason reason) {
         if (move.successor() != ZabContext.NOBODY) {
@@ -131,8 +163,8 @@ final class LeadingState implements RoleState {
         }
     }
 
-    private void forget(long peer) {
-        if (learners.remove(peer)) {
+    private void forget(long peer, @Nullable TransitionReason reason) {
+        if (learners.remove(peer, reason)) {
             epochDiscovery.onGone(peer);
             acks.onGone(peer);
             readIndex.onGone(peer);
@@ -141,17 +173,22 @@ final class LeadingState implements RoleState {
 
     private void drop(long peer, TransitionReason reason) {
         context.disconnect(peer, reason);
-        forget(peer);
+        forget(peer, reason);
     }
 
     /**
-     * Shortens the time limit if a voter has another vote before this leader has chosen an epoch. A quorum may be
-     * electing another member. All members would have to wait if this one waited for the whole limit (ZOOKEEPER-3109).
+     * Shortens the timeout if a voter votes differently before this leader has chosen an epoch. A quorum may be
+     * electing another member, and everyone would be held up if this one waited for the full timeout (ZOOKEEPER-3109).
+     * The same applies later in discovery if members have lost data, since this leader may then need a promise from
+     * every voter.
      */
     @Override
-    public void onLookingPeer(long nowNanos, long peer) {
-        if (epoch() == 0 && context.isVoter(peer) && !context.election.agrees(peer)) {
-            giveUpAt = Math.min(giveUpAt, nowNanos + context.config.tickNanos());
+    public void onLookingPeer(long nowNanos, long peer, Vote vote) {
+        boolean needsMore = epoch() == 0
+                || phase == ZabPhase.DISCOVERY
+                        && !context.election.histories().votersWithLostData().isEmpty();
+        if (needsMore && context.isVoter(peer) && !context.election.agrees(peer)) {
+            timeoutAt = Math.min(timeoutAt, nowNanos + context.config.tickNanos());
         }
     }
 
@@ -166,13 +203,17 @@ final class LeadingState implements RoleState {
             }
             return false;
         }
-        learner.heardAt = nowNanos;
+        learner.heard(nowNanos, message);
         boolean allowed = switch (message.kind()) {
             case ACK_EPOCH -> onAckEpoch(nowNanos, learner, (PeerMessage.AckEpoch) message);
             case ACK -> onAck(nowNanos, learner, ((PeerMessage.Ack) message).zxid());
             case PONG -> readIndex.onPong(learner);
             case REQUEST, REVALIDATE -> learner.isSynced();
-            case SAMPLE, STATE_CHANGE -> learner.exchangesTrends();
+            case ADMIN_CALL, ADMIN_REPLY -> learner.relaysAdminCommands();
+            case SAMPLE, STATE_CHANGE -> learner.exchanges(PeerFeatures.TRENDS);
+            case HEALTH -> learner.exchanges(PeerFeatures.HEALTH);
+            case PROGRESS -> onProgress(nowNanos, learner);
+            case DIGESTS -> learner.exchangesDigests();
             default -> false;
         };
         if (!allowed) {
@@ -188,26 +229,29 @@ final class LeadingState implements RoleState {
     /** Returns whether the server must act on a valid message of a learner. */
     static boolean isForServer(PeerMessage message) {
         return switch (message.kind()) {
+            case ADMIN_CALL, ADMIN_REPLY -> true;
             case REQUEST -> !((PeerMessage.Request) message).isSync();
             case PONG -> !((PeerMessage.Pong) message).touched().isEmpty();
-            case REVALIDATE, SAMPLE, STATE_CHANGE -> true;
+            case REVALIDATE, SAMPLE, STATE_CHANGE, DIGESTS, HEALTH -> true;
             default -> false;
         };
     }
 
     private void onLearnerInfo(long nowNanos, PeerMessage.LearnerInfo info) {
+        // Reject an epoch near the maximum: adopting it would leave no epochs for later leaders.
         if (info.acceptedEpoch() < 0 || info.acceptedEpoch() > EpochAgreement.EPOCH_MAX) {
             context.disconnect(info.sid(), TransitionReason.PROTOCOL_VIOLATION);
             return;
         }
+        // A newer configuration means that this leader missed a reconfiguration and would count the wrong quorum.
         if (context.isReconfiguring() && info.configVersion() > context.active().version()
                 || info.protocolVersion() < PeerMessage.LearnerInfo.PROTOCOL_VERSION) {
             context.disconnect(info.sid(), TransitionReason.CONFIG_TOO_NEW);
             return;
         }
         if (context.guard.isForeign(info.ensemble()) || epoch() != 0 && isOfOtherEnsemble(info)) {
-            context.guard.reportForeign(info.sid(), info.ensemble(), false);
-            // The learner leaves when it receives the identity, and can then report the reason.
+            context.waits.warnOfForeign(info.sid(), info.ensemble());
+            // Send this ensemble's identity instead of just disconnecting, so that the learner can log why it leaves.
             epochDiscovery.introduceTo(info);
             return;
         }
@@ -218,8 +262,8 @@ final class LeadingState implements RoleState {
     }
 
     /**
-     * Returns whether a learner has data that this leader does not know. Such a learner keeps its data, and does not
-     * disturb the others.
+     * Returns whether a learner's data belongs to another ensemble. Such a learner keeps its data and does not disturb
+     * the other members.
      */
     private boolean isOfOtherEnsemble(PeerMessage.LearnerInfo info) {
         return info.ensemble().isConfirmed() && info.ensemble().differsFrom(context.guard.id());
@@ -232,29 +276,34 @@ final class LeadingState implements RoleState {
         learner.lastZxid = ack.lastZxid();
         learner.stage = LearnerProgress.Stage.EPOCH_ACKED;
         if (ack.isPromise()) {
+            // Record this before counting the promise, which may itself reveal that the voter has lost data.
             context.election.histories().show(learner.id, new HistoryEnd(ack.currentEpoch(), ack.lastZxid()));
-            context.guard.reportIncomplete(learner.id);
+            context.waits.warnIfDataLost(learner.id);
         }
         if (phase == ZabPhase.DISCOVERY) {
             if (!epochDiscovery.onEpochAck(learner, ack)) {
                 drop(learner.id, TransitionReason.LEARNER_AHEAD);
             }
         } else {
+            // A quorum has already promised the epoch, so a late learner is synchronized immediately.
             stream().begin(learner, nowNanos);
         }
         return true;
     }
 
-    /** Returns whether a quorum has not promised the new epoch yet. */
-    boolean awaitsPromises() {
-        return phase == ZabPhase.DISCOVERY;
+    /** Returns why this leader is holding back its epoch even though it has a quorum, or null if it is not. */
+    @Nullable
+    Hold hold() {
+        return phase == ZabPhase.DISCOVERY ? epochDiscovery.hold() : null;
     }
 
     private LearnerStream stream() {
         return Objects.requireNonNull(stream);
     }
 
-    /** Takes every step that has become possible. This method commits, and then sends proposals and commits. */
+    /**
+     * Makes all the progress that is now possible: advances the phase, commits, and then sends proposals and commits.
+     */
     private void advance(long nowNanos) {
         if (phase == ZabPhase.DISCOVERY && epochDiscovery.isAgreed()) {
             beginSynchronization(nowNanos);
@@ -263,11 +312,11 @@ final class LeadingState implements RoleState {
         // before the leader prepares the first request on it.
         if (phase == ZabPhase.SYNCHRONIZATION
                 && context.isDurable(currentToken)
-                && context.quorum().isQuorum(sid -> sid == context.self() || haveHistory.contains(sid))) {
+                && context.quorum().isQuorum(sid -> sid == context.self() || syncedVoters.contains(sid))) {
             beginBroadcast(nowNanos);
         }
         if (phase == ZabPhase.BROADCAST) {
-            learners.confirmEnsemble(epoch(), haveHistory);
+            learners.confirmEnsemble(epoch(), syncedVoters);
             commit(nowNanos);
         }
         beginReadRound();
@@ -286,10 +335,12 @@ final class LeadingState implements RoleState {
 
     private void beginSynchronization(long nowNanos) {
         phase = ZabPhase.SYNCHRONIZATION;
+        context.waits.warnIfWritesMayBeLost(epochDiscovery::hasPromised);
+        // The ensemble identity must reach the disk before the epoch, as it does on a follower.
         context.guard.save();
         currentToken = context.setEpochs(context.acceptedEpoch(), epoch());
         stream = new LearnerStream(context, epoch());
-        giveUpAt = nowNanos + context.config.initLimitNanos();
+        timeoutAt = nowNanos + context.config.initLimitNanos();
         context.role(PeerState.LEADING, phase, context.self(), epoch(), TransitionReason.PROGRESS);
         for (LearnerProgress learner : learners.all()) {
             if (learner.stage == LearnerProgress.Stage.EPOCH_ACKED) {
@@ -298,7 +349,7 @@ final class LeadingState implements RoleState {
         }
     }
 
-    /** Begins to serve. A quorum has this leader's history and epoch, so the whole history is committed. */
+    /** Starts serving. A quorum has this leader's history and epoch, so the whole history is committed. */
     private void beginBroadcast(long nowNanos) {
         phase = ZabPhase.BROADCAST;
         context.log.commit(context.log.last());
@@ -309,25 +360,26 @@ final class LeadingState implements RoleState {
         stream().onEstablished();
         context.guard.onServing();
         context.guard.established(epoch());
-        context.established(epoch());
+        context.established(context.self(), epoch());
         context.role(PeerState.LEADING, phase, context.self(), epoch(), TransitionReason.PROGRESS);
-        giveUpAt = Election.NEVER;
+        timeoutAt = Election.NEVER;
         pingAt = nowNanos + context.config.pingNanos();
         EnsembleConfig pending = context.pending();
         if (pending != null) {
-            // The configuration is part of the history that a quorum of both configurations has just taken over
+            // The configuration is part of the history that a quorum of both configurations has just adopted
             // (ZOOKEEPER-1324).
             context.activate(pending);
         }
         learners.synced().forEach(learner -> serve(nowNanos, learner));
+        // The configuration that was just activated may have removed this member from the voters.
         if (!context.active().isVoter(context.self())) {
             stepDown(designated(), nowNanos);
         }
     }
 
     /**
-     * Returns the leader under the configuration in force: this member if it is a voter, else the voter that has
-     * acknowledged most.
+     * Returns the leader under the active configuration: this member if it is still a voter, otherwise the most
+     * up-to-date connected voter.
      */
     private long designated() {
         if (context.active().isVoter(context.self())) {
@@ -345,12 +397,12 @@ final class LeadingState implements RoleState {
     }
 
     /**
-     * Hands over to another leader. The learners leave when they receive the new configuration. If this leader closed
-     * their connections first, that message could get lost.
+     * Hands over to another leader. This member waits for the learners to disconnect when they receive the new
+     * configuration, because that message could be lost if it closed their connections first.
      */
     private void stepDown(long next, long nowNanos) {
         successor = next;
-        giveUpAt = nowNanos + context.config.syncLimitNanos();
+        timeoutAt = nowNanos + context.config.syncLimitNanos();
         if (next == ZabContext.NOBODY) {
             context.leave(TransitionReason.RECONFIGURED);
         } else if (!learners.isQuorum()) {
@@ -359,8 +411,8 @@ final class LeadingState implements RoleState {
     }
 
     /**
-     * Begins to serve a learner. Its silence counts from now on: a learner has nothing to send between its ACK of
-     * NEWLEADER and the first ping.
+     * Starts serving a learner. Its silence timeout starts only now, because a learner has nothing to send between its
+     * ACK of NEWLEADER and the first ping.
      */
     private void serve(long nowNanos, LearnerProgress learner) {
         learner.serve(nowNanos);
@@ -373,6 +425,7 @@ final class LeadingState implements RoleState {
             return onNewLeaderAck(nowNanos, learner, zxid);
         }
         boolean known = zxid <= context.log.committed() || context.log.history().contains(zxid);
+        // Never count an ACK for an entry that wasn't sent to this learner: it could commit what no quorum has.
         if (!learner.isSynced() || zxid > learner.sent || learner.observer || !known) {
             return false;
         }
@@ -385,8 +438,8 @@ final class LeadingState implements RoleState {
     }
 
     /**
-     * Handles the ACK of NEWLEADER. It counts only for this epoch, and only after this leader has sent NEWLEADER. Some
-     * members repeat it after UPTODATE.
+     * Handles the ACK of NEWLEADER, which is valid only for this epoch and only after NEWLEADER was sent. Some members
+     * repeat it after UPTODATE.
      */
     private boolean onNewLeaderAck(long nowNanos, LearnerProgress learner, long zxid) {
         if (zxid != Zxid.start(epoch()) || !learner.newLeaderSent()) {
@@ -396,10 +449,11 @@ final class LeadingState implements RoleState {
             return true;
         }
         learner.stage = LearnerProgress.Stage.SYNCED;
+        // This ACK covers only the entries whose COMMIT preceded NEWLEADER. The rest are acknowledged separately.
         learner.acked = learner.adopted;
         learner.unackedSince = nowNanos;
         if (!learner.observer) {
-            haveHistory.add(learner.id);
+            syncedVoters.add(learner.id);
             acks.onAck(learner.id, learner.acked);
         }
         if (phase == ZabPhase.BROADCAST) {
@@ -409,9 +463,12 @@ final class LeadingState implements RoleState {
     }
 
     private void commit(long nowNanos) {
+        // Like any other voter, the leader counts towards the quorum only with what is on its disk.
         acks.onAck(context.self(), context.log.persisted());
         long committable = successor == ZabContext.NOBODY ? acks.committed() : QuorumVerifier.NOTHING;
         EnsembleConfig pending = context.pending();
+        // Commit only up to the reconfiguration. Activating it changes the quorum and may depose this leader, and both
+        // affect whether the entries after it can be committed.
         if (pending != null && committable >= pending.version()) {
             committable = pending.version();
         }
@@ -435,7 +492,7 @@ final class LeadingState implements RoleState {
         long leader = designated();
         stream().onActivated(next.version(), leader);
         if (leader != context.self()) {
-            // Sends the new configuration before anything else happens to the connections.
+            // Send the new configuration before stepping down closes the connections.
             sendPending(stream(), nowNanos);
             stepDown(leader, nowNanos);
         }
@@ -458,7 +515,7 @@ final class LeadingState implements RoleState {
         advance(nowNanos);
     }
 
-    // ---- requests of the server ----
+    // ---- requests from the server ----
 
     /** Appends the next transaction to the log, and sends it to the learners. */
     void propose(long nowNanos, LogEntry entry) {
@@ -468,7 +525,7 @@ final class LeadingState implements RoleState {
         context.append(entry);
         exhausted = Zxid.counter(entry.zxid()) >= context.config.counterMax();
         if (context.log.isBacklogFull() && !context.config.isStandalone()) {
-            // The other members commit without this disk, and the next leader will have a better one.
+            // Step down rather than run out of memory. The others can commit without this slow disk.
             context.leave(TransitionReason.STORAGE_BEHIND);
         }
         if (stream != null) {
@@ -489,7 +546,7 @@ final class LeadingState implements RoleState {
         advance(nowNanos);
     }
 
-    /** Replaces the history of a standalone server by a snapshot. It serves again when the snapshot is durable. */
+    /** Replaces a standalone server's history with a snapshot. Serving resumes once the snapshot is durable. */
     void restore(long zxid) {
         InvariantViolationException.unless(
                 takesProposals() && zxid > context.log.last(),
@@ -513,24 +570,35 @@ final class LeadingState implements RoleState {
     }
 
     /**
-     * Notes that the learner's connection has taken bytes. While the learner receives a snapshot, the leader has no
-     * other sign of life.
+     * Treats a connection that has drained as progress. A learner that does not send PROGRESS gives no other sign of
+     * life during synchronization.
      */
     private void onTaken(long nowNanos, LearnerProgress learner) {
-        if (learner.stage == LearnerProgress.Stage.TRANSFERRING && !learner.congested) {
+        if (!learner.congested) {
+            onProgress(nowNanos, learner);
+        }
+    }
+
+    private boolean onProgress(long nowNanos, LearnerProgress learner) {
+        if (learner.isSyncing()) {
             learner.heardAt = nowNanos;
             extendLimit(learner);
         }
+        return true;
     }
 
-    /** Extends the time limit for a quorum, which may need a learner that still receives the history. */
+    /** Extends the timeout for reaching a quorum, which may depend on a learner that is still receiving the history. */
     private void extendLimit(LearnerProgress learner) {
-        if (phase == ZabPhase.SYNCHRONIZATION) {
-            giveUpAt = Math.max(giveUpAt, learner.toleratedUntil(context.config));
+        if (phase != ZabPhase.SYNCHRONIZATION || learner.observer) {
+            return;
         }
+        timeoutAt = Math.max(timeoutAt, learner.disconnectAt(context.config));
+        // Learners that already have the history wait only syncLimit for UPTODATE. If they left, this leader would lose
+        // its quorum and the slow transfer would start over, so ping them. They don't reply before UPTODATE.
+        learners.synced().forEach(waiting -> context.send(waiting.id, new PeerMessage.Ping(context.log.last())));
     }
 
-    /** Continues after a learner's connection has taken a snapshot or a part of the log, up to {@code zxid}. */
+    /** Continues after a snapshot or a log segment, up to {@code zxid}, has been written to a learner's connection. */
     void onTransferEnded(long nowNanos, long peer, long zxid, boolean ok) {
         LearnerProgress learner = learners.find(peer);
         if (learner == null || learner.stage != LearnerProgress.Stage.TRANSFERRING) {
@@ -539,9 +607,12 @@ final class LeadingState implements RoleState {
         if (ok) {
             stream().onLoaded(learner, zxid, nowNanos);
             extendLimit(learner);
+        } else {
+            stream().onLoadFailed(learner);
         }
+        // onLoaded disconnects a learner if the entries that it needs next have been purged in the meantime.
         if (!ok || !context.connectedPeers.contains(learner.id)) {
-            context.disconnect(learner.id, TransitionReason.SYNC_FAILED);
+            drop(learner.id, ok ? TransitionReason.FELL_BEHIND : TransitionReason.SYNC_FAILED);
             onPeerDown(nowNanos, learner.id);
             if (context.isLeaving()) {
                 return;
@@ -552,12 +623,14 @@ final class LeadingState implements RoleState {
 
     @Override
     public void onDeadline(long nowNanos) {
-        if (nowNanos >= giveUpAt) {
+        if (nowNanos >= timeoutAt) {
             leaveWithoutQuorum(TransitionReason.NO_QUORUM_CAME);
         } else if (move.onDeadline(nowNanos)) {
             leaveWithoutQuorum(TransitionReason.LEADER_MOVED);
         } else if (phase == ZabPhase.BROADCAST) {
             learners.overdue(nowNanos).forEach(learner -> drop(learner.id, TransitionReason.LEARNER_SILENT));
+            // PROGRESS keeps a learner connected, but does not count towards this leader's quorum.
+            learners.lateForQuorum(nowNanos).forEach(learner -> drop(learner.id, TransitionReason.QUORUM_SILENT));
             if (!learners.isQuorum()) {
                 leaveWithoutQuorum(TransitionReason.QUORUM_SILENT);
             } else if (nowNanos >= pingAt) {
@@ -580,7 +653,7 @@ final class LeadingState implements RoleState {
         }
         return phase == ZabPhase.BROADCAST
                 ? Math.min(Math.min(pingAt, move.deadlineNanos()), learners.deadlineNanos())
-                : giveUpAt;
+                : timeoutAt;
     }
 
     @Override

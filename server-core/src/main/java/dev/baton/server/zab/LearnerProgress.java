@@ -8,22 +8,21 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's knowledge of one learner. The leader keeps no queue for each learner. A cursor marks how far it has
- * served the learner from its window. The stream continues from there when there is more to send and the connection can
- * take it.
+ * The leader's view of one learner. Instead of a queue per learner, the leader keeps a cursor into its log window, and
+ * resumes sending from there when there are new entries and the connection is writable.
  */
 final class LearnerProgress {
-    /** The steps of a learner, from its first message until the leader serves it. */
+    /** The stages of a learner, from its first message to serving. */
     enum Stage {
         /** The learner has sent its LEARNERINFO. */
         INTRODUCED,
         /** The leader has sent the epoch. */
         EPOCH_PROPOSED,
-        /** The learner has replied to the epoch. It waits until synchronisation may begin. */
+        /** The learner has replied to the epoch and is waiting for synchronization to begin. */
         EPOCH_ACKED,
-        /** The driver sends a snapshot or a part of the log from storage. */
+        /** The driver is sending a snapshot or a log segment from storage. */
         TRANSFERRING,
-        /** The leader sends entries of the history, and has not sent NEWLEADER yet. */
+        /** The leader is sending history entries and has not sent NEWLEADER yet. */
         CATCHING_UP,
         /** The leader has sent NEWLEADER. */
         NEWLEADER_SENT,
@@ -64,18 +63,27 @@ final class LearnerProgress {
 
     boolean congested;
 
-    /** Whether the last turn ended before the leader had sent everything. */
+    /** Whether entries were left unsent at the end of the last turn. */
     boolean hasMore;
 
-    /** The time at which the transfer of a snapshot or of a part of the log began. */
+    /** The time at which the transfer of the history began. */
     long transferSince;
 
-    /** The duration of the transfer. The learner may take as long again to write the data and to load it. */
+    /** The end of the log segment that the driver was last asked to send. */
+    long streamedUpTo = Zxid.NONE;
+
+    /** The duration of the transfer. The learner is allowed the same time again to write and load the data. */
     long transferNanos;
 
     long heardAt;
 
-    /** The time of the oldest ping without a reply. If {@link #heardAt} is later, the learner has replied. */
+    /** The time of the last message other than PROGRESS. Only such a message counts as a reply to a ping. */
+    private long answeredAt;
+
+    /** The time of the last PROGRESS that arrived after the leader had sent UPTODATE. */
+    private long progressAt = Long.MIN_VALUE;
+
+    /** The time of the oldest unanswered ping. If {@link #answeredAt} is later, the learner has replied. */
     private long pingedAt;
 
     private final long connectedAt;
@@ -90,7 +98,7 @@ final class LearnerProgress {
     /** The time since which the learner has owed an acknowledgement. */
     long unackedSince;
 
-    /** The zxids behind which the learner is to receive a SYNC, ascending. */
+    /** The zxids after whose commit the learner must be sent a SYNC, in ascending order. */
     final ArrayDeque<Long> syncsOwed = new ArrayDeque<>();
 
     LearnerProgress(PeerMessage.LearnerInfo info, int features, long nowNanos) {
@@ -102,28 +110,44 @@ final class LearnerProgress {
         this.connectedAt = nowNanos;
     }
 
-    /** Begins to serve this learner. Its silence counts from now on. */
+    /** Starts serving this learner, which also starts its silence timeout. */
     void serve(long nowNanos) {
         stage = Stage.SERVING;
         heardAt = nowNanos;
+        answeredAt = nowNanos;
         pingedAt = nowNanos - 1;
         servedAt = nowNanos;
     }
 
+    /** Records a message from this learner. */
+    void heard(long nowNanos, PeerMessage message) {
+        heardAt = nowNanos;
+        if (!(message instanceof PeerMessage.Progress)) {
+            answeredAt = nowNanos;
+        } else if (stage == Stage.SERVING) {
+            progressAt = nowNanos;
+        }
+    }
+
+    /** Returns whether this learner last reported that it is still working through entries queued ahead of a ping. */
+    boolean hasBacklog() {
+        return progressAt > answeredAt;
+    }
+
     /** Records a regular ping. */
     void pinged(long nowNanos) {
-        if (heardAt > pingedAt) {
+        if (answeredAt > pingedAt) {
             pingedAt = nowNanos;
         }
     }
 
-    /** @param history of the leader */
+    /** @param history the leader's history */
     LearnerStatus status(ZxidRanges history, long nowNanos) {
         boolean serving = stage == Stage.SERVING;
         return new LearnerStatus(
                 id,
                 serving,
-                serving && heardAt <= pingedAt ? nowNanos - pingedAt : 0,
+                serving && answeredAt <= pingedAt ? nowNanos - pingedAt : 0,
                 history.countBetween(observer ? sent : acked, history.last()),
                 serving && !observer && sent > acked ? nowNanos - unackedSince : 0,
                 missingCount,
@@ -136,8 +160,22 @@ final class LearnerProgress {
         return stage.compareTo(Stage.SYNCED) >= 0;
     }
 
-    boolean exchangesTrends() {
-        return stage == Stage.SERVING && PeerFeatures.has(features, PeerFeatures.TRENDS);
+    boolean relaysAdminCommands() {
+        return exchanges(PeerFeatures.ADMIN_RELAY);
+    }
+
+    /** Returns whether the learner is serving, and both ends of its connection support a feature. */
+    boolean exchanges(int feature) {
+        return stage == Stage.SERVING && PeerFeatures.has(features, feature);
+    }
+
+    boolean exchangesDigests() {
+        return exchanges(PeerFeatures.DIGESTS);
+    }
+
+    /** Returns whether the transfer of the history has begun, and the learner has not acknowledged it yet. */
+    boolean isSyncing() {
+        return sync != null && !isSynced();
     }
 
     boolean newLeaderSent() {
@@ -148,14 +186,28 @@ final class LearnerProgress {
         return stage.compareTo(Stage.CATCHING_UP) >= 0;
     }
 
-    /** Returns the time at which the learner has been silent, or has owed an acknowledgement, for too long. */
-    long toleratedUntil(ZabConfig config) {
+    /** Returns when the learner will be disconnected unless it shows progress. */
+    long disconnectAt(ZabConfig config) {
         if (stage != Stage.SERVING) {
             return 1 + heardAt + transferNanos + config.initLimitNanos();
         }
-        long until = heardAt + config.silenceLimitNanos();
+        // UPTODATE is queued behind all the entries written during the transfer, and the learner cannot acknowledge any
+        // of them until it arrives.
+        return servedUntil(config, heardAt, Math.max(unackedSince, progressAt));
+    }
+
+    /**
+     * Returns when the learner stops counting towards the leader's quorum. Progress on a backlog does not extend this
+     * deadline, because such a learner cannot help the leader commit.
+     */
+    long inQuorumUntil(ZabConfig config) {
+        return stage == Stage.SERVING ? servedUntil(config, answeredAt, unackedSince) : disconnectAt(config);
+    }
+
+    private long servedUntil(ZabConfig config, long silentSince, long owingSince) {
+        long until = silentSince + config.silenceLimitNanos();
         boolean owesAck = !observer && sent > acked;
-        return 1 + (owesAck ? Math.min(until, unackedSince + config.syncLimitNanos()) : until);
+        return 1 + (owesAck ? Math.min(until, owingSince + config.syncLimitNanos()) : until);
     }
 
     @Override

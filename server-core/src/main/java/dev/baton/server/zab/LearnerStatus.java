@@ -4,16 +4,16 @@ import dev.baton.server.zab.sync.SyncPlan;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a connected learner, which the leader shows to operators.
+ * The state of a connected learner, as the leader shows it to operators.
  *
  * @param serving whether the leader has brought the learner up to date
- * @param silentNanos time since the oldest ping without a reply, 0 if the learner has replied
- * @param lagCount transactions that the learner has not acknowledged yet; for an observer, those not sent to it yet
- * @param lagNanos time since the learner owes an acknowledgement, 0 if it owes none
- * @param missingCount transactions that the learner lacked when it connected
- * @param sync how the leader sent them, null before the leader has decided that
- * @param syncNanos time from the connection until the leader served the learner, 0 before that
- * @param servedNanos time since then, 0 before that
+ * @param silentNanos the age of the oldest unanswered ping, or 0 if there is none
+ * @param lagCount the number of transactions that the learner has not acknowledged; for an observer, those not yet sent
+ * @param lagNanos how long an acknowledgement has been outstanding, or 0 if none is
+ * @param missingCount the number of transactions that the learner was missing when it connected
+ * @param sync how the leader sent them, or null if it has not decided yet
+ * @param syncNanos the time from connecting to serving, or 0 if the learner is not serving yet
+ * @param servedNanos how long the learner has been serving, or 0 if it is not
  */
 public record LearnerStatus(
         long id,

@@ -15,19 +15,21 @@ import java.util.TreeMap;
  * learner lacks, then the uncommitted ones, then NEWLEADER (ZOOKEEPER-3104), then all later entries.
  */
 final class LearnerStream {
-    /** The most bytes that a learner gets in one turn. They stay in memory until its connection has taken them. */
+    /** The maximum number of bytes sent to a learner in one turn. They stay in memory until written to the socket. */
     static final int TURN_BYTES_MAX = 1 << 20;
 
     /**
-     * The most bytes that a learner gets from the log. It keeps them in memory until it has all of them. A snapshot
-     * goes to its disk instead.
+     * The maximum size of a DIFF for a learner without {@link PeerFeatures#PROGRESS}, because such a learner buffers
+     * the whole DIFF in memory.
      */
     private static final long LOG_BYTES_MAX = 128L << 20;
 
     private final ZabContext context;
     private final long epoch;
 
-    /** The leaders under the configurations that this leader has activated, by the zxid of the configuration. */
+    /**
+     * The designated leader of each configuration that this leader has activated, keyed by the configuration's zxid.
+     */
     private final SortedMap<Long, Long> activations = new TreeMap<>();
 
     /**
@@ -45,12 +47,12 @@ final class LearnerStream {
         established = true;
     }
 
-    /** Records the leader that the configuration in the entry {@code zxid} names, after its commit. */
+    /** Records the leader designated by the configuration that was committed at {@code zxid}. */
     void onActivated(long zxid, long designatedLeader) {
         activations.put(zxid, designatedLeader);
     }
 
-    /** Begins the synchronisation of a learner. */
+    /** Starts synchronizing a learner. */
     void begin(LearnerProgress learner, long nowNanos) {
         boolean snapshotDemanded = PeerFeatures.has(learner.features, PeerFeatures.SNAPSHOT_ON_DEMAND);
         SyncPlan plan = snapshotDemanded
@@ -60,7 +62,11 @@ final class LearnerStream {
                         context.log.history(),
                         committed(),
                         context.log.windowFloor(),
-                        Math.min(context.config.window().logEntriesMax(), context.log.entriesIn(LOG_BYTES_MAX)));
+                        context.config.window().logEntriesMax());
+        if (plan.source() != Source.SNAPSHOT && prefersSnapshot(learner, plan)) {
+            plan = SyncPlan.snapshot();
+        }
+        learner.transferSince = nowNanos;
         learner.sync = plan.action();
         learner.missingCount = context.log.history().countBetween(learner.lastZxid, context.log.last());
         if (plan.source() == Source.SNAPSHOT) {
@@ -76,19 +82,31 @@ final class LearnerStream {
         if (plan.source() == Source.WINDOW) {
             follow(learner, plan.from(), nowNanos);
         } else {
-            learner.transferSince = nowNanos;
             load(learner, plan);
         }
     }
 
+    /** Returns whether the entries of a plan are larger than a snapshot, too large for the learner, or unreadable. */
+    private boolean prefersSnapshot(LearnerProgress learner, SyncPlan plan) {
+        long bytes = context.log.history().bytesBetween(plan.from(), committed());
+        return bytes > Math.max(context.snapshotBytes, context.config.window().smallDiffBytes())
+                || bytes > LOG_BYTES_MAX && !PeerFeatures.has(learner.features, PeerFeatures.PROGRESS)
+                || plan.source() == Source.LOG && plan.from() < context.unreadableUpTo;
+    }
+
+    /** Records a failed transfer. If it was reading from the log, the learner's next attempt gets a snapshot. */
+    void onLoadFailed(LearnerProgress learner) {
+        context.unreadableUpTo = Math.max(context.unreadableUpTo, learner.streamedUpTo);
+    }
+
     /**
-     * Asks the driver to send a part of the log, or the server to send a snapshot.
+     * Asks the driver to send a log segment, or the server to send a snapshot.
      *
      * <p>A snapshot replaces everything that the learner has, including entries that it acknowledged and a quorum
-     * committed. The leader's history contains all of them, but its tree may lack those whose commit it has not
-     * received. It cannot send them after the snapshot: the learner may crash in between. So the leader first applies
-     * its whole history. That history is durable by now. The learner has replied to the leader's own promise, and the
-     * storage thread wrote that promise after the history.
+     * committed. The leader's history contains all of them, but its tree may be missing those whose commit it never
+     * received. Sending them after the snapshot is not safe, because the learner could crash in between, so the leader
+     * first applies its whole history. That history is durable by now: the learner has replied to the leader's own
+     * promise, which the storage thread wrote after the history.
      */
     private void load(LearnerProgress learner, SyncPlan plan) {
         learner.stage = LearnerProgress.Stage.TRANSFERRING;
@@ -98,6 +116,7 @@ final class LearnerStream {
             }
             context.snapshotRequests.add(learner.id);
         } else {
+            learner.streamedUpTo = context.log.windowFloor();
             context.ready.add(new PeerCommand.StreamLog(learner.id, plan.from(), context.log.windowFloor()));
         }
     }
@@ -123,11 +142,15 @@ final class LearnerStream {
         learner.sent = from;
         learner.committedSent = from;
         learner.acked = from;
+        // An observer's target is the last committed entry. Observers receive no uncommitted entries, so a later target
+        // would delay NEWLEADER.
         learner.target = learner.observer ? Math.max(from, committed()) : context.log.last();
         sendPending(learner, nowNanos);
     }
 
-    /** Sends each learner as much as it may get now. Returns those that need entries which have left the window. */
+    /**
+     * Sends each learner as much as it can take now. Returns the learners that need entries no longer in the window.
+     */
     List<LearnerProgress> sendPending(ConnectedLearners learners, long nowNanos) {
         boolean allFollow = true;
         for (LearnerProgress learner : learners.all()) {
@@ -139,9 +162,9 @@ final class LearnerStream {
     }
 
     /**
-     * Sends as much as the learner may get now.
+     * Sends as much as the learner can take now.
      *
-     * @return false if the window no longer has the entries that the learner needs next
+     * @return false if the entries that the learner needs next are no longer in the window
      */
     private boolean sendPending(LearnerProgress learner, long nowNanos) {
         if (!canFollow(learner)) {
@@ -154,6 +177,8 @@ final class LearnerStream {
         sendCommits(learner);
         if (learner.stage == LearnerProgress.Stage.CATCHING_UP && learner.sent >= learner.target) {
             learner.stage = LearnerProgress.Stage.NEWLEADER_SENT;
+            learner.transferNanos = nowNanos - learner.transferSince;
+            // The learner's ACK of NEWLEADER will cover only the committed entries; it keeps the others buffered.
             learner.adopted = learner.committedSent;
             context.send(
                     learner.id,
@@ -164,9 +189,9 @@ final class LearnerStream {
     }
 
     /**
-     * Returns the configuration that a learner activates with UPTODATE. Before this leader is established, this is the
-     * last one in its history, which will be committed as a whole. Later it is the one in force, since the learner
-     * receives a pending one as a proposal.
+     * Returns the configuration that a learner activates on UPTODATE. Until this leader is established, that is the
+     * last one in its history, which will be committed as a whole. Afterwards it is the active one, since the learner
+     * receives a pending configuration as a proposal.
      */
     private EnsembleConfig configuration() {
         EnsembleConfig pending = context.pending();
@@ -195,6 +220,7 @@ final class LearnerStream {
         long bytes = 0;
         while (entry != null && entry.zxid() <= limit && bytes < TURN_BYTES_MAX) {
             bytes += entry.sizeBytes();
+            // The ACK timeout starts with the oldest unacknowledged entry, so an idle learner never times out on it.
             if (learner.sent == learner.acked) {
                 learner.unackedSince = nowNanos;
             }
@@ -219,8 +245,8 @@ final class LearnerStream {
     }
 
     /**
-     * Sends the commits of entries that the learner has: one for all if the learner understands that, else one for
-     * each.
+     * Sends the commits for entries that the learner has received: one cumulative COMMIT if it supports that, otherwise
+     * one per entry.
      */
     private void sendCommits(LearnerProgress learner) {
         long upTo = Math.min(committed(), learner.sent);
@@ -228,6 +254,7 @@ final class LearnerStream {
             return;
         }
         if (PeerFeatures.has(learner.features, PeerFeatures.CUMULATIVE)) {
+            // A reconfiguration needs a commit of its own, which carries the designated leader.
             for (long zxid : activationsBetween(learner, upTo)) {
                 sendCommit(learner, zxid);
             }
@@ -252,8 +279,8 @@ final class LearnerStream {
     }
 
     /**
-     * Sends a commit. Before NEWLEADER, the commit activates no configuration: the learner gets the configuration with
-     * NEWLEADER, and must not leave earlier.
+     * Sends a commit. Before NEWLEADER, a commit never activates a configuration: the learner gets the configuration
+     * with NEWLEADER and must not leave before then.
      */
     private void sendCommit(LearnerProgress learner, long zxid) {
         Long designated = learner.newLeaderSent() ? activations.get(zxid) : null;
@@ -265,7 +292,7 @@ final class LearnerStream {
         learner.committedSent = zxid;
     }
 
-    /** Sends each reply to a sync behind the commits that it confirms. */
+    /** Sends each SYNC reply after the commits that it covers. */
     private void sendOwedSyncs(LearnerProgress learner) {
         Long zxid = learner.syncsOwed.peek();
         while (zxid != null && zxid <= learner.committedSent) {

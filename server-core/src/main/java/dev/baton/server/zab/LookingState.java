@@ -2,40 +2,52 @@ package dev.baton.server.zab;
 
 import dev.baton.server.zab.election.ElectionResult;
 import dev.baton.server.zab.election.PeerState;
+import dev.baton.server.zab.election.Vote;
 
 /**
- * Takes part in an election. Learners may connect before this member knows that it leads. They wait for the result,
- * since a rejected learner would come back only after a pause.
+ * Takes part in an election. Learners may connect before this member knows that it has won. They are kept waiting for
+ * the result, because a rejected learner would only retry after a delay.
  */
 final class LookingState implements RoleState {
     private final ZabContext context;
     private final TransitionReason reason;
+    private final SafetyCopy copy;
     private boolean waitingForStorage;
 
     LookingState(ZabContext context, TransitionReason reason) {
         this.context = context;
         this.reason = reason;
+        this.copy = new SafetyCopy(context);
+    }
+
+    SafetyCopy copy() {
+        return copy;
     }
 
     @Override
     public void enter(long nowNanos) {
         context.role(PeerState.LOOKING, ZabPhase.ELECTION, RoleChange.NO_LEADER, 0, reason);
-        if (context.isStorageIdle()) {
+        if (context.staysOut) {
+            context.election.abstain();
+        } else if (context.isStorageIdle()) {
             elect(nowNanos);
         } else {
+            // Don't advertise entries that may not be durable. onPersisted joins the election later.
             waitingForStorage = true;
             context.election.abstain();
         }
     }
 
     private void elect(long nowNanos) {
-        // The vote names the end of the log, not the last applied entry: a logged entry may have been committed
+        // Vote with the end of the log, not the last applied entry: any logged entry may have been committed
         // (ZOOKEEPER-2845).
         if (reason == TransitionReason.QUORUM_SILENT) {
+            // This former leader may be able to send but not receive, in which case it could win and never find out.
             context.election.startWithoutVote(nowNanos, context.log.last(), context.currentEpoch());
         } else {
             context.election.start(nowNanos, context.log.last(), context.currentEpoch());
         }
+        // The silent leader's connection may still look open. Don't wait for its vote.
         context.takeSilentLeader().ifPresent(leader -> context.election.markSilent(nowNanos, leader));
     }
 
@@ -43,17 +55,29 @@ final class LookingState implements RoleState {
     public void exit(TransitionReason reason) {}
 
     @Override
-    public void onPeerUp(long nowNanos, long peer) {}
+    public void onPeerUp(long nowNanos, long peer) {
+        copy.onPeerUp(peer);
+    }
 
     @Override
     public void onPeerDown(long nowNanos, long peer) {
         context.earlyLearners.remove(peer);
+        copy.onPeerDown(nowNanos, peer);
     }
 
     @Override
     public boolean onMessage(long nowNanos, long from, PeerMessage message) {
-        if (message instanceof PeerMessage.LearnerInfo info && info.sid() == from) {
-            context.earlyLearners.put(from, info);
+        if (copy.usesConnectionTo(from)) {
+            copy.onMessage(nowNanos, from, message);
+        } else if (SafetyCopy.isRequest(message) && !context.earlyLearners.containsKey(from)) {
+            copy.onRequest(from);
+        } else if (message instanceof PeerMessage.LearnerInfo info && info.sid() == from) {
+            if (waitingForStorage || context.staysOut) {
+                // This member is not a candidate, so the learner would wait for it until initLimit.
+                context.disconnect(from, TransitionReason.NOT_LEADING);
+            } else {
+                context.earlyLearners.put(from, info);
+            }
         } else {
             context.disconnect(from, TransitionReason.PROTOCOL_VIOLATION);
         }
@@ -61,11 +85,14 @@ final class LookingState implements RoleState {
     }
 
     @Override
-    public void onLookingPeer(long nowNanos, long peer) {}
+    public void onLookingPeer(long nowNanos, long peer, Vote vote) {
+        copy.consider(nowNanos);
+    }
 
     /**
-     * Takes part in the election once everything that the vote names is durable. A healthy disk needs one sync for
-     * this. A member whose disk does not respond could neither lead nor follow, since it cannot make a promise.
+     * Joins the election once the history that this member would vote with is durable, which takes one fsync on a
+     * healthy disk. A member with an unresponsive disk could neither lead nor follow, since it cannot persist a
+     * promise.
      */
     @Override
     public void onPersisted(long nowNanos) {
@@ -78,12 +105,15 @@ final class LookingState implements RoleState {
     @Override
     public void onDeadline(long nowNanos) {
         context.election.onDeadline(nowNanos);
+        copy.onDeadline(nowNanos);
     }
 
     @Override
     public long deadlineNanos() {
         ElectionResult result = context.election.result();
-        return result == null ? context.election.deadlineNanos() : context.guard.refusedUntil(result.leader());
+        // If there is a result but this member is still looking, it is backing off from that leader.
+        long next = result == null ? context.election.deadlineNanos() : context.guard.refusedUntil(result.leader());
+        return Math.min(next, copy.deadlineNanos());
     }
 
     @Override

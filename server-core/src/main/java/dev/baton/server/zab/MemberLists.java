@@ -10,17 +10,17 @@ import dev.baton.server.zab.log.Zxid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the members of an ensemble whose members read their lists from files. While an operator restarts them one by
- * one, some have the old list and some the new one.
+ * Handles membership changes in an ensemble whose members read the member list from their own files. During a rolling
+ * restart, some members have the old list and some the new one.
  *
  * <ul>
- *   <li>The list in force is the one under which the last leader committed. Each member keeps it on disk.
- *   <li>A member whose file has another list takes part in elections only under a quorum of both lists.
- *   <li>A leader activates the list of its file together with the history of its epoch, when a quorum of both lists has
- *       acknowledged it.
+ *   <li>The active list is the one under which the last leader committed. Each member stores it on disk.
+ *   <li>A member whose file has a different list requires a quorum of both lists in an election.
+ *   <li>A leader activates the list from its file together with the history of its epoch, once a quorum of both lists
+ *       has acknowledged it.
  * </ul>
  *
- * <p>This class does nothing if the members change by transactions, or never.
+ * <p>This class does nothing if the members change through transactions, or cannot change at all.
  */
 final class MemberLists {
     private final EnsembleConfig file;
@@ -33,7 +33,7 @@ final class MemberLists {
     }
 
     /** Returns whether each member reads its list from its own file. */
-    boolean areByFiles() {
+    boolean areFromFiles() {
         return changes != null;
     }
 
@@ -42,21 +42,27 @@ final class MemberLists {
         return changes != null && changes.source() == Reconfiguration.Source.FILES_FORCED;
     }
 
-    /** Returns the list in force from the data directory, or the list of the file if the directory has none. */
+    /** Returns the active list from the data directory, or the list from the file if the directory has none. */
     EnsembleConfig inForce(EnsembleRecord found) {
         EnsembleConfig kept = found.active();
         if (kept == null || changes == null) {
             return file;
         }
+        // The stored list takes precedence. Otherwise, editing the files could create a quorum that doesn't overlap
+        // with the one that committed the last writes.
         if (!isReplaced(kept)) {
             return kept;
         }
         EnsembleConfig proposed = found.pending();
         long last = proposed == null ? kept.version() : Math.max(kept.version(), proposed.version());
+        // The forced list must supersede every list that this member has stored.
         return file.withVersion(last + 1);
     }
 
-    /** Returns whether the operator forces a list with other entries. Lost machines can have the same numbers. */
+    /**
+     * Returns whether the operator is forcing a different list. Whole entries are compared, because replacement
+     * machines may reuse the IDs of lost ones.
+     */
     private boolean isReplaced(EnsembleConfig kept) {
         return areForced() && !kept.hasSameEntries(file);
     }
@@ -67,9 +73,9 @@ final class MemberLists {
         if (kept != null && isReplaced(kept)) {
             context.ready.reportProblem(
                     Severity.WARN,
-                    "the list of members is forced: " + describe(file) + " in place of " + describe(kept)
-                            + ". Transactions that only other members have are missing from now on. Remove the option"
-                            + " forceMembers when all members serve.");
+                    "forcing the membership: " + describe(file) + " instead of " + describe(kept)
+                            + ". Transactions that only other members have are now lost. Remove the option"
+                            + " forceMembers once all members are serving.");
         }
     }
 
@@ -78,40 +84,41 @@ final class MemberLists {
     }
 
     /**
-     * Returns the quorum that decides. If the file has a list that is not in force, this includes a quorum of that
-     * list.
+     * Returns the effective quorum. If the list in the file is neither active nor pending, a quorum of that list is
+     * required as well.
      */
     QuorumVerifier withFile(EnsembleConfig active, @Nullable EnsembleConfig pending, QuorumVerifier quorum) {
         boolean known = haveSameVoters(active, file) || pending != null && haveSameVoters(pending, file);
         return changes == null || known ? quorum : new JointQuorum(quorum, QuorumVerifier.of(file));
     }
 
-    /** Returns the list that a new leader activates with its epoch, or null if that list is already in force. */
+    /** Returns the list that a new leader activates with its epoch, or null if that list is already active. */
     @Nullable
     EnsembleConfig toPropose(EnsembleConfig active, @Nullable EnsembleConfig pending, long epoch) {
         if (changes == null || pending == null && active.version() != 0 && haveSameVoters(active, file)) {
             return null;
         }
-        // A list that another leader has proposed may be in force, so it comes first.
+        // Prefer a pending list from an earlier leader to the one in the file, since it may already be active on other
+        // members.
         return (pending == null ? file : pending).withVersion(Zxid.start(epoch));
     }
 
-    /** Adds the lists to a vote: the list of the file, as Apache ZooKeeper sends it, and the list in force. */
+    /** Adds both lists to a vote: the one from the file, as Apache ZooKeeper sends it, and the active one. */
     Notification withLists(Notification vote, EnsembleConfig active) {
         return changes == null ? vote : vote.withLists(file.text(), active.version() == 0 ? "" : active.text());
     }
 
-    /** Returns the text of a list for a learner. Members that do not keep lists get the list of the file. */
+    /** Returns the list to send to a learner. A learner that does not store lists gets the one from the file. */
     String listFor(LearnerProgress learner, EnsembleConfig list) {
         boolean keeps = PeerFeatures.has(learner.features, PeerFeatures.MEMBER_LISTS);
         return changes == null || keeps ? list.text() : file.text();
     }
 
     /**
-     * Returns the list under which a leader commits, or null if that list is already in force here.
+     * Returns the list under which a leader commits, or null if that list is already active here.
      *
-     * @param leaderFeatures features of the leader. A leader that does not keep lists uses the list of its file, which
-     *     has no version
+     * @param leaderFeatures the leader's features. A leader that does not store lists uses the unversioned list from
+     *     its file
      */
     @Nullable
     EnsembleConfig ofLeader(String text, long epoch, int leaderFeatures, EnsembleConfig active) {
@@ -124,8 +131,8 @@ final class MemberLists {
     }
 
     /**
-     * Reports another member whose file has different voters. An observer needs no entry in the lists of the others:
-     * {@code baton backup follow} relies on that.
+     * Warns if another member's file lists different voters. Observers need not appear in the other members' lists,
+     * which {@code baton backup follow} relies on.
      */
     void compare(long peer, String text, EnsembleGuard guard) {
         EnsembleConfig other = parse(text);
@@ -133,9 +140,9 @@ final class MemberLists {
             guard.report(
                     Severity.WARN,
                     "lists " + peer,
-                    "members see different lists: this member's file has " + describe(file) + ", that of member " + peer
-                            + " has " + describe(other) + ". Give all members the same server entries, and restart"
-                            + " them one by one.");
+                    "members disagree on the membership: this member's file has " + describe(file) + ", that of member "
+                            + peer + " has " + describe(other)
+                            + ". Give all members the same server entries, and restart them one by one.");
         }
     }
 

@@ -4,18 +4,19 @@ import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.log.Zxid;
 
 /**
- * Serves observers on a follower, in place of the leader. It exists while the follower serves, so it knows one epoch and
- * agrees on nothing. Its {@link LearnerStream} sends only entries that the leader has committed.
+ * Lets a follower serve observers in place of the leader. An instance exists only while the follower is serving, so it
+ * deals with a single epoch and takes part in no agreement. Its {@link LearnerStream} sends only committed entries.
  *
- * <p>{@link FollowingState} passes the syncs of observers to the leader. The server passes on their writes,
+ * <p>{@link FollowingState} forwards the observers' syncs to the leader. The server forwards their writes,
  * revalidations and active sessions.
  *
  * @protocol quorum-wire.md#7-phase-3-broadcast
  */
 final class ObserverMaster {
     /**
-     * The number of pings for each ping of the leader. The report of an active session takes two steps to the leader.
-     * Clients rely on it to arrive within a third of their timeout, which can be two thirds of a tick.
+     * The number of pings per leader ping. Session activity on an observer takes two hops to reach the leader, and
+     * clients rely on it arriving within a third of their session timeout, which can be as little as two thirds of a
+     * tick.
      */
     private static final int PINGS_PER_LEADER_PING = 4;
 
@@ -35,6 +36,8 @@ final class ObserverMaster {
         this.ensemble = ensemble;
         observers = new ConnectedLearners(context);
         stream = new LearnerStream(context, epoch);
+        // Mark the stream as established, so that it sends only committed entries. This follower's log may end with
+        // uncommitted ones, which observers must not receive.
         stream.onEstablished();
         pingAt = context.nowNanos();
     }
@@ -43,7 +46,7 @@ final class ObserverMaster {
         return observers;
     }
 
-    /** Handles a message of an observer. Returns false if the observer must not send it, and closes its connection. */
+    /** Handles a message from an observer. If the message is not allowed, closes the connection and returns false. */
     boolean onMessage(long nowNanos, long from, PeerMessage message) {
         LearnerProgress observer = observers.find(from);
         if (observer == null) {
@@ -54,12 +57,16 @@ final class ObserverMaster {
             }
             return false;
         }
-        observer.heardAt = nowNanos;
+        observer.heard(nowNanos, message);
         boolean allowed = switch (message.kind()) {
             case ACK_EPOCH -> onAckEpoch(observer, (PeerMessage.AckEpoch) message);
             case ACK -> onNewLeaderAck(nowNanos, observer, ((PeerMessage.Ack) message).zxid());
+            case ADMIN_CALL, ADMIN_REPLY -> observer.relaysAdminCommands();
             case PONG, REQUEST, REVALIDATE -> observer.isSynced();
-            case SAMPLE, STATE_CHANGE -> observer.exchangesTrends();
+            case SAMPLE, STATE_CHANGE -> observer.exchanges(PeerFeatures.TRENDS);
+            case HEALTH -> observer.exchanges(PeerFeatures.HEALTH);
+            case PROGRESS -> true;
+            case DIGESTS -> observer.exchangesDigests();
             default -> false;
         };
         if (!allowed) {
@@ -100,7 +107,7 @@ final class ObserverMaster {
         return true;
     }
 
-    /** Begins to serve an observer that has the history. Some observers repeat the ACK after UPTODATE. */
+    /** Starts serving an observer that has acknowledged the history. Some observers repeat the ACK after UPTODATE. */
     private boolean onNewLeaderAck(long nowNanos, LearnerProgress observer, long zxid) {
         if (zxid != Zxid.start(epoch) || !observer.newLeaderSent()) {
             return false;
@@ -117,12 +124,12 @@ final class ObserverMaster {
         ensemble = confirmed;
     }
 
-    /** Records the leader that the configuration in the entry {@code zxid} names, after its commit. */
+    /** Records the leader designated by the configuration that was committed at {@code zxid}. */
     void onActivated(long zxid, long designatedLeader) {
         stream.onActivated(zxid, designatedLeader);
     }
 
-    /** Sends each observer what it may get now. The follower calls this after each event. */
+    /** Sends each observer as much as it can take now. The follower calls this after every event. */
     void advance(long nowNanos) {
         for (LearnerProgress observer : observers.all()) {
             if (observer.stage == LearnerProgress.Stage.EPOCH_ACKED && !isAhead(observer)) {
@@ -136,8 +143,8 @@ final class ObserverMaster {
     }
 
     /**
-     * Returns whether an observer has entries of this epoch whose commits have not reached this follower. It got them
-     * from a faster member. It waits for these commits, because a TRUNC would remove committed entries.
+     * Returns whether an observer has entries of this epoch, from a faster member, whose commits have not reached this
+     * follower yet. The observer has to wait for those commits, because a TRUNC would remove committed entries.
      */
     private boolean isAhead(LearnerProgress observer) {
         return observer.lastZxid > Math.max(Zxid.start(epoch), context.log.committed());
@@ -147,15 +154,17 @@ final class ObserverMaster {
         LearnerProgress observer = observers.find(peer);
         if (observer != null) {
             observer.congested = congested;
-            if (observer.stage == LearnerProgress.Stage.TRANSFERRING && !congested) {
-                // While the observer receives a snapshot, there is no other sign of life.
+            if (observer.isSyncing() && !congested) {
+                // Treat a drained connection as progress. An observer without PROGRESS gives no other sign of life.
                 observer.heardAt = nowNanos;
             }
         }
         advance(nowNanos);
     }
 
-    /** Continues after an observer's connection has taken a snapshot or a part of the log, up to {@code zxid}. */
+    /**
+     * Continues after a snapshot or a log segment, up to {@code zxid}, has been written to an observer's connection.
+     */
     void onTransferEnded(long nowNanos, long peer, long zxid, boolean ok) {
         LearnerProgress observer = observers.find(peer);
         if (observer == null || observer.stage != LearnerProgress.Stage.TRANSFERRING) {
@@ -163,22 +172,25 @@ final class ObserverMaster {
         }
         if (ok) {
             stream.onLoaded(observer, zxid, nowNanos);
+        } else {
+            stream.onLoadFailed(observer);
         }
         if (!ok || !context.connectedPeers.contains(peer)) {
-            drop(peer, TransitionReason.SYNC_FAILED);
+            drop(peer, ok ? TransitionReason.FELL_BEHIND : TransitionReason.SYNC_FAILED);
         }
         advance(nowNanos);
     }
 
     void drop(long observer, TransitionReason reason) {
         context.disconnect(observer, reason);
-        observers.remove(observer);
+        observers.remove(observer, reason);
     }
 
     void onDeadline(long nowNanos) {
         observers.overdue(nowNanos).forEach(observer -> drop(observer.id, TransitionReason.LEARNER_SILENT));
         if (nowNanos >= pingAt) {
-            pingAt = nowNanos + context.config.pingNanos() / PINGS_PER_LEADER_PING;
+            int pings = context.config.emulatesApache() ? 1 : PINGS_PER_LEADER_PING;
+            pingAt = nowNanos + context.config.pingNanos() / pings;
             for (LearnerProgress observer : observers.synced()) {
                 observer.pinged(nowNanos);
                 context.send(observer.id, new PeerMessage.Ping(context.log.committed()));

@@ -1,8 +1,8 @@
 package dev.baton.server.zab;
 
 /**
- * A command of the server for its connections to other members. The driver executes the commands for one connection in
- * their order. It drops commands for a connection that has closed.
+ * A command from the server to its peer connections. The driver executes the commands for each connection in order, and
+ * drops those for a closed connection.
  */
 public sealed interface PeerCommand {
     /** One constant per variant, for switch statements. */
@@ -10,6 +10,7 @@ public sealed interface PeerCommand {
         SEND,
         CONNECT,
         DISCONNECT,
+        PAUSE_READING,
         STREAM_LOG,
         SNAPSHOT_BEGIN,
         SNAPSHOT_BYTES,
@@ -22,9 +23,9 @@ public sealed interface PeerCommand {
     long peer();
 
     /**
-     * Write this message now. Everything that must be durable before it is durable. A {@link PeerMessage.Election} uses
-     * the election connection. Only the newest one for a peer matters there, and the driver opens the connection if
-     * there is none. All other messages use the quorum connection.
+     * Writes a message now; everything that it depends on is already durable. A {@link PeerMessage.Election} goes over
+     * the election connection, which the driver opens if necessary and where only the newest message to a peer matters.
+     * All other messages use the quorum connection.
      */
     record Send(long peer, PeerMessage message) implements PeerCommand {
         @Override
@@ -34,10 +35,9 @@ public sealed interface PeerCommand {
     }
 
     /**
-     * Open a quorum connection to this member. {@code Server.peerUp} or {@code Server.peerDown} reports the
-     * result.
+     * Opens a quorum connection to a member. {@code Server.peerUp} or {@code Server.peerDown} reports the result.
      *
-     * @param port the member's port for observers, or 0 for the quorum port in its entry
+     * @param port the member's observer master port, or 0 for its configured quorum port
      */
     record Connect(long peer, int port) implements PeerCommand {
         /** Connects to the quorum port. */
@@ -52,9 +52,9 @@ public sealed interface PeerCommand {
     }
 
     /**
-     * Close the quorum connection to this member, or stop the attempt to open it. This ends any transfer on it: the
-     * driver aborts a snapshot that it receives, and closes a log that it sends. The driver may still write earlier
-     * messages. It reports no further inputs of this connection.
+     * Closes the quorum connection to a member, or cancels the connection attempt. This aborts any transfer on it,
+     * whether an incoming snapshot or an outgoing log. The driver may still write earlier messages, but reports no
+     * further input from this connection.
      */
     record Disconnect(long peer, TransitionReason reason) implements PeerCommand {
         @Override
@@ -63,10 +63,17 @@ public sealed interface PeerCommand {
         }
     }
 
+    /** Pauses or resumes reading from the quorum connection. Messages that were already read may still be delivered. */
+    record PauseReading(long peer, boolean paused) implements PeerCommand {
+        @Override
+        public Kind kind() {
+            return Kind.PAUSE_READING;
+        }
+    }
+
     /**
-     * Read the log outside of the event loop ({@code Storage.read}) and write each entry as
-     * PROPOSAL and COMMIT. Then report {@code Server.logStreamed}. The server sends no other commands for that
-     * connection meanwhile.
+     * Reads the log off the event loop ({@code Storage.read}), writes each entry as a PROPOSAL and a COMMIT, and then
+     * calls {@code Server.logStreamed}. The server sends no other commands for that connection in the meantime.
      */
     record StreamLog(long peer, long afterZxid, long upToZxid) implements PeerCommand {
         @Override
@@ -75,7 +82,7 @@ public sealed interface PeerCommand {
         }
     }
 
-    /** Write a {@link PeerMessage.Snap}. Raw bytes follow it until {@link SnapshotEnd}. */
+    /** Writes a {@link PeerMessage.Snap}, which is followed by raw bytes until {@link SnapshotEnd}. */
     record SnapshotBegin(long peer, long zxid) implements PeerCommand {
         @Override
         public Kind kind() {
@@ -83,7 +90,7 @@ public sealed interface PeerCommand {
         }
     }
 
-    /** Write these bytes of the body raw. From now on, the driver owns them. */
+    /** Writes a chunk of the snapshot body without framing. The driver takes ownership of the array. */
     record SnapshotBytes(long peer, byte[] bytes) implements PeerCommand {
         @Override
         public Kind kind() {
@@ -91,10 +98,7 @@ public sealed interface PeerCommand {
         }
     }
 
-    /**
-     * The body is complete, with its own terminator. Write the signature that follows it, the string
-     * {@code BenWasHere}.
-     */
+    /** Writes the signature {@code BenWasHere} after the snapshot body, which already includes its own terminator. */
     record SnapshotEnd(long peer) implements PeerCommand {
         @Override
         public Kind kind() {

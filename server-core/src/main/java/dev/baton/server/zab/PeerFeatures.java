@@ -1,8 +1,8 @@
 package dev.baton.server.zab;
 
 /**
- * The features that Baton members share beyond the ZooKeeper protocol. Members announce them in bytes after the
- * handshake records. Members of Apache ZooKeeper ignore these bytes and send none.
+ * Baton's extensions to the ZooKeeper quorum protocol. Members announce them in extra bytes after the handshake
+ * records, which Apache ZooKeeper members ignore and never send.
  */
 public final class PeerFeatures {
     /** A member that supports only the ZooKeeper protocol. */
@@ -12,8 +12,8 @@ public final class PeerFeatures {
     public static final int CUMULATIVE = 1;
 
     /**
-     * The learner needs a snapshot, whatever the leader would choose. It could not truncate its history as an earlier
-     * leader demanded, because it has only a snapshot of that part. Leaders that support this announce the feature too.
+     * The learner needs a snapshot, whatever the leader would choose, for example because an earlier leader asked it to
+     * truncate history that it only has as a snapshot. Leaders announce this feature if they support it.
      */
     public static final int SNAPSHOT_ON_DEMAND = 2;
 
@@ -23,16 +23,19 @@ public final class PeerFeatures {
      */
     public static final int ENSEMBLE_ID = 4;
 
-    /** The member keeps the list of members that a leader has activated, even if the lists come from files. */
+    /** The member stores the member list that a leader has activated, even if the lists come from files. */
     public static final int MEMBER_LISTS = 8;
 
     /**
-     * The learner follows the leader that a COMMIT names, also if the COMMIT activates no configuration. This moves the
-     * leadership without an election.
+     * The learner follows the leader named in a COMMIT even if the COMMIT activates no configuration. This allows a
+     * leadership transfer without an election.
      */
     public static final int NAMED_LEADER = 16;
 
-    /** The member adds to its votes how far the histories of the voters have reached. */
+    /**
+     * The member includes the voters' marks in its notifications: how far each voter's history is known to have
+     * reached.
+     */
     public static final int HISTORY_REPORTS = 32;
 
     /** The member exchanges {@link PeerMessage.Sample} and {@link PeerMessage.StateChange} while it serves. */
@@ -40,6 +43,27 @@ public final class PeerFeatures {
 
     /** The learner can continue its connection on another socket. Only the transport uses this feature. */
     public static final int RESUMABLE = 256;
+
+    /**
+     * The learner sends {@link PeerMessage.Progress} during its synchronization, and writes a long DIFF to its disk as
+     * it arrives.
+     */
+    public static final int PROGRESS = 1024;
+
+    /** The member exchanges {@link PeerMessage.Digests} while it serves. */
+    public static final int DIGESTS = 2048;
+
+    /**
+     * The sender of a LearnerInfo does not want to follow, but asks for a {@link SafetyCopy}. This is a request and not
+     * an ability, so {@link #ALL} does not contain it.
+     */
+    public static final int SAFETY_COPY = 4096;
+
+    /** The member exchanges {@link PeerMessage.AdminCall} and {@link PeerMessage.AdminReply} while it serves. */
+    public static final int ADMIN_RELAY = 8192;
+
+    /** The member exchanges {@link PeerMessage.Health} while it serves. */
+    public static final int HEALTH = 16384;
 
     /** All features of this version. */
     public static final int ALL = CUMULATIVE
@@ -49,7 +73,11 @@ public final class PeerFeatures {
             | NAMED_LEADER
             | HISTORY_REPORTS
             | TRENDS
-            | RESUMABLE;
+            | ADMIN_RELAY
+            | RESUMABLE
+            | PROGRESS
+            | DIGESTS
+            | HEALTH;
 
     private PeerFeatures() {}
 

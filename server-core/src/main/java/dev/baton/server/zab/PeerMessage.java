@@ -40,8 +40,13 @@ public sealed interface PeerMessage {
         SYNC,
         REVALIDATE,
         REVALIDATED,
+        ADMIN_CALL,
+        ADMIN_REPLY,
         SAMPLE,
-        STATE_CHANGE
+        STATE_CHANGE,
+        PROGRESS,
+        DIGESTS,
+        HEALTH
     }
 
     /** Returns the type of this message. */
@@ -56,13 +61,13 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * First message of a learner to the leader: its number and the epoch that it has promised.
+     * Learner to leader: the first message, with the learner's ID and the highest epoch that it has accepted.
      *
-     * @param zxid beginning of the highest epoch accepted
+     * @param zxid the start of the highest accepted epoch
      * @param protocolVersion {@link #PROTOCOL_VERSION} for every supported peer
-     * @param configVersion version of the last committed configuration
-     * @param features what the learner understands beyond the protocol, see {@link PeerFeatures}
-     * @param ensemble which ensemble the learner's history belongs to
+     * @param configVersion the version of the last committed configuration
+     * @param features the protocol extensions that the learner supports; see {@link PeerFeatures}
+     * @param ensemble the ensemble that the learner's history belongs to
      */
     record LearnerInfo(
             boolean observer,
@@ -160,7 +165,7 @@ public sealed interface PeerMessage {
         }
     }
 
-    /** Leader to learner: the history with which the epoch in {@code zxid} begins is complete. */
+    /** Leader to learner: the initial history of the epoch in {@code zxid} has been sent completely. */
     record NewLeader(long zxid, String config) implements PeerMessage {
         public long epoch() {
             return Zxid.epoch(zxid);
@@ -210,9 +215,9 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * A {@link Commit} of a new configuration. It also names the leader from now on. If that is another member, the
-     * learner leaves this leader. With {@link PeerFeatures#NAMED_LEADER}, the message can name a leader without a new
-     * configuration.
+     * A {@link Commit} of a new configuration, which also designates the leader. If that is a different member, the
+     * learner leaves the current leader. With {@link PeerFeatures#NAMED_LEADER}, the message can designate a leader
+     * without a new configuration.
      */
     record CommitAndActivate(long zxid, long designatedLeader) implements PeerMessage {
         @Override
@@ -237,9 +242,7 @@ public sealed interface PeerMessage {
         }
     }
 
-    /**
-     * Leader to learner: a check of the connection. The learner replies to each ping with one {@link Pong}, in order.
-     */
+    /** Leader to learner: a heartbeat. The learner answers each ping with one {@link Pong}, in order. */
     record Ping(long zxid) implements PeerMessage {
         @Override
         public Kind kind() {
@@ -302,7 +305,7 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * Leader to learner: the reply to the oldest open sync of the learner. The learner first applies everything that
+     * Leader to learner: the reply to the learner's oldest pending sync. The learner first applies everything that
      * precedes it in the stream.
      */
     record Sync() implements PeerMessage {
@@ -329,12 +332,58 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * Both directions, with {@link PeerFeatures#TRENDS}: the figures of a member for one interval.
+     * Both directions, with {@link PeerFeatures#ADMIN_RELAY}: an operator's command. The member that received it from
+     * the operator has already checked the permissions.
      *
-     * @param wallMillis the end of the interval, by the clock of that member
-     * @param requestCount the requests that it has answered
-     * @param readMicros the 99th percentile of its reads, or {@link #NONE}; the same for its writes and its disk syncs
-     * @param lags the transactions that each of its learners lacks
+     * @param id identifies the call among those of the sender
+     * @param member the member that is to execute the command
+     * @param command the name and the URL-encoded parameters, for example {@code move_leader?to=3}
+     */
+    record AdminCall(long id, long member, String command) implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.ADMIN_CALL;
+        }
+    }
+
+    /**
+     * The response to an {@link AdminCall}.
+     *
+     * @param status an HTTP status code
+     * @param body a gzipped JSON object if the status is 200, otherwise an error message in UTF-8
+     */
+    record AdminReply(long id, int status, byte[] body) implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.ADMIN_REPLY;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof AdminReply that
+                    && id == that.id
+                    && status == that.status
+                    && Arrays.equals(body, that.body);
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(id);
+        }
+
+        @Override
+        public String toString() {
+            return "AdminReply[id=" + id + ", status=" + status + ", bytes=" + body.length + "]";
+        }
+    }
+
+    /**
+     * Both directions, with {@link PeerFeatures#TRENDS}: a member's metrics for one interval.
+     *
+     * @param wallMillis the end of the interval, by that member's clock
+     * @param requestCount the number of requests that it answered
+     * @param readMicros the 99th percentile of its read latency, or {@link #NONE}; likewise for writes and fsyncs
+     * @param lags the number of transactions by which each of its learners lags
      */
     record Sample(
             long member,
@@ -346,7 +395,7 @@ public sealed interface PeerMessage {
             int connectionCount,
             SortedMap<Long, Long> lags)
             implements PeerMessage {
-        /** The percentile of an interval without such work. */
+        /** The percentile value for an interval with no such operations. */
         public static final long NONE = -1;
 
         @Override
@@ -374,6 +423,40 @@ public sealed interface PeerMessage {
         @Override
         public Kind kind() {
             return Kind.STATE_CHANGE;
+        }
+    }
+
+    /** Learner to leader, with {@link PeerFeatures#PROGRESS}: the learner is still receiving or loading entries. */
+    record Progress() implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.PROGRESS;
+        }
+    }
+
+    /**
+     * Both directions, with {@link PeerFeatures#DIGESTS}: the digests of data trees at one zxid. The leader sends those
+     * that it knows, and a learner replies with its own once it has applied that zxid.
+     *
+     * @param digests the digest of each member
+     */
+    record Digests(long zxid, SortedMap<Long, Long> digests) implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.DIGESTS;
+        }
+    }
+
+    /**
+     * Both directions, with {@link PeerFeatures#HEALTH}: the state of members, for operators. A learner reports on itself
+     * and its observers, and its leader or observer master reports on all members. Each message replaces the last one.
+     *
+     * @param states the encoded presence and conditions of each member
+     */
+    record Health(SortedMap<Long, Long> states) implements PeerMessage {
+        @Override
+        public Kind kind() {
+            return Kind.HEALTH;
         }
     }
 }

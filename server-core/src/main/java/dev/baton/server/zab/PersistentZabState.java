@@ -5,14 +5,13 @@ import dev.baton.server.zab.log.InvariantViolationException;
 import dev.baton.server.zab.log.ZxidRanges;
 
 /**
- * The state that a member finds on its disk.
+ * The ZAB state that a member recovers from disk.
  *
- * @param acceptedEpoch highest epoch promised
- * @param currentEpoch epoch of the history. It may be older than the epoch of the last transaction. A member that
- *     crashes during synchronisation has only a part of the leader's history, and must not claim the leader's epoch for
- *     it
- * @param history the zxids in the log after the snapshot. The tree contains all of these transactions
- * @param ensemble which ensemble that history belongs to
+ * @param acceptedEpoch the highest epoch that it has promised
+ * @param currentEpoch the epoch of its history. This may be older than the epoch of the last transaction: a member that
+ *     crashes during synchronization has only part of the leader's history, and must not claim the leader's epoch
+ * @param history the zxids in the log after the snapshot, all of which have been applied to the tree
+ * @param ensemble the ensemble that this history belongs to
  */
 public record PersistentZabState(long acceptedEpoch, long currentEpoch, ZxidRanges history, EnsembleRecord ensemble) {
     public PersistentZabState {
@@ -21,7 +20,7 @@ public record PersistentZabState(long acceptedEpoch, long currentEpoch, ZxidRang
                 () -> "accepted epoch " + acceptedEpoch + " is older than current epoch " + currentEpoch);
     }
 
-    /** Creates the state of a member whose directory does not name its ensemble. */
+    /** Creates the state of a member whose data directory has no ensemble record. */
     public PersistentZabState(long acceptedEpoch, long currentEpoch, ZxidRanges history) {
         this(acceptedEpoch, currentEpoch, history, EnsembleRecord.NONE);
     }

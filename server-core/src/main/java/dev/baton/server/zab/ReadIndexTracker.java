@@ -4,17 +4,15 @@ import dev.baton.server.zab.broadcast.PingRounds;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers each {@code sync} once a quorum has shown that it still follows this leader. The quorum must show this after
- * the request arrived. Replies to the regular pings prove it, so a request only makes the leader send the next pings
- * earlier.
+ * Answers each {@code sync} once a quorum has confirmed, after the request arrived, that it still follows this leader.
+ * Replies to ordinary pings serve as confirmation, so a request only makes the leader send its next pings early.
  */
 final class ReadIndexTracker {
     /**
-     * A {@code sync} that waits for a quorum.
+     * A {@code sync} that is waiting for a quorum.
      *
-     * @param learner the learner from whose connection the request came, or null for a client of this server. Learners
-     *     match replies to requests by counting. So the leader must never reply on a later connection of the same
-     *     learner
+     * @param learner the learner connection that the request came from, or null for a local client. Learners match
+     *     replies to requests by order, so the leader must never reply on a later connection from the same learner
      */
     record PendingSync(@Nullable LearnerProgress learner, PeerMessage.Request request) {}
 
@@ -43,10 +41,17 @@ final class ReadIndexTracker {
     }
 
     void add(@Nullable LearnerProgress learner, PeerMessage.Request request) {
-        rounds.ask(new PendingSync(learner, request), context.log.last());
+        if (!context.config.emulatesApache()) {
+            rounds.ask(new PendingSync(learner, request), context.log.last());
+        } else if (learner == null) {
+            // Emulate an Apache ZooKeeper leader, which answers its own clients without waiting for pending proposals.
+            context.answerSync(request, context.log.committed());
+        } else {
+            learner.syncsOwed.add(context.log.last());
+        }
     }
 
-    /** Pings all learners if a request waits that no current round covers. */
+    /** Pings all learners if requests are waiting and no round is in progress. */
     void beginRound() {
         if (rounds.wantsRound()) {
             ping();
@@ -54,7 +59,7 @@ final class ReadIndexTracker {
         }
     }
 
-    /** Pings all learners that serve. */
+    /** Pings all serving learners. */
     void ping() {
         for (LearnerProgress learner : learners.all()) {
             if (learner.stage == LearnerProgress.Stage.SERVING) {
@@ -64,13 +69,13 @@ final class ReadIndexTracker {
         }
     }
 
-    /** Handles the reply to a ping. Returns false if the learner had no ping to reply to. */
+    /** Handles the reply to a ping. Returns false if no ping to this learner was outstanding. */
     boolean onPong(LearnerProgress learner) {
         return learner.stage == LearnerProgress.Stage.SERVING && rounds.onPong(learner.id);
     }
 
     /**
-     * Answers the confirmed requests. The reply to a learner goes into its stream, behind the commits that it confirms.
+     * Answers the confirmed requests. A reply to a learner is queued in its stream after the commits that it covers.
      */
     void completeConfirmed() {
         for (PingRounds.Confirmed<PendingSync> confirmed : rounds.takeConfirmed()) {

@@ -8,13 +8,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work that a turn leaves for the disk and for the connections to other members. The driver does it in the order of
- * the three lists, and then calls {@link #clear()}.
+ * The storage and network work produced by one turn of the event loop. The driver processes the three lists in order
+ * and then calls {@link #clear()}.
  *
- * <p>LEADERINFO, ACKEPOCH and the ACK of NEWLEADER promise an epoch, so each of them names a storage operation. It joins
- * the commands when that operation is durable. The ACK of a proposal does not wait here, since a follower makes it only
- * after the sync. Other messages overtake a waiting one. This is harmless: if the order of two messages to
- * one peer matters, the core never lets only the first one wait.
+ * <p>LEADERINFO, ACKEPOCH and the ACK of NEWLEADER promise an epoch, so each is held back until a given storage
+ * operation is durable. The ACK of a proposal is not held here, since a follower creates it only after the fsync. Other
+ * messages can overtake a held one. That is harmless, because whenever the order of two messages to a peer matters, the
+ * core never holds back only the first.
  */
 public abstract class Ready {
     /** A message that waits until everything up to a token is durable. */
@@ -49,7 +49,7 @@ public abstract class Ready {
         return storageOps.isEmpty() && ensembleChanges.isEmpty() && peerCommands.isEmpty();
     }
 
-    /** Removes the work that the driver has done. Messages that wait for the disk stay. */
+    /** Clears the work that the driver has done. Messages that are waiting for the disk are kept. */
     public void clear() {
         storageOps.clear();
         ensembleChanges.clear();
@@ -91,7 +91,7 @@ public abstract class Ready {
         }
     }
 
-    /** Drops the messages that wait for a closed quorum connection, so that none of them reaches the next one. */
+    /** Drops the held messages for a closed quorum connection, so that none of them is sent on the next connection. */
     void forget(long peer) {
         held.removeIf(message -> message.send().peer() == peer);
     }

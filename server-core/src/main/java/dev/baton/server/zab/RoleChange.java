@@ -3,11 +3,11 @@ package dev.baton.server.zab;
 import dev.baton.server.zab.election.PeerState;
 
 /**
- * A new role or phase of a member. The member serves only in the phase {@link ZabPhase#BROADCAST}. If a request from an
- * earlier time has no reply yet, its outcome is unknown.
+ * A change of a member's role or phase. The member serves only in the {@link ZabPhase#BROADCAST} phase. The outcome of
+ * any request that is still unanswered at the time of the change is unknown.
  *
- * @param leader the leader, or this member itself, or {@link #NO_LEADER}
- * @param epoch of the leader, 0 while unknown
+ * @param leader the leader, which may be this member, or {@link #NO_LEADER}
+ * @param epoch the leader's epoch, or 0 while it is unknown
  */
 public record RoleChange(PeerState role, ZabPhase phase, long leader, long epoch, TransitionReason reason) {
     /** The value of {@code leader} while this member looks for one. */

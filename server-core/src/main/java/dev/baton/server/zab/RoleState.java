@@ -1,26 +1,28 @@
 package dev.baton.server.zab;
 
+import dev.baton.server.zab.election.Vote;
+
 /** One role of a member: looking, following or leading. Only {@link ZabMachine} replaces it. */
 sealed interface RoleState permits LookingState, FollowingState, LeadingState {
-    /** Begins the role. */
+    /** Enters the role. */
     void enter(long nowNanos);
 
-    /** Ends the role. {@link ZabMachine} then closes the open quorum connections. */
+    /** Exits the role. {@link ZabMachine} then closes the open quorum connections. */
     void exit(TransitionReason reason);
 
     /** Handles a new quorum connection. {@link ZabContext#connectedPeers} already contains the peer. */
     void onPeerUp(long nowNanos, long peer);
 
-    /** Handles the end of a quorum connection. {@link ZabContext#connectedPeers} no longer contains the peer. */
+    /** Handles a closed quorum connection. {@link ZabContext#connectedPeers} no longer contains the peer. */
     void onPeerDown(long nowNanos, long peer);
 
     /** Handles a message from an open quorum connection. Returns whether it is valid and the server must act on it. */
     boolean onMessage(long nowNanos, long from, PeerMessage message);
 
-    /** Handles a vote of another member that looks for a leader. */
-    void onLookingPeer(long nowNanos, long peer);
+    /** Handles a vote from another member that is looking for a leader. */
+    void onLookingPeer(long nowNanos, long peer, Vote vote);
 
-    /** Handles progress of the storage thread. {@link ZabContext} is already up to date. */
+    /** Handles completed storage operations. {@link ZabContext} is already up to date. */
     void onPersisted(long nowNanos);
 
     void onDeadline(long nowNanos);

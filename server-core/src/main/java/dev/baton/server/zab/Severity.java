@@ -3,7 +3,7 @@ package dev.baton.server.zab;
 /** How much an event in the protocol between members matters to an operator. */
 public enum Severity {
     INFO,
-    /** Something is unusual, but the operator may intend it. */
+    /** Something is unusual, but may be intended. */
     WARN,
     /** The operator must act. */
     ERROR

@@ -3,8 +3,8 @@ package dev.baton.server.zab;
 import dev.baton.server.zab.identity.EnsembleRecord;
 
 /**
- * An operation of the log thread, which the event loop submits. Operations that change the result of a recovery have a
- * token. The tokens of one server ascend. {@code StorageListener.persisted} reports the highest completed one.
+ * An operation that the event loop submits to the log thread. Operations that affect the result of recovery carry a
+ * token. Tokens increase monotonically, and {@code StorageListener.persisted} reports the highest completed one.
  */
 public sealed interface StorageOp {
     /** One constant for each type of operation. */
@@ -93,25 +93,32 @@ public sealed interface StorageOp {
     }
 
     /**
-     * Makes a received snapshot the state of this member. It is the last one with this zxid (see
-     * {@code Storage.receiveSnapshot}). The storage passes its tree to {@code StorageListener.treeRebuilt} before it
-     * reports the token.
+     * Installs the most recently received snapshot with this zxid (see {@code Storage.receiveSnapshot}) as this
+     * member's state. The storage passes its tree to {@code StorageListener.treeRebuilt} before reporting the token.
      *
-     * <p>After a crash, recovery finds either the old state or the new one, never a mixture (ZOOKEEPER-2872). It must
-     * not replay the old log onto the new snapshot, because the entries may contradict it. It must not combine an older
-     * snapshot with the new log either. So the order is:
+     * <p>After a crash, recovery must find either the old state or the new one, never a mixture (ZOOKEEPER-2872). It
+     * must neither replay the old log onto the new snapshot, which the entries may contradict, nor combine an older
+     * snapshot with the new log. The order is therefore:
      *
      * <ol>
-     *   <li>Delete the snapshots with a higher zxid, if there are any.
-     *   <li>Rename the file to its final name, and sync the directory. It is then the newest snapshot.
-     *   <li>Delete every log file, the last one first.
-     *   <li>Older snapshots may be deleted now.
+     *   <li>Delete any snapshots with a higher zxid.
+     *   <li>Rename the file to its final name and sync the directory. It is then the newest snapshot.
+     *   <li>Delete every log file, newest first.
+     *   <li>Older snapshots may now be deleted.
      * </ol>
      *
-     * <p>After a crash, some implementations cannot tell an old log from one that continues after the snapshot. They
-     * need a durable marker before the first rename.
+     * <p>An implementation that cannot tell an old log from one that continues the snapshot after a crash needs a
+     * durable marker before the first rename.
+     *
+     * @param diverged whether the old data differs from a quorum's, in which case the storage never deletes the old
+     *     files
      */
-    record InstallSnapshot(long token, long zxid) implements StorageOp {
+    record InstallSnapshot(long token, long zxid, boolean diverged) implements StorageOp {
+        /** Installs a snapshot in place of data that is merely out of date. */
+        public InstallSnapshot(long token, long zxid) {
+            this(token, zxid, false);
+        }
+
         @Override
         public Kind kind() {
             return Kind.INSTALL_SNAPSHOT;
@@ -180,7 +187,9 @@ public sealed interface StorageOp {
         }
     }
 
-    /** Discards the snapshot. This operation also follows a {@link Truncate} or {@link InstallSnapshot} that outdates it. */
+    /**
+     * Discards the snapshot. This also follows a {@link Truncate} or {@link InstallSnapshot} that makes it obsolete.
+     */
     record SnapshotAbort() implements StorageOp {
         @Override
         public Kind kind() {

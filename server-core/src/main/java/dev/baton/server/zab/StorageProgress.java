@@ -1,6 +1,6 @@
 package dev.baton.server.zab;
 
-/** Tracks which operations the storage thread has completed, and since when it has completed none. */
+/** Tracks which operations the storage thread has completed, and when it last made progress. */
 final class StorageProgress {
     private long lastToken;
     private long durableToken;
@@ -35,7 +35,7 @@ final class StorageProgress {
         return durableToken >= lastToken;
     }
 
-    /** Returns the time at which the storage thread last completed an operation, or got work after a pause. */
+    /** Returns when the storage thread last completed an operation or received work after being idle. */
     long waitingSince() {
         return waitingSince;
     }

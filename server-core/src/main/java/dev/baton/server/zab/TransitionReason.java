@@ -1,10 +1,10 @@
 package dev.baton.server.zab;
 
-/** The reason for the end of a phase or of a connection. */
+/** The reason for a change of phase or for closing a connection. */
 public enum TransitionReason {
     /** The member starts. */
     START,
-    /** An election has ended with a result. */
+    /** An election has produced a result. */
     ELECTED,
     /** The next phase of the protocol has begun normally. */
     PROGRESS,
@@ -14,23 +14,25 @@ public enum TransitionReason {
     LEADER_LOST,
     /** The leader was silent for too long. */
     LEADER_SILENT,
-    /** The members that this leader can still reach are no quorum. */
+    /** The members that this leader can still reach do not form a quorum. */
     QUORUM_LOST,
-    /**
-     * Too many learners were silent for too long, so the others are no quorum. Perhaps this member cannot hear them.
-     */
+    /** So many learners have timed out that the rest do not form a quorum. This member may be unable to receive. */
     QUORUM_SILENT,
     /** No quorum connected to the new leader in time. */
     NO_QUORUM_CAME,
-    /** A learner was silent, or owed an acknowledgement, for too long. */
+    /** A learner was silent, or failed to acknowledge a proposal, for too long. */
     LEARNER_SILENT,
     /** A learner's history is longer than the leader's. */
     LEARNER_AHEAD,
     /** This member has transactions that the leader does not know, and keeps them. */
     DATA_KEPT,
+    /** This member's data differs from that of a quorum, so it needs a snapshot. */
+    DATA_DIFFERS,
+    /** This member had lost its data, and has copied that of another voter while it waits for a leader. */
+    DATA_COPIED,
     /** A learner needs entries that are not in memory any more. */
     FELL_BEHIND,
-    /** A learner has forwarded more requests than the leader or its observer master keeps for it. */
+    /** A learner has forwarded more requests than the leader or its observer master will queue for it. */
     TOO_MANY_WRITES,
     /** A learner has a later configuration than the leader. */
     CONFIG_TOO_NEW,
@@ -38,7 +40,7 @@ public enum TransitionReason {
     EPOCH_OVERTAKEN,
     /** The epoch has no zxids left. */
     EPOCH_EXHAUSTED,
-    /** The transfer of a history failed. */
+    /** Synchronization failed. */
     SYNC_FAILED,
     /** The peer sent a message that the protocol does not allow at this point. */
     PROTOCOL_VIOLATION,

@@ -8,19 +8,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a member.
+ * The ZAB settings of a member.
  *
- * @param self its number
- * @param ensembleConfig the configuration in force, as far as this member knows
- * @param timing the time limits of the protocol
+ * @param self its server ID
+ * @param ensembleConfig the active configuration, as far as this member knows
+ * @param timing the protocol timeouts
  * @param window how many entries a member keeps for learners
- * @param features bits of {@link PeerFeatures} that this member offers
- * @param counterMax the last counter of an epoch that is used
- * @param reconfiguration how the configuration may change; null if it may not
- * @param newEnsembleId the identity that this member gives to an ensemble that has none, if it is the leader; 0 for
- *     none
- * @param isStandalone whether the server serves alone. Its configuration then has one voter without an address
- * @param observerMasterPort the port at which followers serve observers; 0 if observers connect to the leader
+ * @param features the {@link PeerFeatures} bits that this member offers
+ * @param counterMax the last zxid counter to use in an epoch
+ * @param reconfiguration how the configuration may change, or null if it may not
+ * @param newEnsembleId the identity that this member, as leader, assigns to an ensemble that has none; 0 for none
+ * @param isStandalone whether this is a standalone server, whose configuration has one voter without an address
+ * @param observerMasterPort the port on which followers serve observers, or 0 if observers connect to the leader
+ * @param emulatesApache whether this member, as leader, gives only Apache ZooKeeper's guarantees: it answers a sync
+ *     without a quorum, and forwarded requests do not renew a session. Only the simulator sets this, to test clients
  */
 public record ZabConfig(
         long self,
@@ -33,12 +34,13 @@ public record ZabConfig(
         @Nullable Reconfiguration reconfiguration,
         long newEnsembleId,
         boolean isStandalone,
-        int observerMasterPort) {
+        int observerMasterPort,
+        boolean emulatesApache) {
     /**
      * How the configuration changes.
      *
-     * @param lastSeen a later configuration than the one in force, which this member has received without its commit.
-     *     Null if there is none. It may have been committed, so this member commits nothing without a quorum of it
+     * @param lastSeen a configuration later than the active one that this member has received without its commit, or
+     *     null. It may have been committed, so this member commits nothing without a quorum of it
      * @param source where changes come from
      */
     public record Reconfiguration(@Nullable EnsembleConfig lastSeen, Source source) {
@@ -46,11 +48,11 @@ public record ZabConfig(
         public enum Source {
             /** Transactions, which all members have in the same order. */
             HISTORY,
-            /** The file of each member. Members have different lists while an operator restarts them one by one. */
+            /** Each member's own file. The lists differ during a rolling restart. */
             FILES,
             /**
-             * As {@link #FILES}, but the list in this member's file counts at once, because members of the former list
-             * are permanently lost.
+             * Like {@link #FILES}, but the list in this member's file takes effect immediately, because members of the
+             * previous list are permanently lost.
              */
             FILES_FORCED
         }
@@ -61,39 +63,58 @@ public record ZabConfig(
     }
 
     /**
-     * The limits of the entries that a member keeps for learners.
+     * Limits on the entries that a member keeps for learners.
      *
-     * @param entriesMax most applied entries in memory
-     * @param bytesMax most bytes of these entries
-     * @param logEntriesMax most entries that a leader reads from the log for one learner. A learner that needs more
-     *     gets a snapshot
+     * @param entriesMax the maximum number of applied entries in memory
+     * @param bytesMax the maximum total size of these entries
+     * @param logEntriesMax the maximum number of entries that a leader reads from disk for one learner. A learner that
+     *     needs more gets a snapshot
      */
     public record WindowLimits(int entriesMax, long bytesMax, long logEntriesMax) {
-        /** The defaults from the table of limits. */
+        /** The default limits. */
         public static final WindowLimits DEFAULTS = new WindowLimits(100_000, 64L << 20, 200_000);
+
+        /**
+         * Returns the bytes of committed entries that a learner buffers during its synchronization. Beyond that, it
+         * writes them to its log.
+         */
+        public long syncBytesMax() {
+            return bytesMax / 8;
+        }
+
+        /**
+         * Returns the size up to which a learner gets a DIFF even if a snapshot is smaller. A snapshot replaces the
+         * learner's files, which is not worth a small saving.
+         */
+        public long smallDiffBytes() {
+            return bytesMax / 64;
+        }
     }
 
     /**
-     * The time limits of the protocol.
+     * The protocol timeouts.
      *
-     * @param tickNanos unit of the limits. The leader sends a ping each half tick
-     * @param initLimitTicks how long connecting and synchronising may take
-     * @param syncLimitTicks how long a serving learner may owe an acknowledgement
-     * @param silenceLimitTicks how long a leader and a learner may be silent; at most {@code syncLimitTicks}
+     * @param tickNanos the unit of the limits. The leader pings at least every half tick
+     * @param initLimitTicks how long connecting and synchronizing may go without progress
+     * @param syncLimitTicks how long a serving learner may take to acknowledge a proposal
+     * @param silenceLimitTicks how long a leader or learner may be silent; at most {@code syncLimitTicks}
      */
     public record Timing(long tickNanos, int initLimitTicks, int syncLimitTicks, int silenceLimitTicks) {
         public Timing {
             if (silenceLimitTicks < 1 || silenceLimitTicks > syncLimitTicks) {
                 throw new IllegalArgumentException("silenceLimit is " + silenceLimitTicks
-                        + " ticks; it must be at least 1 and not beyond the syncLimit of " + syncLimitTicks);
+                        + " ticks; it must be at least 1 and must not exceed the syncLimit of " + syncLimitTicks);
             }
         }
     }
 
-    /** The pause between two attempts to connect to the leader. */
+    /** The delay between attempts to connect to the leader. */
     static final long CONNECT_RETRY_NANOS = 100_000_000;
 
     private static final long PING_NANOS_MAX = 1_000_000_000;
+
+    private static final long START_WAIT_NANOS_MAX = 2_000_000_000L;
+    private static final long EMPTY_START_WAIT_NANOS_MAX = 30_000_000_000L;
 
     /** The number of attempts to connect to the leader. */
     static final int CONNECT_ATTEMPTS = 5;
@@ -112,7 +133,8 @@ public record ZabConfig(
                 null,
                 0,
                 false,
-                0);
+                0,
+                false);
     }
 
     /** Returns the settings of a standalone server: an ensemble of one that never elects and keeps no entries for learners. */
@@ -128,10 +150,11 @@ public record ZabConfig(
                 null,
                 0,
                 true,
-                0);
+                0,
+                false);
     }
 
-    /** Returns a copy with another configuration in force. */
+    /** Returns a copy with a different active configuration. */
     public ZabConfig withEnsembleConfig(EnsembleConfig known) {
         return new ZabConfig(
                 self,
@@ -144,7 +167,8 @@ public record ZabConfig(
                 reconfiguration,
                 newEnsembleId,
                 isStandalone,
-                observerMasterPort);
+                observerMasterPort,
+                emulatesApache);
     }
 
     public ZabConfig withElection(ElectionSettings settings) {
@@ -159,7 +183,8 @@ public record ZabConfig(
                 reconfiguration,
                 newEnsembleId,
                 isStandalone,
-                observerMasterPort);
+                observerMasterPort,
+                emulatesApache);
     }
 
     public ZabConfig withWindow(WindowLimits limits) {
@@ -174,7 +199,8 @@ public record ZabConfig(
                 reconfiguration,
                 newEnsembleId,
                 isStandalone,
-                observerMasterPort);
+                observerMasterPort,
+                emulatesApache);
     }
 
     public ZabConfig withFeatures(int bits) {
@@ -189,7 +215,8 @@ public record ZabConfig(
                 reconfiguration,
                 newEnsembleId,
                 isStandalone,
-                observerMasterPort);
+                observerMasterPort,
+                emulatesApache);
     }
 
     public ZabConfig withCounterMax(long max) {
@@ -204,7 +231,8 @@ public record ZabConfig(
                 reconfiguration,
                 newEnsembleId,
                 isStandalone,
-                observerMasterPort);
+                observerMasterPort,
+                emulatesApache);
     }
 
     /** Returns a copy with a configuration that may change. */
@@ -220,21 +248,22 @@ public record ZabConfig(
                 changes,
                 newEnsembleId,
                 isStandalone,
-                observerMasterPort);
+                observerMasterPort,
+                emulatesApache);
     }
 
     /**
-     * Returns a copy whose configuration changes by transactions.
+     * Returns a copy whose configuration changes through transactions.
      *
-     * @param seen a configuration in a file or in the log, or null. It may be committed, so this member must not forget
-     *     it in a crash. If the caller passes several, the latest one counts
+     * @param seen a configuration found in a file or in the log, or null. It may be committed, so this member must
+     *     still honor it after a crash. If this method is called repeatedly, the latest configuration wins
      */
     public ZabConfig changedByTransactions(@Nullable EnsembleConfig seen) {
         EnsembleConfig before = reconfiguration == null ? null : reconfiguration.lastSeen();
         return withReconfiguration(new Reconfiguration(latest(seen, before), Reconfiguration.Source.HISTORY));
     }
 
-    /** Returns a copy whose configuration changes by the files of the members, unless it already has a source. */
+    /** Returns a copy whose configuration changes through the members' files, unless it already has a source. */
     public ZabConfig changedByFiles() {
         return reconfiguration != null
                 ? this
@@ -259,10 +288,11 @@ public record ZabConfig(
                 reconfiguration,
                 id,
                 isStandalone,
-                observerMasterPort);
+                observerMasterPort,
+                emulatesApache);
     }
 
-    /** Returns a copy with a limit for silence that is shorter than the limit for acknowledgements. */
+    /** Returns a copy with a silence timeout that is shorter than the acknowledgement timeout. */
     public ZabConfig withSilenceLimit(int ticks) {
         return new ZabConfig(
                 self,
@@ -275,10 +305,11 @@ public record ZabConfig(
                 reconfiguration,
                 newEnsembleId,
                 isStandalone,
-                observerMasterPort);
+                observerMasterPort,
+                emulatesApache);
     }
 
-    /** Returns a copy with which a follower serves observers at this port, and an observer connects to it. */
+    /** Returns a copy in which followers serve observers on this port, and observers connect to it. */
     public ZabConfig withObserverMasterPort(int port) {
         return new ZabConfig(
                 self,
@@ -291,29 +322,65 @@ public record ZabConfig(
                 reconfiguration,
                 newEnsembleId,
                 isStandalone,
-                port);
+                port,
+                emulatesApache);
+    }
+
+    /** Returns a copy for which {@link #emulatesApache} is true. */
+    public ZabConfig emulatingApache() {
+        return new ZabConfig(
+                self,
+                ensembleConfig,
+                timing,
+                election,
+                window,
+                features,
+                counterMax,
+                reconfiguration,
+                newEnsembleId,
+                isStandalone,
+                observerMasterPort,
+                true);
     }
 
     public long tickNanos() {
         return timing.tickNanos;
     }
 
-    /** Returns the time between two pings of the leader, which is short enough to report a silent member within two seconds. */
+    /** Returns the leader's ping interval, which is short enough to report a silent member within two seconds. */
     long pingNanos() {
-        return Math.min(timing.tickNanos / 2, PING_NANOS_MAX);
+        return emulatesApache ? timing.tickNanos / 2 : Math.min(timing.tickNanos / 2, PING_NANOS_MAX);
     }
 
     long initLimitNanos() {
         return timing.tickNanos * timing.initLimitTicks;
     }
 
-    /** Returns how long a learner may owe an acknowledgement. This is never shorter than the limit for silence. */
+    /**
+     * Returns how long a learner may take to acknowledge a proposal. This is never shorter than the silence timeout.
+     */
     public long syncLimitNanos() {
         return timing.tickNanos * timing.syncLimitTicks;
     }
 
-    /** Returns how long a leader and a learner may be silent towards each other. */
+    /** Returns how long a leader and a learner may go without hearing from each other. */
     long silenceLimitNanos() {
         return timing.tickNanos * timing.silenceLimitTicks;
+    }
+
+    /**
+     * Returns how long after startup a member waits for voters that it has not heard from. A running voter answers much
+     * sooner.
+     */
+    long startWaitNanos() {
+        return Math.min(tickNanos(), START_WAIT_NANOS_MAX);
+    }
+
+    /**
+     * Returns how long after startup a member waits for voters that it has not heard from before it starts a new, empty
+     * ensemble. The cap is for installations that set {@code initLimit} to hours to transfer large snapshots.
+     */
+    long emptyStartWaitNanos() {
+        return Math.min(initLimitNanos(), EMPTY_START_WAIT_NANOS_MAX);
     }
 }

@@ -23,14 +23,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that outlives a phase: the log, the epochs, the tokens of the storage thread, the connections and the
- * election. Phases change it through its methods, which also add the necessary work to {@link Ready}.
+ * The state shared by all roles: the log, the epochs, the storage tokens, the connections and the election. Roles
+ * modify it through its methods, which also add the resulting work to {@link Ready}.
  */
 final class ZabContext {
     /** A {@code sync} of a local client, and the zxid that this member must apply before it replies. */
     record LocalSync(PeerMessage.Request request, long zxid) {}
 
-    /** Stands for no leader. */
+    /** The server ID that denotes no member, for example when there is no leader. */
     static final long NOBODY = -1;
 
     /** The number of followers that an observer tries in a row before it tries the leader. */
@@ -42,6 +42,7 @@ final class ZabContext {
     final Election election;
     final EnsembleGuard guard;
     final MemberLists lists;
+    final WaitReporter waits = new WaitReporter(this);
 
     /** The peers with an open quorum connection that this member may use. */
     final SortedSet<Long> connectedPeers = new TreeSet<>();
@@ -50,9 +51,25 @@ final class ZabContext {
     final SortedMap<Long, PeerMessage.LearnerInfo> earlyLearners = new TreeMap<>();
 
     /**
-     * Whether a leader demanded a truncation that this member cannot do. It then asks the next leader for a snapshot.
+     * Whether this member will ask the next leader for a snapshot, for example because it could not perform a requested
+     * truncation.
      */
     boolean snapshotNeeded;
+
+    /** Whether this member's data differs from that of a quorum. It stays true until a snapshot replaces the data. */
+    boolean diverged;
+
+    /** Whether this member stays out of the ensemble until it restarts, because snapshots did not repair its data. */
+    boolean staysOut;
+
+    /** Whether the server has dropped its tree, to make room for the tree of a snapshot. */
+    boolean treeDropped;
+
+    /** The approximate size of a snapshot of the tree. */
+    long snapshotBytes = Long.MAX_VALUE;
+
+    /** The upper end of a log segment that could not be read for a learner. */
+    long unreadableUpTo = Zxid.NONE;
 
     /**
      * A leader with an older epoch than one that this member has promised. This member may follow it only without a
@@ -60,7 +77,7 @@ final class ZabContext {
      */
     private long overtakenLeader = NOBODY;
 
-    // The server takes these results after each event, so the queues stay short.
+    // The server drains these queues after each event, so they stay short.
     final ArrayDeque<Long> snapshotRequests = new ArrayDeque<>();
     final ArrayDeque<PeerCommand.Disconnect> disconnects = new ArrayDeque<>();
     final ArrayDeque<RoleChange> roleChanges = new ArrayDeque<>();
@@ -71,12 +88,12 @@ final class ZabContext {
     /** The token of the last storage operation that builds a new tree, or 0. */
     long treeToken;
 
-    /** The numbers of learners that this member has synchronised by a snapshot, and by a part of the log. */
+    /** The number of learners that this member has synchronized with a snapshot and from the log, respectively. */
     long snapshotSyncCount;
 
     long logSyncCount;
 
-    /** How often this observer has chosen a follower: since it last served, and since its start. */
+    /** How many times this observer has chosen a follower since it last served and since startup, respectively. */
     private int masterAttempts;
 
     private long masterTurns;
@@ -88,7 +105,7 @@ final class ZabContext {
     private @Nullable TransitionReason leaving;
     private long successor = NOBODY;
 
-    /** The former leader, if this member left it because of its silence. The next election needs it. */
+    /** The previous leader, if this member left it because it went silent. The next election does not wait for it. */
     private OptionalLong suspect = OptionalLong.empty();
 
     private EnsembleConfig active;
@@ -107,21 +124,24 @@ final class ZabContext {
         this.quorum = QuorumVerifier.of(active);
         this.guard = new EnsembleGuard(this, state.ensemble());
         this.election = new Election(config.self(), active, config.election(), this::sendVote);
+        // A snapshot without an epoch and without a log is a safety copy, on which no leader may build.
+        snapshotNeeded =
+                currentEpoch == 0 && Zxid.epoch(log.last()) > 0 && log.history().floor() == log.last();
         boolean newDisk = acceptedEpoch == 0 && log.last() == Zxid.NONE;
         election.histories().restore(state.ensemble().reported(), newDisk, lists.areForced());
         ZabConfig.Reconfiguration changes = config.reconfiguration();
-        if (lists.areByFiles()) {
-            election.believeListsOfLeaders();
+        if (lists.areFromFiles()) {
+            election.trustLeadersMembership();
         } else if (changes != null) {
             election.relayVotes();
         }
-        // A configuration that a leader has proposed with its epoch is in no log. It may be in force, too.
+        // A configuration that a leader proposed along with its epoch is not in any log, but may be active too.
         EnsembleConfig lastSeen = changes == null
                 ? null
                 : ZabConfig.latest(changes.lastSeen(), state.ensemble().pending());
         if (lastSeen != null && lastSeen.version() > active.version()) {
             configure(active, lastSeen);
-        } else if (lists.areByFiles()) {
+        } else if (lists.areFromFiles()) {
             configure(active, null);
         }
     }
@@ -130,7 +150,7 @@ final class ZabContext {
         EnsembleId own = guard.binding();
         Notification vote = lists.withLists(notification, active);
         if (PeerFeatures.has(config.features(), PeerFeatures.HISTORY_REPORTS)) {
-            vote = vote.with(new HistoryReport(history(), election.histories().reported()));
+            vote = vote.with(new HistoryReport(history(), election.histories().marks()));
         }
         send(to, new PeerMessage.Election(own.isConfirmed() ? vote.of(own) : vote));
     }
@@ -139,7 +159,7 @@ final class ZabContext {
         nowNanos = now;
     }
 
-    /** Returns the time of the present turn. */
+    /** Returns the time of the current turn. */
     long nowNanos() {
         return nowNanos;
     }
@@ -148,27 +168,25 @@ final class ZabContext {
         return config.self();
     }
 
-    /**
-     * Returns the quorum that decides: one of the configuration in force, and also of the pending one if there is one.
-     */
+    /** Returns the effective quorum: that of the active configuration, joined with that of the pending one, if any. */
     QuorumVerifier quorum() {
         return quorum;
     }
 
-    /** Returns whether a member is a voter in the configuration in force or in the pending one. */
+    /** Returns whether a member is a voter in the active or the pending configuration. */
     boolean isVoter(long sid) {
         return quorum.isVoter(sid);
     }
 
     /**
-     * Returns whether this member observes. A future voter of a pending configuration does not, since its
-     * acknowledgements may be necessary.
+     * Returns whether this member acts as an observer. One that is a voter in the pending configuration does not, since
+     * its acknowledgements may be needed.
      */
     boolean isObserver() {
         return active.isObserver(self()) && !quorum.isVoter(self());
     }
 
-    /** Returns the configuration in force. */
+    /** Returns the active configuration. */
     EnsembleConfig active() {
         return active;
     }
@@ -179,9 +197,9 @@ final class ZabContext {
         return pending;
     }
 
-    /** Returns whether the configuration may change by transactions. */
+    /** Returns whether the configuration can change through transactions. */
     boolean isReconfiguring() {
-        return config.reconfiguration() != null && !lists.areByFiles();
+        return config.reconfiguration() != null && !lists.areFromFiles();
     }
 
     /** Returns the configuration in a message, or null if there is none or the configuration cannot change. */
@@ -191,8 +209,8 @@ final class ZabContext {
     }
 
     /**
-     * Takes note of a proposed configuration. This member may miss its commit. So from now on, it commits nothing
-     * without a quorum of that configuration.
+     * Records a proposed configuration. This member might miss its commit, so from now on it commits nothing without a
+     * quorum of that configuration.
      */
     void see(EnsembleConfig next) {
         EnsembleConfig last = pending == null ? active : pending;
@@ -214,15 +232,15 @@ final class ZabContext {
     }
 
     /** Forgets the pending configuration if it is no longer part of the history. It was never committed. */
-    private void dropPendingBehind(long zxid) {
-        if (pending != null && pending.version() > zxid && !lists.areByFiles()) {
+    private void dropPendingAfter(long zxid) {
+        if (pending != null && pending.version() > zxid && !lists.areFromFiles()) {
             configure(active, null);
         }
     }
 
     /**
-     * Takes over the configuration with which the leader's epoch begins. A later pending configuration that is not in
-     * this member's log comes from an abandoned history.
+     * Adopts the initial configuration of the leader's epoch. A later pending configuration that is not in this
+     * member's log comes from an abandoned history and is dropped.
      */
     void adoptConfiguration(@Nullable EnsembleConfig fromLeader) {
         if (fromLeader == null) {
@@ -240,14 +258,16 @@ final class ZabContext {
         active = inForce;
         pending = next;
         QuorumVerifier present = QuorumVerifier.of(inForce);
+        // While a change is pending, either configuration may turn out to be the committed one, so require both.
         quorum = lists.withFile(
                 inForce, next, next == null ? present : new JointQuorum(present, QuorumVerifier.of(next)));
         if (quorum.isVoter(self()) && !inForce.isVoter(self())) {
-            // Other members may wait for the vote of this member, although they cannot elect it.
+            // This member is not a voter in the active configuration, so it cannot be elected. It must still vote,
+            // because members that also count the next configuration may be waiting for it.
             election.relayVotes();
         }
         election.configure(inForce, quorum);
-        ready.add(new EnsembleConfigChange(inForce, next, lists.areByFiles()));
+        ready.add(new EnsembleConfigChange(inForce, next, lists.areFromFiles()));
     }
 
     long acceptedEpoch() {
@@ -263,8 +283,8 @@ final class ZabContext {
     }
 
     /**
-     * Treats the storage from now on as one that never completes its last operation. {@link LookingState} does not vote
-     * while the storage has work.
+     * Marks the storage as permanently busy, which keeps this member out of elections: {@link LookingState} does not
+     * vote while storage operations are pending.
      */
     void failStorage() {
         storage.next(nowNanos);
@@ -276,13 +296,18 @@ final class ZabContext {
     }
 
     /**
-     * Returns the time at which the storage thread has had work, but has completed nothing, for too long. Returns
-     * {@link Election#NEVER} while it has no work, and on a standalone server, which no other server can replace.
+     * Returns when the storage will time out unless it completes an operation. Returns {@link Election#NEVER} while it
+     * is idle, and on a standalone server, which no other server could replace.
      */
     long storageOverdueAt() {
         return storage.isIdle() || config.isStandalone()
                 ? Election.NEVER
                 : storage.waitingSince() + config.syncLimitNanos();
+    }
+
+    /** Returns when the storage last completed an operation or received work after being idle. */
+    long storageWaitingSince() {
+        return storage.waitingSince();
     }
 
     void send(long to, PeerMessage message) {
@@ -304,7 +329,7 @@ final class ZabContext {
         return config.isStandalone() || Zxid.epoch(last) == currentEpoch ? Zxid.next(last) : Zxid.of(currentEpoch, 1);
     }
 
-    /** Appends an entry to the log, and takes note of the configuration in it. */
+    /** Appends an entry to the log, and records the configuration that it proposes, if any. */
     void append(LogEntry entry) {
         EnsembleConfig next = isReconfiguring() ? entry.ensembleConfig() : null;
         if (next != null) {
@@ -319,26 +344,36 @@ final class ZabContext {
         return new HistoryEnd(currentEpoch, log.last());
     }
 
-    /** Records the history that this member has now. Others may report that it had more. */
+    /** Records this member's current history, for comparison with its mark. Others may report that it once had more. */
     void showHistory() {
         election.histories().show(self(), history());
     }
 
-    /**
-     * Records that this member has the history of an established leader on its disk, and reports it to the other members.
-     */
-    void established(long epoch) {
+    /** Records that this member has the history of an established leader on its disk, and tells the other members. */
+    void established(long leader, long epoch) {
         masterAttempts = 0;
+        snapshotNeeded = false;
         election.established(epoch);
-        reportCommitted();
-        guard.keepReports();
+        election.histories().onServing(leader, new HistoryEnd(epoch, log.persisted()));
         election.sendReports();
+        waits.onServing();
     }
 
-    /** Records the transactions that this member cannot lose any more. Returns whether there are new ones. */
+    /** Raises this member's mark to its last committed and durable transaction. Returns whether the mark changed. */
     boolean reportCommitted() {
         long kept = Math.min(log.persisted(), log.committed());
-        return election.histories().report(self(), new HistoryEnd(currentEpoch, kept));
+        showHistory();
+        return election.histories().raise(self(), new HistoryEnd(currentEpoch, kept));
+    }
+
+    /**
+     * Returns the last zxid in the log that this member knows to be committed, and so must never discard. The log's
+     * commit point is lost on restart, but this member's own mark is on disk.
+     */
+    long knownCommitted() {
+        HistoryEnd mark = election.histories().mark(self());
+        boolean inLog = mark.epoch() == currentEpoch && mark.zxid() <= log.last();
+        return inLog ? Math.max(mark.zxid(), log.committed()) : log.committed();
     }
 
     long setEpochs(long accepted, long current) {
@@ -351,33 +386,79 @@ final class ZabContext {
     }
 
     void truncate(long zxid) {
-        reportReplaced(log.history().countBetween(zxid, log.last()), "TRUNC", zxid);
+        reportTruncated(zxid);
         long token = storage.next(nowNanos);
+        // The tree can contain uncommitted entries, for example after recovery has replayed the whole log. Applied
+        // transactions cannot be undone, so it has to be rebuilt.
         boolean rebuild = log.applied() > zxid;
         if (rebuild) {
             treeToken = token;
         }
         log.truncate(zxid, token);
-        dropPendingBehind(zxid);
+        dropPendingAfter(zxid);
         ready.add(new StorageOp.Truncate(token, zxid, rebuild));
     }
 
-    /** Replaces log and tree by the snapshot that waits in the storage. */
+    /** Replaces the log and the tree with the snapshot that the storage has received. */
     void installSnapshot(long zxid) {
-        if (!config.isStandalone()) {
+        if (diverged) {
+            ready.reportProblem(
+                    Severity.WARN,
+                    "replacing the diverged data of this member with a snapshot at " + Zxid.format(zxid)
+                            + ". The old files move to version-2/baton-diverged.* and are never deleted automatically.");
+        } else if (!config.isStandalone()) {
             long floor = log.history().floor();
             reportReplaced(Zxid.counter(floor) + log.history().countBetween(floor, log.last()), "SNAP", zxid);
         }
         treeToken = storage.next(nowNanos);
         log.reset(zxid, treeToken);
-        dropPendingBehind(zxid);
+        dropPendingAfter(zxid);
         snapshotNeeded = false;
-        ready.add(new StorageOp.InstallSnapshot(treeToken, zxid));
+        ready.add(new StorageOp.InstallSnapshot(treeToken, zxid, diverged));
+        treeDropped = false;
+        setDiverged(false);
+    }
+
+    /** Sets whether this member's data has diverged. A diverged member is treated like one that has lost data. */
+    void setDiverged(boolean differs) {
+        diverged = differs;
+        snapshotNeeded |= differs;
+        election.histories().setDiverged(differs);
+    }
+
+    /** Rebuilds the tree from this member's own files if it was dropped for a snapshot that never came. */
+    void restoreTree() {
+        if (treeDropped) {
+            treeDropped = false;
+            treeToken = storage.next(nowNanos);
+            log.reload(treeToken);
+            ready.add(new StorageOp.Truncate(treeToken, log.last(), true));
+        }
     }
 
     /**
-     * Reports that the leader's history replaces entries, and warns if it can lack some of them. The number is a minimum:
-     * of the entries below a snapshot, only the last counter is known, so earlier epochs may have had more.
+     * Logs a truncation. A leader that fails under load nearly always leaves uncommitted proposals behind, so this is a
+     * warning only if there is a sign that the entries may have been committed.
+     */
+    private void reportTruncated(long zxid) {
+        long transactions = log.history().countBetween(zxid, log.last());
+        boolean routine = guard.binding().isConfirmed()
+                && zxid >= knownCommitted()
+                && election.histories().votersWithLostData().isEmpty();
+        if (!routine) {
+            reportReplaced(transactions, "TRUNC", zxid);
+        } else if (transactions > 0) {
+            ready.reportProblem(
+                    Severity.INFO,
+                    "discarding uncommitted transactions=" + transactions + " by=TRUNC after " + Zxid.format(zxid)
+                            + ", which is normal after a leader change. Their files are kept in"
+                            + " version-2/baton-replaced.* until autopurge removes them.");
+        }
+    }
+
+    /**
+     * Logs that the leader's history replaces local entries, as a warning if it may not contain them all. The count is
+     * a lower bound: below a snapshot only the last counter is known, and earlier epochs may have had more entries.
      */
     private void reportReplaced(long transactions, String by, long zxid) {
         if (transactions > 0) {
@@ -386,13 +467,14 @@ final class ZabContext {
                     contained ? Severity.INFO : Severity.WARN,
                     "the leader's history " + (contained ? "contains" : "replaces") + " transactions=" + transactions
                             + " up to " + Zxid.format(log.last()) + " by=" + by + " at " + Zxid.format(zxid)
+                            + (contained ? "" : ". It contains all committed ones, unless voters have lost their data")
                             + ". Their files are kept in version-2/baton-replaced.* until autopurge removes them.");
         }
     }
 
     /**
-     * Returns whether a history of the same ensemble up to {@code zxid} certainly has all entries of this member. An
-     * epoch has one leader, so its entries have one order.
+     * Returns whether a history of the same ensemble up to {@code zxid} is certain to contain all of this member's
+     * entries. An epoch has only one leader, so all members have its entries in the same order.
      */
     private boolean isContainedIn(long zxid) {
         return guard.binding().isConfirmed()
@@ -437,7 +519,7 @@ final class ZabContext {
         }
     }
 
-    /** Ends the phase after the present event, and begins an election. The first reason counts. */
+    /** Leaves the role after the current event and starts an election. If called repeatedly, the first reason wins. */
     void leave(TransitionReason reason) {
         if (leaving == null) {
             leaving = reason;
@@ -445,7 +527,7 @@ final class ZabContext {
     }
 
     /**
-     * Ends the phase as {@link #leave} does, but without an election, because the present leader names the next one.
+     * Leaves the role like {@link #leave}, but without an election, because the current leader has named a successor.
      */
     void stepDownFor(long leader, TransitionReason reason) {
         if (leaving == null) {
@@ -454,7 +536,7 @@ final class ZabContext {
         leave(reason);
     }
 
-    /** Returns the leader that the former one has named for the next phase, or -1 if there is none. */
+    /** Returns and clears the successor named by the previous leader, or returns -1 if there is none. */
     long takeSuccessor() {
         long named = successor;
         successor = NOBODY;
@@ -462,8 +544,8 @@ final class ZabContext {
     }
 
     /**
-     * Leaves a leader in order to return without a vote. This member has promised a later epoch. So it must acknowledge
-     * nothing to this leader, but it may learn from it.
+     * Leaves a leader in order to rejoin as a non-voter. This member has promised a later epoch, so it must not
+     * acknowledge anything to this leader, but it may still learn from it.
      */
     void leaveToRejoinWithoutVote(long leader) {
         overtakenLeader = leader;
@@ -471,8 +553,8 @@ final class ZabContext {
     }
 
     /**
-     * Returns whether this member may follow a leader only without a vote. A member asks once, when it begins to
-     * follow.
+     * Returns whether this member may follow a leader only as a non-voter, and clears that state. Called once, when the
+     * member starts following.
      */
     boolean takeWithoutVote(long leader) {
         boolean without = leader == overtakenLeader;
@@ -481,8 +563,9 @@ final class ZabContext {
     }
 
     /**
-     * Returns the member from which this observer learns next. The followers take turns, and each observer begins with
-     * another one. The result is the leader if there are no observer masters, or if several attempts have failed.
+     * Returns the member that this observer connects to next. Followers are tried round-robin, starting at an offset
+     * that depends on the observer's ID. Returns the leader if there are no observer masters or several attempts have
+     * failed.
      */
     long chooseMaster(long leader) {
         List<Long> followers = active.voters().stream()

@@ -4,6 +4,7 @@ import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.election.Election;
 import dev.baton.server.zab.election.ElectionResult;
+import dev.baton.server.zab.election.HistoryReport;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.election.Vote;
@@ -11,48 +12,49 @@ import dev.baton.server.zab.log.InvariantViolationException;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
 import java.util.List;
-import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of an ensemble as a state machine. It has one method for each event, and adds its work to a {@link Ready}.
- * A standalone server is an ensemble of one that begins as its leader.
+ * One member of an ensemble as a state machine. It has one method for each event, and adds the resulting work to a
+ * {@link Ready}. A standalone server is an ensemble of one that starts out as the leader.
  *
  * <table>
- * <caption>Changes of phase.</caption>
+ * <caption>State transitions</caption>
  * <tr><th>from</th><th>when</th><th>to</th></tr>
  * <tr><td>Looking</td><td>A quorum elects this member.</td><td>Leading, in discovery.</td></tr>
  * <tr><td>Looking</td><td>A quorum elects or follows another member.</td>
  *     <td>Following or observing, in discovery.</td></tr>
- * <tr><td>Leading: discovery</td><td>This member and a quorum have promised the epoch durably.</td>
- *     <td>Synchronisation.</td></tr>
- * <tr><td>Leading: synchronisation</td><td>A quorum has this leader's history and epoch on disk.</td>
+ * <tr><td>Looking</td><td>An empty member has received a {@link SafetyCopy}.</td>
+ *     <td>Looking, in a new round.</td></tr>
+ * <tr><td>Leading: discovery</td><td>This member and a quorum have durably promised the epoch.</td>
+ *     <td>Synchronization.</td></tr>
+ * <tr><td>Leading: synchronization</td><td>A quorum has this leader's history and epoch on disk.</td>
  *     <td>Broadcast.</td></tr>
- * <tr><td>Following: discovery</td><td>The leader has sent its epoch.</td><td>Synchronisation.</td></tr>
- * <tr><td>Following: synchronisation</td><td>The leader has sent UPTODATE.</td><td>Broadcast.</td></tr>
- * <tr><td>Leading, Following</td><td>A reconfiguration changes the leader, or the role of this member.</td>
+ * <tr><td>Following: discovery</td><td>The leader has sent its epoch.</td><td>Synchronization.</td></tr>
+ * <tr><td>Following: synchronization</td><td>The leader has sent UPTODATE.</td><td>Broadcast.</td></tr>
+ * <tr><td>Leading, Following</td><td>A reconfiguration changes the leader or this member's role.</td>
  *     <td>Leading or Following, in discovery.</td></tr>
  * <tr><td>Leading, Following</td><td>An operator moves the leadership.</td>
  *     <td>Leading or Following, in discovery.</td></tr>
  * <tr><td>any but Looking</td><td>The leader or quorum is lost.</td><td>Looking.</td></tr>
- * <tr><td>any but Looking</td><td>A time limit passes, or the peer breaks a rule.</td><td>Looking.</td></tr>
+ * <tr><td>any but Looking</td><td>A timeout expires, or the peer violates the protocol.</td><td>Looking.</td></tr>
  * <tr><td>any but Looking</td><td>The disk does not respond for syncLimit.</td>
- *     <td>Looking, without a vote until the disk has completed everything.</td></tr>
- * <tr><td>any but Looking</td><td>Too many bytes wait for the disk.</td>
- *     <td>Looking, without a vote until the disk has completed everything.</td></tr>
- * <tr><td>any</td><td>The storage has failed.</td><td>Looking, without a vote.</td></tr>
+ *     <td>Looking, without voting until the disk has caught up.</td></tr>
+ * <tr><td>any but Looking</td><td>Too many bytes are waiting for the disk.</td>
+ *     <td>Looking, without voting until the disk has caught up.</td></tr>
+ * <tr><td>any</td><td>The storage has failed.</td><td>Looking, without voting.</td></tr>
  * </table>
  *
- * <p><b>Duties of the caller</b>
+ * <p><b>Responsibilities of the caller</b>
  *
  * <ul>
  *   <li>Only one thread at a time may use this object.
- *   <li>This class never calls the server. While {@link #takeProgress()} returns true, the server takes the results by
- *       the {@code poll} methods, in the order in which they stand here.
- *   <li>One storage thread executes the {@link StorageOp}s in order. After a crash, none of them may be visible without
- *       all earlier ones.
- *   <li>The caller calls {@link #deadline()} when {@link #nextDeadlineNanos()} has passed. Additional calls do no harm.
- *   <li>An {@link InvariantViolationException} means a defect of this member. The caller must not use it any more.
+ *   <li>This class never calls the server. While {@link #takeProgress()} returns true, the server drains the results
+ *       with the {@code poll} methods, in the order in which they are declared.
+ *   <li>A single storage thread executes the {@link StorageOp}s in order. After a crash, none of them may be visible
+ *       without all earlier ones.
+ *   <li>The caller invokes {@link #deadline()} once {@link #nextDeadlineNanos()} has passed. Extra calls are harmless.
+ *   <li>An {@link InvariantViolationException} indicates a bug in this member, which must not be used afterwards.
  * </ul>
  */
 public final class ZabMachine {
@@ -77,27 +79,33 @@ public final class ZabMachine {
 
     // ---- time and storage ----
 
-    /** Sets the time of the following events. It must never go back. */
+    /** Sets the time for subsequent events. It must never decrease. */
     public void setTime(long nowNanos) {
         context.setTime(nowNanos);
     }
 
-    /** Starts the member. This is the first event, and comes once. */
+    /** Sets the approximate size of a snapshot. A learner gets one if the entries that it lacks are larger. */
+    public void setSnapshotBytes(long bytes) {
+        context.snapshotBytes = bytes;
+    }
+
+    /** Starts the member. Must be called exactly once, before any other event. */
     public void start() {
-        context.election.awaitVoters(now(), context.config.initLimitNanos());
+        context.election.awaitVoters(
+                now() + context.config.startWaitNanos(), now() + context.config.emptyStartWaitNanos());
         context.lists.reportForced(context, context.guard.found());
         role.enter(now());
         settle();
     }
 
-    /** Returns the time at which this member needs {@link #deadline()}, or {@link Long#MAX_VALUE} for never. */
+    /** Returns when {@link #deadline()} must next be called, or {@link Long#MAX_VALUE} if there is no deadline. */
     public long nextDeadlineNanos() {
-        return role instanceof LookingState
-                ? role.deadlineNanos()
-                : Math.min(role.deadlineNanos(), context.storageOverdueAt());
+        long next =
+                Math.min(role.deadlineNanos(), Math.min(context.guard.deadlineNanos(), context.waits.deadlineNanos()));
+        return role instanceof LookingState ? next : Math.min(next, context.storageOverdueAt());
     }
 
-    /** Handles the time limits that have passed. */
+    /** Handles expired timeouts. */
     public void deadline() {
         if (!(role instanceof LookingState) && now() >= context.storageOverdueAt()) {
             context.leave(TransitionReason.STORAGE_BEHIND);
@@ -135,16 +143,20 @@ public final class ZabMachine {
     public void peerUp(long peer, PeerConnectionType type) {
         if (type == PeerConnectionType.ELECTION) {
             context.election.onReachable(now(), peer);
+            if (role instanceof FollowingState following) {
+                following.onElectionConnection(now(), peer);
+            }
         } else if (context.connectedPeers.add(peer)) {
             role.onPeerUp(now(), peer);
         }
         settle();
     }
 
-    /** Handles the end of a connection, or of an attempt to connect, that this member has not caused. */
+    /** Handles a lost connection or a failed connection attempt. Not called for connections that this member closed. */
     public void peerDown(long peer, PeerConnectionType type) {
         if (type == PeerConnectionType.ELECTION) {
             context.election.onUnreachable(now(), peer);
+            context.waits.onUnreachable(peer);
         } else {
             context.ready.forget(peer);
             context.connectedPeers.remove(peer);
@@ -154,16 +166,20 @@ public final class ZabMachine {
     }
 
     /**
-     * Handles a message of a peer. Each role checks the message before it changes anything, so no message can stop this
-     * member.
+     * Handles a message from a peer. Each role validates the message before changing any state, so no message can crash
+     * this member.
      *
-     * @return whether the server must act on it. These messages are forwarded writes, revalidations of sessions with
-     *     their replies, sessions in a {@link PeerMessage.Pong}, samples and changes of state
+     * @return whether the server must act on the message, as it must for forwarded writes, session revalidations and
+     *     their replies, sessions in a {@link PeerMessage.Pong}, samples, state changes and digests
      */
     public boolean received(long peer, PeerMessage message) {
         boolean forServer = false;
         if (message instanceof PeerMessage.Election election) {
             onNotification(peer, election.notification(), now());
+        } else if (SafetyCopy.isRequest(message) && !(role instanceof LookingState)) {
+            // Safety copies are served only during an election, which ended while this request was in flight.
+            context.disconnect(peer, TransitionReason.LEFT);
+            role.onPeerDown(now(), peer);
         } else if (context.connectedPeers.contains(peer)) {
             forServer = role.onMessage(now(), peer, message);
         }
@@ -171,13 +187,13 @@ public final class ZabMachine {
         return forServer;
     }
 
-    /** Closes the quorum connection to a peer that has sent a transaction with a defect. */
+    /** Closes the quorum connection to a peer that has sent an invalid transaction. */
     public void refuse(long peer, String defect) {
         if (context.connectedPeers.contains(peer)) {
             context.guard.report(
                     Severity.ERROR,
                     "refused " + peer,
-                    "member " + peer + " sent what no member may send, and its connection is closed: " + defect);
+                    "member " + peer + " violated the protocol, closing its connection: " + defect);
             disconnect(peer, TransitionReason.PROTOCOL_VIOLATION);
         }
     }
@@ -189,7 +205,7 @@ public final class ZabMachine {
         settle();
     }
 
-    /** Records whether many bytes wait for a learner's connection. While they do, the leader sends nothing more. */
+    /** Records whether a learner's connection is congested. While it is, the leader sends it no further entries. */
     public void congested(long peer, boolean congested) {
         ObserverMaster master = observerMaster();
         if (role instanceof LeadingState leading) {
@@ -202,10 +218,10 @@ public final class ZabMachine {
     }
 
     /**
-     * Continues with a learner whose connection has taken a snapshot or a part of the log.
+     * Continues after a snapshot or a log segment has been written to a learner's connection.
      *
      * @param zxid the last entry sent, or the zxid of the snapshot
-     * @param ok false if the data are incomplete; the leader then closes the connection
+     * @param ok false if the transfer was incomplete, in which case the connection is closed
      */
     public void transferEnded(long peer, long zxid, boolean ok) {
         ObserverMaster master = observerMaster();
@@ -222,6 +238,16 @@ public final class ZabMachine {
     public void snapshotProgress(long peer, boolean complete) {
         if (role instanceof FollowingState following) {
             following.onSnapshotProgress(now(), peer, complete);
+            progress |= complete;
+        } else if (role instanceof LookingState looking) {
+            looking.copy().onSnapshotProgress(now(), peer, complete);
+        }
+    }
+
+    /** Records that part of a message has arrived during the synchronization. */
+    public void transferProgress(long peer) {
+        if (role instanceof FollowingState following && peer == following.master()) {
+            following.onHeard(now());
         }
     }
 
@@ -230,10 +256,13 @@ public final class ZabMachine {
         if (role instanceof FollowingState following) {
             following.onSnapshotReceived(now(), peer, zxid);
             settle();
+        } else if (role instanceof LookingState looking) {
+            looking.copy().onSnapshotReceived(peer, zxid);
+            settle();
         }
     }
 
-    // ---- requests of the server ----
+    // ---- requests from the server ----
 
     /** Proposes a transaction with the zxid {@link #nextZxid()}. Callers may do so only while {@link #isServingLeader()}. */
     public void propose(LogEntry entry) {
@@ -241,14 +270,14 @@ public final class ZabMachine {
         settle();
     }
 
-    /** Sends a message to the leader. Drops it unless this member serves as a learner. */
+    /** Sends a message to the leader, or drops it if this member is not a serving learner. */
     public void forward(PeerMessage message) {
         if (role instanceof FollowingState following) {
             following.forward(message);
         }
     }
 
-    /** Sends a message to a learner. Drops it unless that learner has the history from this member. */
+    /** Sends a message to a learner, or drops it if that learner is not synchronized with this member. */
     public void reply(long learner, PeerMessage message) {
         ConnectedLearners all = connectedLearners();
         LearnerProgress found = all == null ? null : all.find(learner);
@@ -264,30 +293,104 @@ public final class ZabMachine {
         }
     }
 
-    /** Returns whether a peer has announced {@link PeerFeatures#TRENDS}, and its connection serves and has room. */
+    /** Returns whether a peer has announced {@link PeerFeatures#TRENDS}, is serving, and is not congested. */
     public boolean takesTrends(long peer) {
+        return takes(peer, PeerFeatures.TRENDS);
+    }
+
+    /** Sends a health report to a peer. Returns false if the peer does not support it, or cannot take it now. */
+    public boolean sendHealth(long peer, PeerMessage.Health report) {
+        if (!takes(peer, PeerFeatures.HEALTH)) {
+            return false;
+        }
+        context.send(peer, report);
+        return true;
+    }
+
+    /** Returns whether this member learns from a member that has announced any {@link PeerFeatures}. */
+    public boolean followsBaton() {
+        return role instanceof FollowingState following && following.followsBaton();
+    }
+
+    private boolean takes(long peer, int feature) {
         if (role instanceof FollowingState following && following.master() == peer) {
-            return following.exchangesTrends();
+            return following.exchanges(feature);
         }
         ConnectedLearners all = connectedLearners();
         LearnerProgress found = all == null ? null : all.find(peer);
-        return found != null && found.exchangesTrends() && !found.congested;
+        return found != null && found.exchanges(feature) && !found.congested;
     }
 
-    /** Records sessions whose clients this learner has heard. The leader receives them with the next reply to a ping. */
+    /** Sends an admin command or its reply to a peer. Drops it unless {@link #relaysAdminCommands} is true. */
+    public void sendAdminMessage(long peer, PeerMessage message) {
+        if (relaysAdminCommands(peer)) {
+            context.send(peer, message);
+        }
+    }
+
+    /** Returns whether a peer is connected, is serving, and has announced {@link PeerFeatures#ADMIN_RELAY}. */
+    public boolean relaysAdminCommands(long peer) {
+        if (role instanceof FollowingState following && following.master() == peer) {
+            return following.relaysAdminCommands();
+        }
+        ConnectedLearners all = connectedLearners();
+        LearnerProgress found = all == null ? null : all.find(peer);
+        return found != null && found.relaysAdminCommands();
+    }
+
+    /** Returns whether a peer is a learner of this member whose connection is congested. */
+    public boolean isCongested(long peer) {
+        ConnectedLearners all = connectedLearners();
+        LearnerProgress found = all == null ? null : all.find(peer);
+        return found != null && found.congested;
+    }
+
+    /** Records sessions that were active on this learner. They are reported to the leader in the next ping reply. */
     public void touch(List<SessionTouch> sessions) {
         if (role instanceof FollowingState following) {
             following.touch(sessions);
         }
     }
 
-    /** Begins the sync of a client. {@link #pollSync()} returns it, unless this member changes its role before. */
+    /** Starts a client's sync. {@link #pollSync()} later returns it, unless this member changes its role first. */
     public void sync(PeerMessage.Request request) {
         if (role instanceof LeadingState leading) {
             leading.sync(now(), request);
         } else if (role instanceof FollowingState following) {
             following.sync(request);
         }
+        settle();
+    }
+
+    /** Returns the serving learners of this member that have announced {@link PeerFeatures#DIGESTS}. */
+    public List<Long> learnersWithDigests() {
+        ConnectedLearners all = connectedLearners();
+        return all == null
+                ? List.of()
+                : all.all().stream()
+                        .filter(LearnerProgress::exchangesDigests)
+                        .map(learner -> learner.id)
+                        .toList();
+    }
+
+    /**
+     * Leaves the current role because this member's data differs from a quorum's. The member does not vote until it has
+     * installed a snapshot from a leader. It keeps its log until then, so it never has less than it acknowledged.
+     */
+    public void repairDivergedData() {
+        context.staysOut = false;
+        leaveWithDivergedData();
+    }
+
+    /** Like {@link #repairDivergedData()}, but stays out of the ensemble instead of repairing the data. */
+    public void stayOutWithDivergedData() {
+        context.staysOut = true;
+        leaveWithDivergedData();
+    }
+
+    private void leaveWithDivergedData() {
+        context.setDiverged(true);
+        context.leave(TransitionReason.DATA_DIFFERS);
         settle();
     }
 
@@ -301,9 +404,11 @@ public final class ZabMachine {
         }
     }
 
-    /** Replaces all data of a standalone server by the snapshot that waits in the storage, with a later zxid. */
+    /**
+     * Replaces all data of a standalone server with the snapshot that the storage has received, which has a later zxid.
+     */
     public void restore(long zxid) {
-        InvariantViolationException.unless(isStandalone(), () -> "only a standalone server restores a snapshot");
+        InvariantViolationException.unless(isStandalone(), () -> "only a standalone server can restore a snapshot");
         servingLeader().restore(zxid);
         settle();
     }
@@ -328,14 +433,15 @@ public final class ZabMachine {
     }
 
     /**
-     * Takes the next entry for the tree. Entries come in order, and they are committed. There is one exception: a new
-     * leader applies its whole history if a learner needs a snapshot.
+     * Takes the next entry to apply to the tree. Entries come in order and are committed, with two exceptions: a new
+     * leader applies its whole history if a learner needs a snapshot, and a learner applies entries early during a long
+     * synchronization.
      */
     public @Nullable LogEntry pollEntry() {
         return context.log.takeApplicable();
     }
 
-    /** Takes the oldest sync, if the tree has received everything that was committed before it. */
+    /** Takes the oldest sync, once everything committed before it has been applied. */
     public PeerMessage.@Nullable Request pollSync() {
         ZabContext.LocalSync first = context.localSyncs.peek();
         return first != null && first.zxid() <= context.log.applied()
@@ -343,7 +449,7 @@ public final class ZabMachine {
                 : null;
     }
 
-    /** Takes the next change of role or phase. The syncs that still wait get no reply, so the server must drop them too. */
+    /** Takes the next change of role or phase. Pending syncs are discarded, so the server must drop them too. */
     public @Nullable RoleChange pollRoleChange() {
         RoleChange change = context.roleChanges.poll();
         if (change != null) {
@@ -354,7 +460,7 @@ public final class ZabMachine {
 
     // ---- queries ----
 
-    /** Returns the number of this member. */
+    /** Returns this member's server ID. */
     public long self() {
         return context.self();
     }
@@ -369,56 +475,79 @@ public final class ZabMachine {
         return role instanceof LeadingState leading && leading.takesProposals();
     }
 
+    /** Returns whether this member leads, and writers should wait until a slow voter has caught up. */
+    public boolean awaitsSlowVoter() {
+        return role instanceof LeadingState leading && leading.awaitsSlowVoter(now());
+    }
+
     /** Returns the zxid of the next proposal. It is valid only while {@link #isServingLeader()}. */
     public long nextZxid() {
         return context.nextZxid();
     }
 
     /** Returns the token of the last storage operation that builds a new tree, or 0 if there was none. */
-    public long orderedTreeToken() {
+    public long requestedTreeToken() {
         return context.treeToken;
     }
 
-    /** Returns how many learners this member has synchronised by a snapshot. */
+    /** Returns whether the server should drop its tree, even though no rebuild has been requested yet. */
+    public boolean isTreeDropped() {
+        return context.treeDropped;
+    }
+
+    /** Returns whether this member has diverged from a quorum and has not installed a snapshot since. */
+    public boolean isDiverged() {
+        return context.diverged;
+    }
+
+    /** Returns the effective quorum. During a reconfiguration, it covers both configurations. */
+    public QuorumVerifier quorum() {
+        return context.quorum();
+    }
+
+    /** Returns how many learners this member has synchronized with a snapshot. */
     public long snapshotSyncCount() {
         return context.snapshotSyncCount;
     }
 
-    /** Returns how many learners this member has synchronised by a part of the log. */
+    /** Returns how many learners this member has synchronized from the log. */
     public long logSyncCount() {
         return context.logSyncCount;
     }
 
     /** Returns the number of voters that are connected to this leader. */
     public int followerCount() {
-        return role instanceof LeadingState leading ? leading.learners().count(true, false) : 0;
+        return role instanceof LeadingState leading ? leading.learners().countVoters() : 0;
     }
 
     /** Returns the number of voters that this leader serves. */
     public int syncedFollowerCount() {
-        return role instanceof LeadingState leading ? leading.learners().count(true, true) : 0;
+        return role instanceof LeadingState leading ? leading.learners().countServingVoters() : 0;
     }
 
     /** Returns the number of other learners that are connected to this leader. */
     public int observerCount() {
-        return role instanceof LeadingState leading ? leading.learners().count(false, false) : 0;
+        return role instanceof LeadingState leading ? leading.learners().countNonVoters() : 0;
     }
 
-    /**
-     * Returns the number of learners that this member serves and that do not vote: observers, or members that joined as
-     * followers.
-     */
-    public int syncedCount(boolean observers) {
+    /** Returns the number of observers that this member serves. */
+    public int syncedObserverCount() {
         ConnectedLearners all = connectedLearners();
-        return all == null ? 0 : all.countNonVoters(observers);
+        return all == null ? 0 : all.countServingObservers();
     }
 
-    /** Returns the member from which this learner receives the transactions, or -1 if it is no learner. */
+    /** Returns the number of learners that this member serves and that joined as followers but do not vote. */
+    public int syncedNonVotingFollowerCount() {
+        ConnectedLearners all = connectedLearners();
+        return all == null ? 0 : all.countServingNonVotingFollowers();
+    }
+
+    /** Returns the member from which this learner receives transactions, or -1 if this member is not a learner. */
     public long master() {
         return role instanceof FollowingState following ? following.master() : ZabContext.NOBODY;
     }
 
-    /** Returns the learners that are connected to this leader or observer master, by their numbers. */
+    /** Returns the learners that are connected to this leader or observer master, ordered by server ID. */
     public List<LearnerStatus> learners() {
         ConnectedLearners all = connectedLearners();
         return all != null
@@ -433,7 +562,7 @@ public final class ZabMachine {
         return role instanceof LeadingState leading ? leading.pendingSyncCount() : 0;
     }
 
-    /** Returns the configuration in force, as far as this member knows. */
+    /** Returns the active configuration, as far as this member knows. */
     public EnsembleConfig ensembleConfig() {
         return context.active();
     }
@@ -460,7 +589,7 @@ public final class ZabMachine {
         }
         return isServingLeader()
                 ? servingLeader().move().refusal(member, now())
-                : "This member does not lead, or it cannot accept writes now.";
+                : "This member is not the leader, or it cannot accept writes now.";
     }
 
     /** Returns the follower that can take over the leadership with the least delay, or -1 if there is none. */
@@ -468,12 +597,9 @@ public final class ZabMachine {
         return isServingLeader() ? servingLeader().move().bestFollower(now()) : ZabContext.NOBODY;
     }
 
-    /** Returns the members without which no leader can be elected, because others have lost data. */
-    public SortedSet<Long> neededVoters() {
-        // A member of Apache ZooKeeper may show only in its promise that it has lost data.
-        return role instanceof LeadingState leading && leading.awaitsPromises()
-                ? context.election.histories().awaited()
-                : context.election.neededVoters();
+    /** Returns what this member is waiting for in order to protect data, or null if it is not waiting deliberately. */
+    public @Nullable Wait waiting() {
+        return context.waits.current(role instanceof LookingState);
     }
 
     /** Returns the last zxid in the log, committed or not. */
@@ -491,7 +617,7 @@ public final class ZabMachine {
         return context.log.persisted();
     }
 
-    /** Returns the last zxid that the tree has received. */
+    /** Returns the last zxid applied to the tree. */
     public long appliedZxid() {
         return context.log.applied();
     }
@@ -524,7 +650,7 @@ public final class ZabMachine {
                 + context.currentEpoch() + " " + context.log;
     }
 
-    // ---- changes of the role ----
+    // ---- role changes ----
 
     private long now() {
         return context.nowNanos();
@@ -543,38 +669,49 @@ public final class ZabMachine {
     }
 
     private LeadingState servingLeader() {
-        InvariantViolationException.unless(isServingLeader(), () -> "this member is no serving leader");
+        InvariantViolationException.unless(isServingLeader(), () -> "this member is not a serving leader");
         return (LeadingState) role;
     }
 
     private void onNotification(long from, Notification notification, long now) {
         if (context.guard.isForeign(notification.ensemble())) {
             boolean leads = notification.state() == PeerState.LEADING;
-            context.guard.reportForeign(from, notification.ensemble(), leads);
+            // A notification that only reports marks carries no vote, so it doesn't mean that the sender stopped
+            // leading.
+            if (notification.state() != PeerState.OBSERVING
+                    || notification.vote().leader() != Vote.NOBODY) {
+                context.waits.onForeign(from, notification.ensemble(), leads);
+            }
             context.election.onForeignNotification(now, from, notification);
             return;
         }
+        context.waits.onMember(from, notification.state() == PeerState.LOOKING);
         context.lists.compare(from, notification.config(), context.guard);
-        hearOfConfiguration(context.lists.areByFiles() ? notification.inForce() : notification.config(), now);
+        activateReportedConfig(context.lists.areFromFiles() ? notification.inForce() : notification.config(), now);
         ElectionResult held = role instanceof LookingState ? context.election.result() : null;
         if (held != null && held.leader() == from && notification.state() == PeerState.LOOKING) {
-            // This member waited before it followed the leader again. Now that member does not lead any more.
+            // This member was backing off before following that leader again, and it is no longer leading.
             changeTo(new LookingState(context, TransitionReason.LEADER_LOST), now);
         }
         context.showHistory();
         context.election.onNotification(now, from, notification);
-        context.guard.onReport(from, notification);
+        HistoryReport report = notification.report();
+        // A delayed notification can understate what its sender has now, so log only a loss that the sender admits.
+        if (report != null && report.isIncomplete(from)) {
+            context.waits.warnIfDataLost(from);
+        }
+        context.waits.warnIfDataLost(context.self());
         if (notification.state() == PeerState.LOOKING) {
-            role.onLookingPeer(now, from);
+            role.onLookingPeer(now, from, notification.vote());
         }
     }
 
     /**
-     * Activates the configuration that another member reports, while this member looks for a leader. Otherwise it could
-     * look among members that no longer vote. A member that has a leader receives the configuration from the leader, in
-     * order with everything else.
+     * Activates a configuration reported by another member, but only while this member is looking for a leader.
+     * Otherwise it might wait for members that are no longer voters. A member that has a leader gets the configuration
+     * from the leader, in order with everything else.
      */
-    private void hearOfConfiguration(String text, long now) {
+    private void activateReportedConfig(String text, long now) {
         EnsembleConfig reported = role instanceof LookingState ? context.parse(text) : null;
         if (reported != null && context.activate(reported)) {
             changeTo(new LookingState(context, TransitionReason.RECONFIGURED), now);
@@ -582,8 +719,8 @@ public final class ZabMachine {
     }
 
     /**
-     * Ends an event: changes the role until the present one continues. Several changes are possible: an election with only one member
-     * ends at once.
+     * Finishes an event by applying role changes until the role is stable. There can be several in a row; for example,
+     * an election with a single voter completes immediately.
      */
     private void settle() {
         long now = now();
@@ -595,6 +732,7 @@ public final class ZabMachine {
             if (reason != null) {
                 long successor = context.takeSuccessor();
                 role.exit(reason);
+                context.election.histories().onRoleLost();
                 disconnectAll(reason);
                 changeTo(
                         successor == ZabContext.NOBODY ? new LookingState(context, reason) : under(successor, reason),
@@ -602,39 +740,18 @@ public final class ZabMachine {
                 changed = true;
             } else if (role instanceof LookingState) {
                 ElectionResult result = context.election.result();
+                // Defer the result while backing off from a leader that this member recently failed to join.
                 if (result != null && now >= context.guard.refusedUntil(result.leader())) {
-                    warnOfUnheard(result, now);
-                    context.guard.reportLost();
+                    if (result.role() == PeerState.LEADING && Election.isWithoutData(result.vote())) {
+                        context.waits.warnIfDataMayExist();
+                    }
                     changeTo(chosen(result), now);
                     changed = true;
                 }
-                warnOfAwaited(now);
             }
         }
-        context.guard.reportNeeded(neededVoters());
-    }
-
-    private void warnOfAwaited(long now) {
-        SortedSet<Long> awaited = context.election.awaitedTransactions();
-        if (!awaited.isEmpty() && context.election.hasAwaitedVoters(now)) {
-            context.guard.report(
-                    Severity.WARN,
-                    "awaited",
-                    "this member has no data, and waits for those of members " + awaited + ". Start these members. If"
-                            + " their data are lost, restart this member to begin without them.");
-        }
-    }
-
-    private void warnOfUnheard(ElectionResult result, long now) {
-        SortedSet<Long> unheard = context.election.unheardVoters();
-        boolean begins = result.role() == PeerState.LEADING && Election.isWithoutData(result.vote());
-        if (begins && !unheard.isEmpty() && context.election.hasAwaitedVoters(now)) {
-            context.ready.reportProblem(
-                    Severity.WARN,
-                    "a new ensemble without data begins, and members " + unheard + " were not heard for initLimit. If"
-                            + " one of them has data, stop all members, move the directories version-2 of the others"
-                            + " away, and start all of them.");
-        }
+        context.guard.storeMarks();
+        context.waits.onHold(role instanceof LeadingState leading ? leading.hold() : context.election.hold());
     }
 
     private RoleState under(long leader, TransitionReason reason) {
@@ -655,11 +772,15 @@ public final class ZabMachine {
         if (result.role() == PeerState.LEADING) {
             return new LeadingState(context, TransitionReason.ELECTED);
         }
+        // Learners that connected early, expecting this member to win, must look elsewhere.
         disconnectAll(TransitionReason.NOT_LEADING);
         return new FollowingState(context, result, TransitionReason.ELECTED);
     }
 
     private void changeTo(RoleState next, long now) {
+        if (role instanceof LookingState looking) {
+            looking.copy().cancel();
+        }
         role = next;
         next.enter(now);
     }

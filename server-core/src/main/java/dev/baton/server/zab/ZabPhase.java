@@ -1,6 +1,6 @@
 package dev.baton.server.zab;
 
-/** The phase of the protocol in which a member is. The code never changes: metrics and the console show it. */
+/** The protocol phase that a member is in. The numeric codes are stable, because metrics and the console show them. */
 public enum ZabPhase {
     /** Looking for a leader. */
     ELECTION(0),

@@ -1,9 +1,9 @@
 /**
  * The ZAB core: {@link dev.baton.server.zab.ZabMachine} is one member of an ensemble as a pure state machine. It has one
  * method for each event, and adds its work to a {@link dev.baton.server.zab.Ready}. It has no threads, clocks, sockets
- * or files. A transaction is a number and some bytes to it. It reads only those of a reconfiguration.
+ * or files. It treats a transaction as a zxid and opaque bytes. It decodes only reconfigurations.
  *
- * <p>{@link dev.baton.server.zab.ZabMachine} describes the phases and the duties of the caller.
+ * <p>{@link dev.baton.server.zab.ZabMachine} describes the phases and the caller's responsibilities.
  *
  * <p>Some steps must wait until something is durable, so that a crash cannot reverse their order. Either the message
  * waits for a token in {@code Ready}, or the storage thread keeps the order:
@@ -19,15 +19,15 @@
  *   <td>The learner names a history that it does not have, and the leader does not send the missing part.</td></tr>
  * <tr><td>the leader's entries, or its snapshot</td><td>the current epoch</td>
  *   <td>{@code FollowingState.adoptHistory}</td>
- *   <td>The learner has a late epoch and a short history, and wins the next election with them.</td></tr>
+ *   <td>The learner has a new epoch and a short history, and wins the next election with them.</td></tr>
  * <tr><td>entries and current epoch</td><td>the ACK of NEWLEADER</td><td>the same</td>
  *   <td>The leader serves a history that no quorum has.</td></tr>
- * <tr><td>the current epoch, with the leader itself</td><td>UPTODATE, and the first proposal</td>
+ * <tr><td>the current epoch, on the leader itself</td><td>UPTODATE, and the first proposal</td>
  *   <td>{@code LeadingState.advance}</td>
  *   <td>The next election prefers a member that was not part of this epoch's quorum.</td></tr>
  * <tr><td>an entry</td><td>its ACK</td><td>{@code FollowingState.onPersisted}, {@code LeadingState.commit}</td>
  *   <td>A client gets a reply, and a quorum forgets the write.</td></tr>
- * <tr><td>an entry, with a quorum</td><td>its place in the tree</td><td>{@code ReplicaLog.takeApplicable}</td>
+ * <tr><td>an entry, on a quorum</td><td>applying it to the tree</td><td>{@code ReplicaLog.takeApplicable}</td>
  *   <td>A client reads a write that the next leader may not have.</td></tr>
  * <tr><td>the leader's whole history, in its tree</td><td>a snapshot for a learner</td>
  *   <td>{@code LearnerStream.load}</td>
@@ -43,26 +43,26 @@
  * <caption>Faults, how members detect them, and what follows</caption>
  * <tr><th>fault</th><th>detected by</th><th>then</th></tr>
  * <tr><td>The leader's process dies.</td><td>followers: the connection closes</td>
- *   <td>They begin an election at once. Baton members do not wait for the dead member.</td></tr>
+ *   <td>They start an election immediately. Baton members do not wait for the dead member.</td></tr>
  * <tr><td>The leader is paused, or the others cannot hear it.</td><td>followers: silence for silenceLimit</td>
  *   <td>They elect another leader without waiting. The old leader finds no quorum for its proposals. It follows when
  *   the others hear it again.</td></tr>
  * <tr><td>The leader cannot hear the others.</td><td>the leader: silence of a quorum for silenceLimit</td>
- *   <td>It steps down. It is no candidate until it hears another member, since it could win and not know it.</td></tr>
+ *   <td>It steps down. It is not a candidate until it hears from a member, since it could win unknowingly.</td></tr>
  * <tr><td>A follower is lost, paused or cut off.</td><td>the leader: connection, silence, or no ACK for syncLimit</td>
  *   <td>The leader drops it and continues with the others. The follower returns by DIFF, TRUNC or SNAP.</td></tr>
  * <tr><td>A learner is slow.</td><td>the leader: the learner's cursor leaves the window</td>
- *   <td>The leader drops it. The learner synchronises again.</td></tr>
+ *   <td>The leader drops it. The learner synchronizes again.</td></tr>
  * <tr><td>Addresses of members change while a member is down.</td><td>the member: no reply at the old addresses</td>
  *   <td>A member that receives a connection also tries the address that the caller reports, and the one in a proposed
  *   configuration. Then the caller learns of the change.</td></tr>
  * <tr><td>A write or a sync fails.</td><td>the storage thread</td>
- *   <td>The process ends. It may not lead, follow or vote.</td></tr>
- * <tr><td>The log was damaged while the member was down.</td><td>its checksums, at the start</td>
- *   <td>The member refuses to start. It only cuts off a torn last record, which the leader sends again.</td></tr>
+ *   <td>The process exits. It must not lead, follow or vote.</td></tr>
+ * <tr><td>The log was damaged while the member was down.</td><td>its checksums, at startup</td>
+ *   <td>The member refuses to start. It only truncates a torn last record, which the leader sends again.</td></tr>
  * </table>
  *
- * <p>In the module {@code conformance}, {@code ProcessFaultsIT}, {@code LeaderKillsIT} and {@code SessionFailoverIT}
+ * <p>In the module {@code integration-tests}, {@code ProcessFaultsIT}, {@code LeaderKillsIT} and {@code SessionFailoverIT}
  * test these faults with real processes. In the module {@code simulation}, {@code SimulationTest} tests them in
  * random schedules.
  *

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a defect in the preparation of a write refuses this write alone, and leaves nothing of it behind. */
+/** Tests that an internal error while preparing a write rejects only that write, and leaves no trace of it. */
 class FailedPreparationTest {
     private static final String QUOTA = "/zookeeper/quota/q";
 
@@ -27,12 +27,13 @@ class FailedPreparationTest {
     private final TxnPreparer preparer = new TxnPreparer(
             tree,
             new AccessControl(AuthPolicy.DEFAULTS),
-            new PrepareOptions(false, true, false, 2, 100, false),
+            new PrepareOptions(false, true, false, 2, 100, false, 1 << 20, 1 << 20, 1 << 20),
             (path, refused) -> {
                 throw new IllegalStateException("defect at " + path);
             },
             null,
-            (context, defect) -> defects.add(defect));
+            (context, defect) -> defects.add(defect),
+            (context, problem) -> {});
     private long zxid;
 
     @Test

@@ -54,9 +54,9 @@ class ReconfigParserTest {
     @Test
     void aNewMemberDoesNotShareItsLastByteWithOneThatLeaves() {
         assertThatThrownBy(() -> ReconfigParser.incremental(PRESENT, "server.257=d:1:2;3", "1", 7))
-                .hasMessageContaining("server.1 and server.257: the numbers have the same last byte");
+                .hasMessageContaining("server.1 and server.257: the IDs have the same lowest byte");
         assertThatThrownBy(() -> ReconfigParser.absolute(PRESENT, "server.257=d:1:2;3,server.2=b:1:2;3", 7))
-                .hasMessageContaining("server.1 and server.257: the numbers have the same last byte");
+                .hasMessageContaining("server.1 and server.257: the IDs have the same lowest byte");
     }
 
     @Test

@@ -81,7 +81,7 @@ class QuorumPropertyTest {
                 expected = value;
             }
         }
-        long found = verifier.highestBacked(values::get);
+        long found = verifier.highestOnQuorum(values::get);
         // Both results must agree on whether there is such a value.
         assertThat(found == QuorumVerifier.NOTHING).isEqualTo(expected == QuorumVerifier.NOTHING);
         if (found != QuorumVerifier.NOTHING) {

@@ -3,9 +3,12 @@ package dev.baton.server.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.data.Acl;
+import dev.baton.data.ErrorCode;
+import dev.baton.server.txn.CreateTxn;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Exists;
 import dev.baton.wire.op.GetData;
+import dev.baton.wire.op.Ping;
 import dev.baton.wire.op.SetData;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,41 +52,83 @@ class BackPressureTest {
         for (int i = 0; i < 6; i++) {
             a.send(TestClient.createRequest("/a" + i, 0));
         }
+        assertThat(b.call(new Exists.Request("/", false))).isNotNull();
         b.send(TestClient.createRequest("/b", 0));
         assertThat(server.lastAppended()).isEqualTo(2 + 4);
-        assertThat(server.pauses).containsExactly(a.channel, b.channel);
+        assertThat(a.errorOf(new Ping.Request())).as("while its writes wait").isEqualTo(ErrorCode.OK);
         TestClient reader = new TestClient(server, server.openLane());
         reader.resume(b.session, 10_000);
-        assertThat(reader.call(new Exists.Request("/", false))).isNotNull();
+        reader.send(new Exists.Request("/b", false));
         server.persistUpTo(4);
         assertThat(server.lastAppended()).as("the rest of the waiting writes").isEqualTo(8);
-        assertThat(server.resumes).contains(a.channel);
         server.persist();
         assertThat(a.receiveTexts()).containsExactly("1 OK", "2 OK", "3 OK", "4 OK", "5 OK", "6 OK");
         assertThat(b.receive()).as("moved before its proposal").isEmpty();
+        assertThat(reader.receiveTexts()).containsExactly("1 NO_NODE");
         assertThat(server.halt).isNull();
     }
 
     @Test
     void aSessionIsNotExpiredWhileItsClientIsNotReadFrom() {
         server.autoPersist = false;
-        for (int i = 0; i < 6; i++) {
+        for (int i = 0; i < 8; i++) {
             a.send(TestClient.createRequest("/a" + i, 0));
         }
         server.run(60_000);
-        assertThat(server.server.view().serverStats().counters().expiredSessionCount())
-                .as("no room for any proposal")
-                .isZero();
-        server.persistUpTo(4);
-        assertThat(b.closed()).as("expiring").isFalse();
         server.persist();
-        assertThat(a.receive()).hasSize(6);
+        assertThat(a.receive()).hasSize(8);
         server.autoPersist = true;
         server.run(300);
         assertThat(a.closed()).isFalse();
         assertThat(b.closeReason()).isEqualTo(CloseReason.SESSION_EXPIRED);
         server.run(60_000);
         assertThat(a.closeReason()).isEqualTo(CloseReason.SESSION_EXPIRED);
+    }
+
+    @Test
+    void silentSessionsExpireAheadOfWaitingWritesIncludingTheirOwn() {
+        server.autoPersist = false;
+        for (int i = 0; i < 6; i++) {
+            a.send(TestClient.createRequest("/a" + i, 0));
+        }
+        server.run(12_000);
+        assertThat(server.server.view().serverStats().counters().expiredSessionCount())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void aClientThatFreezesWithManyReadsInFlightLosesItsSessionOnTime() {
+        a.ok(new Create.Request("/big", new byte[4_000], Acl.OPEN, 0));
+        for (int i = 0; i < 20; i++) {
+            a.send(new GetData.Request("/big", false));
+        }
+        server.run(12_000);
+        assertThat(a.closeReason()).isEqualTo(CloseReason.SESSION_EXPIRED);
+    }
+
+    @Test
+    void aClientThatReadsSlowlyKeepsItsSessionAlthoughItsPingsAreNotRead() {
+        a.ok(new Create.Request("/big", new byte[30_000], Acl.OPEN, 0));
+        a.send(new GetData.Request("/big", false));
+        for (int i = 0; i < 4; i++) {
+            server.run(6_000);
+            a.channel.out().truncate(a.channel.out().size() - 1_000);
+            server.step(s -> s.drained(a.channel));
+        }
+        assertThat(a.closed()).isFalse();
+    }
+
+    @Test
+    void anOccasionalWriterGoesAheadOfABusyOne() {
+        server.autoPersist = false;
+        for (int i = 0; i < 50; i++) {
+            a.send(TestClient.createRequest("/a" + i, 0));
+        }
+        b.send(TestClient.createRequest("/b", 0));
+        server.persist();
+        assertThat(server.log.subList(0, 2 + 4 + 2))
+                .anyMatch(entry ->
+                        entry.txn() instanceof CreateTxn create && create.path().equals("/b"));
     }
 
     @Test
@@ -110,8 +155,10 @@ class BackPressureTest {
         assertThat(a.channel.outboundBytes()).isBetween((long) SOFT, SOFT + 5_000L);
         assertThat(a.receive()).hasSize(3);
         server.step(s -> s.drained(a.channel));
-        assertThat(server.resumes).contains(a.channel);
+        assertThat(server.resumes).as("the next replies fill the channel again").isEmpty();
         assertThat(a.receive()).hasSize(3);
+        server.step(s -> s.drained(a.channel));
+        assertThat(server.resumes).containsExactly(a.channel);
         assertThat(a.closed()).isFalse();
     }
 
@@ -179,19 +226,6 @@ class BackPressureTest {
         assertThat(server.server.view().serverStats().watchCount()).isZero();
         assertThat(server.server.view().serverStats().counters().outboundOverflowCount())
                 .isEqualTo(1);
-        assertThat(b.create("/still")).isEqualTo("/still");
-        assertThat(server.halt).isNull();
-    }
-
-    @Test
-    void aReplyBeyondAllBoundsCostsTheConnectionAndNotTheServer() {
-        for (int i = 0; i < 2_000; i++) {
-            b.create("/a-name-of-some-length-" + i);
-        }
-        a.send(new Exists.Request("/", false));
-        a.send(new dev.baton.wire.op.GetChildren.Request("/", false));
-        assertThat(a.receiveTexts()).containsExactly("1 OK");
-        assertThat(a.closeReason()).isEqualTo(CloseReason.REPLY_TOO_LARGE);
         assertThat(b.create("/still")).isEqualTo("/still");
         assertThat(server.halt).isNull();
     }

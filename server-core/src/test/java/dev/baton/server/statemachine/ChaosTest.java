@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs random events with tiny limits and many clients: valid and invalid requests, slow readers, lost and moved
- * connections, expiry, and durability in odd batches. The server must not halt. Each request gets one reply, in order,
- * and the zxids in replies never fall. In the end, nothing is left over.
+ * connections, expiry, and durability reported in odd batches. The server must not halt. Each request gets one reply,
+ * in order, the zxids in replies never decrease, and nothing is leaked at the end.
  */
 class ChaosTest {
     private static final int STEPS = 6_000;

@@ -12,7 +12,7 @@ import dev.baton.server.watch.WatchManager;
 import dev.baton.wire.op.Ping;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a defect in a read ends only the connection that sent the read. */
+/** Tests that an internal error in a read closes only the connection that sent it. */
 class FailedReadTest {
     @Test
     void aFailedReadEndsItsConnectionWithoutAReply() {
@@ -21,14 +21,15 @@ class FailedReadTest {
         DataTree tree = context.tree;
         AccessControl access = new AccessControl(AuthPolicy.DEFAULTS);
         WatchManager watches = new WatchManager(tree, access, (type, count) -> {});
-        ReplyWriter replies = new ReplyWriter(context, new Handlers(tree, access, watches));
+        ReplyWriter replies =
+                new ReplyWriter(context, new Handlers(tree, access, watches, 1), new ReplyMemory(context));
         ClientChannel channel = new ClientChannel(1, RemoteClient.of(new byte[] {127, 0, 0, 1}, 40_000));
         ClientConnection connection = new ClientConnection(channel, 1, Identities.SERVER, watches, replies, 1);
         context.connections.add(connection);
-        replies.read(connection, 1, new Ping.Request(), Identities.SERVER, 1);
+        replies.read(connection, 1, new Ping.Request(), Identities.SERVER, 1, false);
         int earlier = channel.out().size();
 
-        replies.read(connection, 2, TestClient.createRequest("/a", 0), Identities.SERVER, 1);
+        replies.read(connection, 2, TestClient.createRequest("/a", 0), Identities.SERVER, 1, false);
 
         assertThat(channel.out().size()).isEqualTo(earlier);
         assertThat(out.closes()).containsExactly(new ClientClose(channel, true, CloseReason.READ_FAILED));

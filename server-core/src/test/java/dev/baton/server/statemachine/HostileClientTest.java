@@ -14,8 +14,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Lets clients send every operation with plausible, extreme and corrupted values, in every phase of a connection. No
- * client stops the server, and no refused request leaves a part of its change behind.
+ * Sends every operation with plausible, extreme and corrupted values, in every phase of a connection. No client can
+ * stop the server, and no rejected request is partially applied.
  */
 class HostileClientTest {
     private static final int SEEDS = Integer.getInteger("baton.hostile.seeds", 300);

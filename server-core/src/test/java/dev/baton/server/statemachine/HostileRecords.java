@@ -151,7 +151,7 @@ public final class HostileRecords {
                 number(), random.nextInt(12), request.op().code(), body.toByteArray(), ids);
     }
 
-    /** Returns a log entry with a readable transaction, which is rarely possible in the present state. */
+    /** Returns a log entry with a well-formed transaction, which can rarely be applied to the current state. */
     public LogEntry entry(long zxid) {
         WireWriter out = new WireWriter();
         txn(zxid).encode(out);

@@ -192,4 +192,20 @@ class OrderTest {
                 })
                 .toList();
     }
+
+    @Test
+    void aReadOfAResumedSessionWaitsForTheWritesOfItsEarlierConnection() {
+        TestServer stalling = new TestServer();
+        TestClient before = stalling.connect();
+        stalling.autoPersist = false;
+        before.send(TestClient.createRequest("/lock", 1));
+        before.drop();
+
+        TestClient after = stalling.open();
+        assertThat(after.resume(before.session, 10_000).isExpired()).isFalse();
+        after.send(new Exists.Request("/lock", false));
+        assertThat(after.receive()).isEmpty();
+        stalling.persist();
+        assertThat(after.receiveTexts()).containsExactly("1 OK");
+    }
 }

@@ -76,7 +76,7 @@ class QuotaInFlightTest {
         return late.server.view().serverStats().lastZxid();
     }
 
-    /** Opens new sessions. The end of the old ones, with their ephemeral znodes, stays in flight. */
+    /** Opens new sessions, while the closing of the old ones and their ephemeral znodes stays in flight. */
     private void beginNewSessions() {
         late.persist();
         compare();

@@ -8,13 +8,18 @@ import dev.baton.server.txn.TxnEntry;
 import dev.baton.server.txn.TxnType;
 import dev.baton.wire.op.CreateContainer;
 import dev.baton.wire.op.CreateTtl;
+import dev.baton.wire.op.Delete;
 import dev.baton.wire.op.Exists;
+import dev.baton.wire.op.Multi;
+import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.op.Ping;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReaperTest {
-    private final TestServer server = new TestServer(TestServer.config().withReaper(new ReaperPolicy(60_000, 600, 0)));
-    private final TestClient client = server.connect(40_000);
+    private TestServer server = new TestServer(TestServer.config().withReaper(new ReaperPolicy(60_000, 600, 0)));
+    private TestClient client = server.connect(40_000);
 
     @Test
     void aContainerGoesAfterItsLastChild() {
@@ -146,6 +151,130 @@ class ReaperTest {
         TestServer off = new TestServer(TestServer.config().withReaper(new ReaperPolicy(0, 600, 1)));
         off.step(Server::deadline);
         assertThat(off.server.nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void withoutALimitThousandsGoEachSecondInSmallSteps() {
+        restartWith(ReaperPolicy.DEFAULTS);
+        emptyContainers(10_000);
+        run(59_999);
+
+        for (int millis = 0; millis < 1_000; millis++) {
+            long before = reaped();
+            server.advanceMillis(1);
+            server.step(Server::deadline);
+            assertThat(reaped() - before).isLessThanOrEqualTo(Reaper.STEP_ZNODES_MAX);
+        }
+
+        assertThat(reaped()).isEqualTo(10_000);
+        assertThat(server.events.startingWith("reaped")).as("log lines").hasSize(1);
+    }
+
+    @Test
+    void aSlowDiskLeavesTheClientsHalfOfTheProposals() {
+        restartWith(ReaperPolicy.DEFAULTS);
+        emptyContainers(5_000);
+        run(59_999);
+        server.autoPersist = false;
+        server.run(30_000);
+        assertThat(reaped()).isEqualTo(ServerLimits.DEFAULTS.proposalCountMax() / 2);
+
+        long before = server.lastAppended();
+        client.send(TestClient.createRequest("/other", 0));
+        assertThat(server.lastAppended()).isEqualTo(before + 1);
+
+        server.autoPersist = true;
+        server.persist();
+        run(1_000);
+        assertThat(reaped()).isEqualTo(5_000);
+    }
+
+    @Test
+    void nestedContainersGoInOnePassUpToAParentThatIsInUse() {
+        restartWith(ReaperPolicy.DEFAULTS);
+        container("/used");
+        client.create("/used/other");
+        String path = "/used";
+        for (int level = 0; level < 300; level++) {
+            path += "/c";
+            container(path);
+        }
+        client.delete(client.create(path + "/k"));
+
+        run(61_000);
+
+        assertThat(exists("/used/c")).isFalse();
+        assertThat(exists("/used/other")).isTrue();
+    }
+
+    @Test
+    void aClockThatJumpsForwardDoesNotEndTheTtlParentOfAContainer() {
+        client.ok(new CreateTtl.Request("/t", null, Acl.OPEN, 5, 3_600_000));
+        container("/t/c");
+        client.delete(client.create("/t/c/k"));
+        server.wallMillis += 5 * 3_600_000;
+
+        run(61_000);
+
+        assertThat(exists("/t/c")).isFalse();
+        assertThat(exists("/t")).isTrue();
+    }
+
+    @Test
+    void aPassEndsSoThatABusyLockKeepsItsContainerUntilTheNextOne() {
+        restartWith(ReaperPolicy.DEFAULTS);
+        emptyContainers(10);
+        run(61_000);
+        container("/lock");
+        client.delete(client.create("/lock/k"));
+
+        run(50_000);
+
+        assertThat(exists("/lock")).isTrue();
+    }
+
+    @Test
+    void dueZnodesAreFoundBehindManyThatAreNot() {
+        restartWith(new ReaperPolicy(60_000, ReaperPolicy.DEFAULTS.perMinuteMax(), 10_000));
+        List<OpRequest> ops = new ArrayList<>();
+        for (int i = 0; i < 5_000; i++) {
+            ops.add(new CreateTtl.Request("/parent" + i, null, Acl.OPEN, 5, 1));
+            ops.add(TestClient.createRequest("/parent" + i + "/k", 0));
+            ops.add(new CreateTtl.Request("/ttl" + i, null, Acl.OPEN, 5, 2));
+            ops.add(new CreateContainer.Request("/unused" + i, null, Acl.OPEN, 4));
+        }
+        client.ok(new Multi.Request(ops));
+
+        run(62_000);
+
+        assertThat(reaped()).isEqualTo(10_000);
+    }
+
+    @Test
+    void aShortIntervalDoesNotRaiseTheRate() {
+        restartWith(new ReaperPolicy(100, 60, 0));
+        emptyContainers(20);
+        run(10_000);
+        assertThat(reaped()).isEqualTo(10);
+    }
+
+    private void restartWith(ReaperPolicy policy) {
+        server = new TestServer(TestServer.config().withReaper(policy));
+        client = server.connect(40_000);
+    }
+
+    private void emptyContainers(int count) {
+        List<OpRequest> ops = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            ops.add(new CreateContainer.Request("/c" + i, null, Acl.OPEN, 4));
+            ops.add(TestClient.createRequest("/c" + i + "/k", 0));
+            ops.add(new Delete.Request("/c" + i + "/k", -1));
+        }
+        client.ok(new Multi.Request(ops));
+    }
+
+    private long reaped() {
+        return server.server.view().serverStats().counters().reapedCount();
     }
 
     /** Advances the time and keeps the session alive. */

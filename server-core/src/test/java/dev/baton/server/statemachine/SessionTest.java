@@ -267,7 +267,7 @@ class SessionTest {
         narrow.autoPersist = false;
         narrow.advanceMillis(20_000);
         narrow.run(250);
-        assertThat(narrow.lastAppended()).isEqualTo(24);
+        assertThat(narrow.lastAppended()).as("the room and the reserve").isEqualTo(20 + 2 * 4);
         assertThat(narrow.server.nextDeadlineNanos()).as("no busy waiting").isGreaterThan(narrow.nowNanos);
         narrow.persist();
         assertThat(narrow.server.view().serverStats().sessionCount()).isZero();

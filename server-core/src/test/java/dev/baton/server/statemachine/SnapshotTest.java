@@ -119,7 +119,11 @@ class SnapshotTest {
     /** While the disk is busy, the server writes no slices, but it must keep the old state of all changed znodes. */
     @Test
     void aMultiThatChangesMoreThanTheServerCanKeepEndsTheSnapshotAndNotTheServer() {
-        TestServer server = withSnapshot(new SnapshotPolicy(70_000, 0, 3, 0, 2_000_000));
+        TestServer server = new TestServer(
+                TestServer.config()
+                        .withSnapshots(new SnapshotPolicy(70_000, 0, 3, 0, 2_000_000))
+                        .withLimits(ServerLimits.of(1L << 30, 16 << 20, 1_000)),
+                new RecoveredState(new DataTree(), 0, 0, 0, 0, 0));
         TestClient client = server.connect(1_000_000);
         int count = ServerLimits.DEFAULTS.multiOpsMax();
         client.ok(multi(count, i -> new Create.Request("/n" + i, new byte[100], Acl.OPEN, 0)));

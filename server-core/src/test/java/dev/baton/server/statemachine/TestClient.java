@@ -42,7 +42,7 @@ final class TestClient {
             return (T) body;
         }
 
-        /** Returns a text for comparisons: {@code NODE_CREATED /a} or {@code 3 OK}. */
+        /** Returns a string for comparisons, such as {@code NODE_CREATED /a} or {@code 3 OK}. */
         String text() {
             return event != null ? event.type() + " " + event.path() : header.xid() + " " + error();
         }
@@ -123,7 +123,7 @@ final class TestClient {
         server.step(s -> s.malformed(channel, xid, type));
     }
 
-    /** Passes the result of a check of the driver to the server. */
+    /** Passes the result of the driver's credential check to the server. */
     int prove(CheckedProof proof) {
         int xid = ++lastXid;
         sent.put(xid, proof instanceof ProviderAnswer ? OpCode.AUTH : OpCode.SASL);
@@ -190,7 +190,7 @@ final class TestClient {
             return new Frame(header, null, event);
         }
         OpCode op = sent.get(header.xid());
-        // The client of Apache ZooKeeper reads a body after each SASL token, also if the proof has failed.
+        // Apache ZooKeeper's client reads a body after each SASL token, even if authentication failed.
         OpResponse body = header.err() == 0 || op == OpCode.SASL ? op.decodeResponse(in) : null;
         in.expectEnd();
         return new Frame(header, body, null);

@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests snapshots in the form of Apache ZooKeeper, which writes node by node while writes go on. A replay of the log
- * from the zxid in their name must end in the right state.
+ * Tests fuzzy snapshots, which Apache ZooKeeper writes node by node while writes continue. Replaying the log from the
+ * zxid in the file name must produce the correct state.
  */
 class FuzzySnapshotTest {
     /** {@code -Dbaton.full=true} runs 600. */

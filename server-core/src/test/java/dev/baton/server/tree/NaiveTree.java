@@ -29,7 +29,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.CRC32;
 
-/** The rules of the specification for a sorted map of paths, in the simplest form and without derived data. */
+/** A reference model of the specification: a sorted map of paths, as simple as possible and without derived data. */
 final class NaiveTree {
     /** One znode. */
     static final class Node {

@@ -9,7 +9,7 @@ class ReapableTest {
     private final Applied applied = new Applied();
 
     private List<String> due(long now) {
-        return applied.tree.reapable(now, 0, 100);
+        return applied.tree.reapable(now, 0, 100).paths();
     }
 
     @Test
@@ -33,9 +33,9 @@ class ReapableTest {
     @Test
     void containersNeverUsedAreDueIfAskedFor() {
         applied.container("/c");
-        assertThat(applied.tree.reapable(1500, 500, 10)).isEmpty();
-        assertThat(applied.tree.reapable(1501, 500, 10)).containsExactly("/c");
-        assertThat(applied.tree.reapable(1_000_000, 0, 10)).isEmpty();
+        assertThat(applied.tree.reapable(1500, 500, 10).paths()).isEmpty();
+        assertThat(applied.tree.reapable(1501, 500, 10).paths()).containsExactly("/c");
+        assertThat(applied.tree.reapable(1_000_000, 0, 10).paths()).isEmpty();
     }
 
     @Test
@@ -68,9 +68,31 @@ class ReapableTest {
             applied.create("/c" + i + "/x", null);
             applied.delete("/c" + i + "/x");
         }
-        assertThat(applied.tree.reapable(9999, 0, 3)).containsExactly("/c0", "/c1", "/c2");
-        assertThat(applied.tree.reapable(9999, 0, 12)).hasSize(12).endsWith("/t0", "/t1");
+        assertThat(applied.tree.reapable(9999, 0, 3).paths()).containsExactly("/c0", "/c1", "/c2");
+        assertThat(applied.tree.reapable(9999, 0, 12).paths()).hasSize(12).endsWith("/t0", "/t1");
         assertThat(due(9999)).hasSize(20);
+    }
+
+    @Test
+    void oneSearchExaminesFewZnodesThatAreNotDueAndTheNextContinues() {
+        for (int i = 0; i < ReapIndex.VISITS_MAX; i++) {
+            applied.ttl("/parent" + i, 1);
+            applied.create("/parent" + i + "/child", null);
+        }
+        applied.ttl("/t", 2);
+
+        assertThat(applied.tree.reapable(9999, 0, 10)).isEqualTo(new DataTree.Reapable(List.of(), false));
+        assertThat(applied.tree.reapable(9999, 0, 10)).isEqualTo(new DataTree.Reapable(List.of("/t"), true));
+    }
+
+    @Test
+    void aContainerThatIsUsedAfterASearchIsNoLongerDueByItsAge() {
+        applied.container("/c");
+        assertThat(applied.tree.reapable(1000, 500, 10).paths()).isEmpty();
+        applied.create("/c/1", null);
+        assertThat(applied.tree.reapable(9999, 500, 10).paths()).isEmpty();
+        applied.delete("/c/1");
+        assertThat(applied.tree.reapable(9999, 500, 10).paths()).containsExactly("/c");
     }
 
     @Test
@@ -90,8 +112,8 @@ class ReapableTest {
         applied.container("/unused");
         applied.ttl("/t", 100);
         DataTree loaded = Bodies.read(Bodies.write(applied.tree), 9);
-        assertThat(loaded.reapable(1101, 0, 10)).containsExactly("/c", "/t");
-        assertThat(loaded.reapable(1101, 50, 10)).containsExactly("/c", "/unused", "/t");
+        assertThat(loaded.reapable(1101, 0, 10).paths()).containsExactly("/c", "/t");
+        assertThat(loaded.reapable(1101, 50, 10).paths()).containsExactly("/c", "/unused", "/t");
     }
 
     @Test

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.auth.Identities;
 import dev.baton.server.auth.IpAddress;
+import dev.baton.server.tree.DataTree;
+import dev.baton.server.tree.NameHash;
 import dev.baton.wire.io.WireWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,7 +35,8 @@ class WatchTableTest {
         public void event(WireWriter frame) {}
     }
 
-    private final WatchTable table = new WatchTable();
+    private final NameHash hashing = new DataTree().hashing();
+    private final WatchTable table = new WatchTable(hashing);
     private final Map<String, Map<Watcher, Integer>> model = new HashMap<>();
     private final List<Watcher> watchers = new ArrayList<>();
 
@@ -97,8 +100,7 @@ class WatchTableTest {
         model.forEach((path, at) -> at.forEach((watcher, bits) -> {
             assertThat(table.bits(path, watcher)).isEqualTo(bits);
             String longer = path + "/child";
-            assertThat(table.find(longer, path.length(), path.hashCode()))
-                    .isEqualTo(table.find(path, path.length(), path.hashCode()));
+            assertThat(table.find(longer, path.length(), hashing.of(path))).isEqualTo(table.find(path));
         }));
     }
 

@@ -7,6 +7,8 @@ import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.election.Vote;
 import dev.baton.server.zab.log.Zxid;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Test;
 class ConnectToLeaderTest {
     private static final long LAST = Zxid.start(1) + 1;
     private static final long SECOND = 1_000 * ZabProbe.MILLI;
+    private static final String VOTE = "to 3: LOOKING 3(0x100000001 e1)/r1";
 
     private final ZabProbe probe = new ZabProbe(1, 3, state(1, 1, LAST));
 
@@ -37,7 +40,7 @@ class ConnectToLeaderTest {
         elect();
         for (int attempt = 0; attempt < 20; attempt++) {
             probe.linkDown(3).pass(SECOND / 10);
-            assertThat(probe.take()).containsExactly("connect 3");
+            assertThat(probe.take()).filteredOn(line -> !line.equals(VOTE)).containsExactly("connect 3");
         }
     }
 
@@ -47,7 +50,7 @@ class ConnectToLeaderTest {
         elect();
         for (int attempt = 0; attempt < 20; attempt++) {
             probe.linkUp(3).forget().linkDown(3).pass(SECOND / 10);
-            assertThat(probe.take()).containsExactly("connect 3");
+            assertThat(probe.take()).filteredOn(line -> !line.equals(VOTE)).containsExactly("connect 3");
         }
     }
 
@@ -75,6 +78,75 @@ class ConnectToLeaderTest {
         elect();
         probe.linkUp(3).linkDown(3).pass(SECOND / 10).linkUp(3).forget().from(3, looking(2));
         assertThat(probe.take()).contains("LOOKING ELECTION LEADER_LOST");
+    }
+
+    /** A better vote reached the elected member before its own election ended. */
+    @Test
+    void looksForAnotherLeaderImmediatelyIfTheMemberVotesForABetterCandidate() {
+        elect();
+        Notification better = new Notification(PeerState.LOOKING, new Vote(2, LAST + 1, 1, 1), "");
+        probe.linkUp(3).forget().from(3, new PeerMessage.Election(better));
+        assertThat(probe.take()).contains("LOOKING ELECTION LEADER_LOST");
+    }
+
+    /** In a larger ensemble, the votes of the others can elect a member whose own vote was lost. */
+    @Test
+    void looksForAnotherLeaderImmediatelyIfTheFirstVoteOfTheMemberIsForAnotherElection() {
+        ZabProbe ofFive = new ZabProbe(1, 5, state(1, 1, LAST));
+        ofFive.persistAll();
+        ofFive.from(2, looking(1)).from(4, looking(1)).pass(3 * SECOND);
+        assertThat(ofFive.take()).endsWith("FOLLOWING DISCOVERY ELECTED", "connect 3");
+        ofFive.linkUp(3).forget().from(3, looking(2));
+        assertThat(ofFive.take()).contains("LOOKING ELECTION LEADER_LOST");
+    }
+
+    /** A member that joins an established leader says so only in reply to a vote, and refuses all learners. */
+    @Test
+    void looksForAnotherLeaderIfTheMemberHasJoinedOne() {
+        elect();
+        assertThat(refuseFor(SECOND / 2)).containsOnly("connect 3");
+        assertThat(refuseFor(SECOND)).containsOnlyOnce(VOTE);
+
+        Notification following = new Notification(PeerState.FOLLOWING, new Vote(2, LAST, 1, 2), "");
+        probe.from(3, new PeerMessage.Election(following)).linkUp(3).forget().linkDown(3);
+        assertThat(probe.take()).contains("LOOKING ELECTION LEADER_LOST");
+    }
+
+    @Test
+    void staysWithAnElectedMemberThatConfirmsThatItLeads() {
+        elect();
+        refuseFor(2 * SECOND);
+        probe.from(3, new PeerMessage.Election(new Notification(PeerState.LEADING, new Vote(3, LAST, 1, 1), "")));
+        assertThat(refuseFor(SECOND)).contains("connect 3").noneMatch(line -> line.startsWith("LOOKING"));
+    }
+
+    /** Its followers would otherwise wait until initLimit, although they could elect another leader. */
+    @Test
+    void anElectedMemberWithAStalledDiskSendsItsFollowersAway() {
+        ZabProbe elected = new ZabProbe(3, 3, state(1, 1, LAST)).persistAll().elected();
+        elected.linkUp(1).from(1, elected.info(1, 1)).pass(3 * SECOND);
+        assertThat(elected.take()).contains("LOOKING ELECTION STORAGE_BEHIND");
+
+        elected.linkUp(1).from(1, elected.info(1, 1));
+        assertThat(elected.take()).containsExactly("disconnect 1 NOT_LEADING");
+        elected.from(1, looking(1));
+        assertThat(elected.take()).containsExactly("to 1: LOOKING none/r1");
+    }
+
+    @Test
+    void looksForAnotherLeaderIfTheMemberHasWithdrawnItsVote() {
+        elect();
+        probe.from(3, new PeerMessage.Election(new Notification(PeerState.LOOKING, Vote.ofNonVoter(1), "")));
+        probe.linkUp(3).forget().linkDown(3);
+        assertThat(probe.take()).contains("LOOKING ELECTION LEADER_LOST");
+    }
+
+    private List<String> refuseFor(long nanos) {
+        List<String> effects = new ArrayList<>();
+        for (long passed = 0; passed < nanos; passed += SECOND / 10) {
+            effects.addAll(probe.linkDown(3).pass(SECOND / 10).take());
+        }
+        return effects;
     }
 
     @Test

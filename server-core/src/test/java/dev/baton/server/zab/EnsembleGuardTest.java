@@ -3,6 +3,7 @@ package dev.baton.server.zab;
 import static dev.baton.server.zab.ZabProbe.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.server.ensemble.TestConfigs;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.election.Vote;
@@ -65,9 +66,11 @@ class EnsembleGuardTest {
     void membersWithoutDataWaitForAVoterThatHadTransactions() {
         ZabProbe probe = afterTheLossOfAMemberWithTransactions();
         assertThat(probe.take()).noneMatch(order -> order.startsWith("LEADING"));
-        assertThat(probe.warnings()).isNotEmpty().allMatch(text -> text.contains("waits for those of members [1]"));
+        assertThat(probe.warnings())
+                .isNotEmpty()
+                .allMatch(text -> text.contains("s for member 1, and there is no time limit"));
 
-        probe.from(1, vote(new Vote(1, 0, 9, 0))).from(2, vote(new Vote(3, 0, 9, 0)));
+        probe.from(1, vote(new Vote(1, 0, 9, 0))).from(1, vote(new Vote(3, 0, 9, 0)));
         probe.pass(300 * ZabProbe.MILLI);
         assertThat(probe.take()).contains("LEADING DISCOVERY ELECTED");
     }
@@ -77,16 +80,30 @@ class EnsembleGuardTest {
     void aMemberThatHasWaitedVotesForTheVoterWithTransactions() {
         ZabProbe probe = afterTheLossOfAMemberWithTransactions().forget();
         probe.from(1, vote(new Vote(1, 5, 1, 0)));
-        probe.pass(300 * ZabProbe.MILLI);
+        assertThat(probe.take()).contains("to 1: LOOKING 3(0x0 e0)/r9");
+        probe.from(1, vote(new Vote(1, 5, 9, 0))).pass(300 * ZabProbe.MILLI);
         assertThat(probe.take()).contains("FOLLOWING DISCOVERY ELECTED");
     }
 
+    /** The third member may know that these two have returned with old images. */
     @Test
-    void aMemberWithDataIsElectedAtOnce() {
+    void aMemberWithDataWaitsOneTickForAnUnheardVoter() {
         ZabProbe probe = new ZabProbe(3, 3, state(0, 0, 1, 2));
         probe.from(2, vote(new Vote(3, 2, 1, 0)));
-        probe.pass(300 * ZabProbe.MILLI);
-        assertThat(probe.take()).contains("LEADING DISCOVERY ELECTED");
+        assertThat(probe.pass(499 * ZabProbe.MILLI).take()).noneMatch(order -> order.startsWith("LEADING"));
+        assertThat(probe.pass(ZabProbe.MILLI).take()).contains("LEADING DISCOVERY ELECTED");
+        assertThat(probe.warnings()).isEmpty();
+    }
+
+    /** The operator has removed three of five members from the files, although they never agreed to that. */
+    @Test
+    void aMemberWithAnotherListSaysThatItNeedsTheOldOne() {
+        EnsembleRecord five =
+                EnsembleRecord.NONE.withConfigs(TestConfigs.of(5, 0).withVersion(E1), null);
+        ZabProbe probe = new ZabProbe(2, 2, of(five, 5), ZabConfig::changedByFiles);
+        probe.from(1, vote(new Vote(2, 5, 1, 0))).pass(2_000 * ZabProbe.MILLI);
+        assertThat(probe.warnings())
+                .anyMatch(text -> text.contains("for members 3, 4, 5") && text.contains("both the old and the new"));
     }
 
     @Test
@@ -105,7 +122,10 @@ class EnsembleGuardTest {
         assertThat(probe.take()).contains("FOLLOWING SYNCHRONIZATION PROGRESS");
     }
 
-    /** A member that was away for long receives a snapshot. Only an earlier epoch can have had other entries. */
+    /**
+     * A member that was offline for a long time receives a snapshot. Only an earlier epoch can have had different
+     * entries.
+     */
     @Test
     void anOperatorIsWarnedOnlyIfASnapshotCanLackTransactions() {
         assertThat(afterSnapshot(9).warnings()).isEmpty();
@@ -127,7 +147,7 @@ class EnsembleGuardTest {
     /** Leaders of Apache ZooKeeper name no ensemble. */
     @Test
     void whatAServerWroteAloneIsNotReplacedByAnUnknownLeader() {
-        EnsembleRecord alone = EnsembleRecord.NONE.servingAlone(0).joining(5, 99);
+        EnsembleRecord alone = EnsembleRecord.NONE.asStandalone(0).joining(5, 99);
         for (PeerMessage replacing : new PeerMessage[] {new PeerMessage.Snap(E1 + 9), new PeerMessage.Trunc(0)}) {
             ZabProbe probe = new ZabProbe(1, 3, of(alone, 5)).elected3();
             probe.linkUp(3);
@@ -138,13 +158,13 @@ class EnsembleGuardTest {
         }
     }
 
-    /** Otherwise this member could not return to the others, which choose another identity while it is away. */
+    /** Otherwise this member could not rejoin the others, which choose a different identity while it is offline. */
     @Test
     void theIdentityOfAGrownServerIsNotFinalWhileOnlyThisMemberKnowsIt() {
-        EnsembleRecord alone = EnsembleRecord.NONE.servingAlone(0).joining(5, 99);
+        EnsembleRecord alone = EnsembleRecord.NONE.asStandalone(0).joining(5, 99);
         ZabProbe probe = new ZabProbe(1, 3, of(alone, 5)).serving(2);
         EnsembleRecord stored = probe.storedEnsemble();
-        assertThat(stored.isAlone()).isFalse();
+        assertThat(stored.hasStandaloneData()).isFalse();
         assertThat(stored.id()).isEqualTo(new EnsembleId(alone.id().value(), 1));
         probe = new ZabProbe(1, 3, new PersistentZabState(1, 1, of(stored, 5).history(), stored)).elected3();
         probe.linkUp(3).forget();
@@ -152,7 +172,7 @@ class EnsembleGuardTest {
         assertThat(probe.take()).contains("FOLLOWING SYNCHRONIZATION PROGRESS");
     }
 
-    /** A crash must not make a leader use an epoch again that another member has already heard of. */
+    /** A crash must not make a leader reuse an epoch that another member has already heard of. */
     @Test
     void aMemberOfAnotherEnsembleReceivesTheEpochOnceItIsDurable() {
         ZabProbe probe = new ZabProbe(3, 3, of(EnsembleRecord.NONE.withId(OWN), 5)).elected();
@@ -165,7 +185,7 @@ class EnsembleGuardTest {
     /** Copies from different moments have different identities, although one leader has the transactions of all. */
     @Test
     void aFollowerOfALeaderWithoutIdentityGivesUpTheIdentityOfItsStandaloneData() {
-        EnsembleRecord alone = EnsembleRecord.NONE.servingAlone(0).joining(5, 99);
+        EnsembleRecord alone = EnsembleRecord.NONE.asStandalone(0).joining(5, 99);
         ZabProbe probe = new ZabProbe(1, 3, of(alone.named("ours", alone.id(), 0), 5)).elected3();
         probe.linkUp(3).from(3, new PeerMessage.LeaderInfo(E1, 0x10000, PeerFeatures.NONE));
         probe.persistAll().from(3, new PeerMessage.Diff(5)).from(3, new PeerMessage.NewLeader(E1, ""));
@@ -175,14 +195,14 @@ class EnsembleGuardTest {
     /** For example, members of Apache ZooKeeper have used the directory. They do not change the record. */
     @Test
     void aLaterEpochShowsThatStandaloneDataBelongToAnEnsembleAgain() {
-        EnsembleRecord alone = EnsembleRecord.NONE.withId(OWN).servingAlone(E1 + 5);
-        assertThat(alone.joining(E1 + 9, 99).isAlone()).isTrue();
+        EnsembleRecord alone = EnsembleRecord.NONE.withId(OWN).asStandalone(E1 + 5);
+        assertThat(alone.joining(E1 + 9, 99).hasStandaloneData()).isTrue();
         assertThat(alone.joining(Zxid.of(2, 1), 99)).isEqualTo(EnsembleRecord.NONE.withId(OWN));
     }
 
     @Test
     void copiesOfStandaloneDataAreOneEnsemble() {
-        EnsembleRecord alone = EnsembleRecord.NONE.servingAlone(0);
+        EnsembleRecord alone = EnsembleRecord.NONE.asStandalone(0);
         assertThat(alone.joining(5, 99).id()).isEqualTo(alone.joining(5, 99).id());
         assertThat(alone.joining(5, 99).id()).isNotEqualTo(alone.joining(6, 99).id());
         assertThat(alone.joining(0, 99)).as("nothing was written").isEqualTo(EnsembleRecord.NONE);

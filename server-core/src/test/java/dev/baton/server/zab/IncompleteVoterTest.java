@@ -15,11 +15,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Tests members that return with less than they had. Their votes and promises must not count. */
+/** Tests members that return with less than they had. Their votes and promises count only if all voters agree. */
 class IncompleteVoterTest {
     private static final long E1 = Zxid.start(1);
 
-    /** Returns the state of a member that knows how far the histories of others have reached. */
+    /** The time for which a member waits for unheard voters after its start, and before it reports a wait. */
+    private static final long START_WAIT = 500 * ZabProbe.MILLI;
+
+    /** Returns the state of a member that knows how far the other members' histories have reached. */
     private static PersistentZabState knowing(Map<Long, HistoryEnd> reported, long... zxids) {
         PersistentZabState state = state(1, 1, zxids);
         return new PersistentZabState(1, 1, state.history(), EnsembleRecord.NONE.withReported(new TreeMap<>(reported)));
@@ -32,6 +35,11 @@ class IncompleteVoterTest {
     private static PeerMessage vote(Vote vote, HistoryEnd present, Map<Long, HistoryEnd> reported) {
         return new PeerMessage.Election(new Notification(PeerState.LOOKING, vote, "")
                 .with(new HistoryReport(present, new TreeMap<>(reported))));
+    }
+
+    private static List<Long> awaited(ZabProbe probe) {
+        Wait wait = probe.zab.waiting();
+        return wait == null ? List.of() : List.copyOf(wait.members());
     }
 
     private static ZabProbe withMember2OfApache(long lastZxid) {
@@ -48,56 +56,79 @@ class IncompleteVoterTest {
     void theVoteOfAMemberThatHasLostDataDoesNotCount() {
         ZabProbe probe = withMember2OfApache(0);
         assertThat(probe.take()).noneMatch(order -> order.startsWith("LEADING"));
-        assertThat(probe.zab.neededVoters()).containsExactly(1L);
+        assertThat(awaited(probe)).containsExactly(1L);
         assertThat(probe.warnings())
-                .anyMatch(text -> text.startsWith("member 2 has returned with less than it had: epoch 0 up to 0x0"));
+                .anyMatch(text -> text.contains("Data was lost on member 2") && text.contains("Start member 1"));
     }
 
     @Test
     void theVoteOfACompleteMemberCounts() {
         ZabProbe probe = withMember2OfApache(E1 + 4);
         assertThat(probe.take()).anyMatch(order -> order.endsWith("DISCOVERY ELECTED"));
-        assertThat(probe.zab.neededVoters()).isEmpty();
+        assertThat(awaited(probe)).isEmpty();
     }
 
     @Test
     void thePromiseOfAMemberThatHasLostDataDoesNotCount() {
         ZabProbe probe = new ZabProbe(3, 3, knowing(Map.of(2L, new HistoryEnd(1, E1 + 4)), E1 + 1));
-        probe.from(1, vote(new Vote(3, E1 + 1, 1, 1))).pass(300 * ZabProbe.MILLI);
+        probe.from(1, vote(new Vote(3, E1 + 1, 1, 1))).pass(START_WAIT);
         probe.promises(2, 0, 0, 0);
         assertThat(probe.forget().persistAll().take()).isEmpty();
         probe.promises(1, 1, 1, E1 + 1);
         assertThat(probe.take()).contains("LEADING SYNCHRONIZATION PROGRESS");
     }
 
-    /** A member of Apache ZooKeeper can replace its first vote unheard. Then only its promise shows its new disk. */
+    /**
+     * An Apache ZooKeeper member can replace its first vote before anyone sees it. Then only its promise reveals its
+     * new disk.
+     */
     @Test
     void anElectedLeaderNamesTheMemberWhosePromiseItNeeds() {
         ZabProbe probe = new ZabProbe(3, 3, knowing(Map.of(2L, new HistoryEnd(1, 0)), E1 + 1));
-        probe.from(2, vote(new Vote(3, E1 + 1, 1, 1))).pass(300 * ZabProbe.MILLI);
+        probe.from(2, vote(new Vote(3, E1 + 1, 1, 1))).pass(START_WAIT);
         assertThat(probe.take()).contains("LEADING DISCOVERY ELECTED");
-        assertThat(probe.zab.neededVoters()).isEmpty();
+        assertThat(awaited(probe)).isEmpty();
 
-        probe.promises(2, 0, 0, 0);
-        assertThat(probe.zab.neededVoters()).containsExactly(1L);
-        assertThat(probe.warnings()).anyMatch(text -> text.startsWith("no leader can be elected without members [1]"));
+        probe.promises(2, 0, 0, 0).pass(START_WAIT);
+        assertThat(awaited(probe)).containsExactly(1L);
+        assertThat(probe.warnings()).anyMatch(text -> text.contains("s for member 1, and there is no time limit"));
 
         probe.promises(1, 1, 1, E1 + 1);
-        assertThat(probe.zab.neededVoters()).isEmpty();
+        assertThat(awaited(probe)).isEmpty();
     }
 
+    /** Member 1 may have a write that only this member and member 1 had acknowledged. */
     @Test
-    void aMemberThatHasLostDataDoesNotConfirmALeader() {
+    void aMemberThatHasLostDataFollowsNoCandidateOfAnIncompleteQuorum() {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty());
         Map<Long, HistoryEnd> reported = Map.of(3L, new HistoryEnd(1, E1 + 4));
-        HistoryEnd present = new HistoryEnd(1, E1 + 1);
-        probe.forget().from(2, vote(new Vote(2, E1 + 1, 1, 1), present, reported));
-        assertThat(probe.take()).contains("to 2: LOOKING none/r2").noneMatch(order -> order.contains("LOOKING 2("));
+        Vote vote = new Vote(2, E1 + 1, 1, 1);
+        probe.from(2, vote(vote, new HistoryEnd(1, E1 + 1), reported));
         assertThat(probe.storedEnsemble().reported()).containsAllEntriesOf(reported);
 
-        probe.settle(1, 1);
-        probe.linkUp(1).from(1, new PeerMessage.LeaderInfo(Zxid.start(2), 0x10000, PeerFeatures.ALL));
-        assertThat(probe.take()).anyMatch(order -> order.startsWith("to 1: ACKEPOCH -1 "));
+        probe.from(2, new PeerMessage.Election(new Notification(PeerState.LEADING, vote, "")));
+        assertThat(probe.pass(4 * START_WAIT).take()).noneMatch(order -> order.startsWith("FOLLOWING"));
+        assertThat(awaited(probe)).containsExactly(1L);
+    }
+
+    private static List<String> replyToALeaderOfApache(boolean unanimous) {
+        Map<Long, HistoryEnd> reported = Map.of(3L, new HistoryEnd(1, E1 + 4));
+        ZabProbe probe = new ZabProbe(3, 3, knowing(reported, E1 + 1));
+        if (unanimous) {
+            probe.from(1, vote(new Vote(1, E1 + 2, 1, 1))).from(2, vote(new Vote(1, E1 + 2, 1, 1)));
+        } else {
+            probe.settle(1, 1);
+        }
+        return probe.linkUp(1)
+                .from(1, new PeerMessage.LeaderInfo(Zxid.start(2), 0x10000, PeerFeatures.NONE))
+                .take();
+    }
+
+    /** That leader would count the promise like any other. */
+    @Test
+    void aMemberThatHasLostDataPromisesToALeaderOfApacheOnlyIfAllVotersAgree() {
+        assertThat(replyToALeaderOfApache(false)).anyMatch(order -> order.startsWith("to 1: ACKEPOCH -1 "));
+        assertThat(replyToALeaderOfApache(true)).anyMatch(order -> order.startsWith("to 1: ACKEPOCH 1 "));
     }
 
     /** The others cannot say whether this member had data, so it does not vote if they had a leader before. */
@@ -105,7 +136,10 @@ class IncompleteVoterTest {
     void aNewDiskDoesNotVoteAmongMembersThatReportNothing() {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty());
         probe.forget().from(2, vote(new Vote(2, E1 + 1, 1, 1)));
-        assertThat(probe.take()).contains("to 2: LOOKING none/r2").noneMatch(order -> order.contains("LOOKING 2("));
+        assertThat(probe.take()).contains("to 2: LOOKING none/r1").noneMatch(order -> order.contains("LOOKING 2("));
+
+        probe.from(1, vote(new Vote(1, 0, 1, 0)));
+        assertThat(probe.take()).as("once all voters are there").contains("to 2: LOOKING 2(0x100000001 e1)/r1");
     }
 
     @Test
@@ -124,7 +158,12 @@ class IncompleteVoterTest {
         }
         probe.elected().pass(300 * ZabProbe.MILLI);
         assertThat(probe.take()).contains("LEADING DISCOVERY ELECTED");
-        assertThat(probe.warnings()).anyMatch(text -> text.contains("can lack acknowledged transactions"));
+        probe.linkUp(1).from(1, probe.info(1, 0)).linkUp(2).from(2, probe.info(2, 0));
+        probe.persistAll().from(1, new PeerMessage.AckEpoch(0, 0));
+        assertThat(probe.take()).doesNotContain("LEADING SYNCHRONIZATION PROGRESS");
+        probe.from(2, new PeerMessage.AckEpoch(0, 0));
+        assertThat(probe.take()).contains("LEADING SYNCHRONIZATION PROGRESS");
+        assertThat(probe.warnings()).anyMatch(text -> text.contains("may lack acknowledged transactions"));
     }
 
     /** A member of Apache ZooKeeper replaces its first vote, so other members may never receive it. */
@@ -143,7 +182,7 @@ class IncompleteVoterTest {
 
     /** A write must not cost another sync. */
     @Test
-    void aLeaderStoresTheHistoriesOfTheOthersAtMostEveryTenSeconds() {
+    void aLeaderStoresTheHistoriesOfTheOthersAtMostEveryFiveSeconds() {
         ZabProbe probe = new ZabProbe(3, 3, state(1, 1, E1 + 1)).serving(1, 2);
         EnsembleRecord first = probe.storedEnsemble();
         assertThat(first.reported().get(3L).epoch()).isEqualTo(2);
@@ -162,7 +201,7 @@ class IncompleteVoterTest {
             last = probe.storedEnsemble();
         }
         assertThat(now).isEqualTo(25_000);
-        assertThat(saves).isBetween(2, 3);
+        assertThat(saves).isBetween(4, 6);
         assertThat(last.reported().get(1L)).isGreaterThan(first.reported().getOrDefault(1L, HistoryEnd.NONE));
     }
 
@@ -178,5 +217,28 @@ class IncompleteVoterTest {
             probe.from(2, following).from(3, following).from(2, following);
             assertThat(probe.take()).as("round " + round).noneMatch(output -> output.startsWith("LEADING"));
         }
+    }
+
+    /** Member 2 has taken over the vote that this member gave before it lost its disk. */
+    @Test
+    void aVoteForDataThatTheCandidateHasLostEndsWithANewRound() {
+        ZabProbe probe = new ZabProbe(1, 3, state(1, 1, E1 + 1));
+        probe.forget().from(2, vote(new Vote(1, E1 + 4, 5, 1)));
+        assertThat(probe.take())
+                .contains("to 2: LOOKING 1(0x100000001 e1)/r6")
+                .noneMatch(order -> order.contains("0x100000004"));
+    }
+
+    /** All disks may just not be mounted. */
+    @Test
+    void membersThatMustNotBeginEmptyWaitAlthoughAllVotersAgree() {
+        ZabProbe probe = new ZabProbe(
+                3,
+                3,
+                PersistentZabState.empty(),
+                config -> config.withElection(config.election().neverBeginningEmpty()));
+        assertThat(probe.elected().pass(60_000 * ZabProbe.MILLI).take())
+                .noneMatch(order -> order.startsWith("LEADING"));
+        assertThat(probe.warnings()).anyMatch(text -> text.contains("create the file 'initialize'"));
     }
 }

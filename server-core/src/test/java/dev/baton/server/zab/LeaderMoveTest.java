@@ -58,7 +58,7 @@ class LeaderMoveTest {
         assertThat(probe.zab.isServingLeader()).isTrue();
     }
 
-    /** The member may lead already. Then this one must not commit anything more. */
+    /** The other member may already be leading, so this one must not commit anything more. */
     @Test
     void aLeaderThatHasNamedAnotherNeverContinues() {
         ZabProbe probe = moving(leader(), 1).pass(500 * ZabProbe.MILLI);
@@ -77,8 +77,8 @@ class LeaderMoveTest {
     @Test
     void theLeaderRefusesAMemberThatCannotLead() {
         ZabProbe probe = leader();
-        assertThat(probe.zab.moveRefusal(4)).isEqualTo("Member 4 is no voter, so it cannot lead.");
-        assertThat(probe.zab.moveRefusal(9)).isEqualTo("Member 9 is no voter, so it cannot lead.");
+        assertThat(probe.zab.moveRefusal(4)).isEqualTo("Member 4 is not a voter, so it cannot lead.");
+        assertThat(probe.zab.moveRefusal(9)).isEqualTo("Member 9 is not a voter, so it cannot lead.");
         assertThat(probe.zab.moveRefusal(2)).isNull();
         probe.linkDown(2);
         assertThat(probe.zab.moveRefusal(2)).isEqualTo("Member 2 is not connected to the leader.");

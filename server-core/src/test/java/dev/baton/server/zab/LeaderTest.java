@@ -290,7 +290,7 @@ class LeaderTest {
 
     /**
      * ZOOKEEPER-3109: the voters have changed their votes, so no learner connects. The leader gives up before its usual
-     * time limit.
+     * timeout.
      */
     @Test
     void zk3109_aLeaderWithoutLearnersGivesUpSoon() {
@@ -302,7 +302,9 @@ class LeaderTest {
         assertThat(probe.take()).startsWith("LOOKING ELECTION NO_QUORUM_CAME");
     }
 
-    /** A member with a full disk ends when it has to store something. The leader must be free to follow another one. */
+    /**
+     * A member with a full disk halts when it has to store something. The leader must be free to follow another one.
+     */
     @Test
     void aLeaderLeavesWhenItsQuorumEndsBeforeItServes() {
         ZabProbe probe = new ZabProbe(3, 3, state(1, 1, E1 + 1)).elected();
@@ -365,8 +367,8 @@ class LeaderTest {
     }
 
     /**
-     * Learners match replies by counting. They would take a reply from the former connection for the reply to another
-     * request.
+     * Learners match replies by counting, so they would mistake a reply from the previous connection for that of
+     * another request.
      */
     @Test
     void aSyncOfAFormerConnectionIsNotAnsweredOnTheNext() {
@@ -439,7 +441,8 @@ class LeaderTest {
     }
 
     /**
-     * A transfer of 800 MB at 50 MB/s takes longer than a learner may be silent. Without this rule, it would never end.
+     * Transferring 800 MB at 50 MB/s takes longer than a learner may be silent. Without this rule, it would never
+     * finish.
      */
     @Test
     void aLearnerMayBeSilentWhileItsConnectionTakesASnapshot() {
@@ -472,8 +475,8 @@ class LeaderTest {
     }
 
     /**
-     * The leader learns only later whether the connection takes the bytes. Until then, they stay in memory, once for
-     * each learner.
+     * The leader learns only later whether the connection accepts the bytes. Until then, they stay in memory, once per
+     * learner.
      */
     @Test
     void aLearnerGetsEntriesInPortions() {

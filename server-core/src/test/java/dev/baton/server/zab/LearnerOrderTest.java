@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the order in which a learner must act. Each rule has the name of the data loss that showed its need. */
+/** Tests the order in which a learner must act. Each rule is named after the data loss that showed the need for it. */
 class LearnerOrderTest {
     private static final long E1 = Zxid.start(1);
     private static final long E2 = Zxid.start(2);
@@ -278,8 +278,7 @@ class LearnerOrderTest {
     }
 
     /**
-     * A follower with a slow disk would need more and more memory. So it leaves, and returns when its disk has written
-     * everything.
+     * A follower with a slow disk would use unbounded memory, so it leaves, and rejoins when its disk has caught up.
      */
     @Test
     void aFollowerLeavesWhenTooMuchWaitsForItsDisk() {
@@ -356,5 +355,18 @@ class LearnerOrderTest {
         assertThat(probe.take()).containsExactly("disconnect 3 STORAGE_FAILED", "LOOKING ELECTION STORAGE_FAILED");
         probe.from(3, new PeerMessage.Ping(E2)).pass(60_000 * ZabProbe.MILLI);
         assertThat(probe.take()).isEmpty();
+    }
+
+    /** A leader of Apache ZooKeeper cannot be asked for a snapshot, but sends one to a learner without a history. */
+    @Test
+    void aDivergedMemberGivesNoPromiseShowsNoHistoryAndRefusesADiff() {
+        ZabProbe probe = new ZabProbe(1, 3, ZabProbe.state(1, 1, Zxid.of(1, 1))).serveUnder(3, 2);
+        probe.step(core -> core.repairDivergedData()).settle(3, 3).linkUp(3).forget();
+
+        probe.from(3, new PeerMessage.LeaderInfo(Zxid.start(3), 0x10000, PeerFeatures.NONE));
+        assertThat(probe.take()).anyMatch(output -> output.startsWith("to 3: ACKEPOCH -1 0x0"));
+
+        probe.from(3, new PeerMessage.Diff(Zxid.of(1, 1)));
+        assertThat(probe.take()).contains("disconnect 3 DATA_DIFFERS");
     }
 }

@@ -175,7 +175,7 @@ class ReconfigurationTest {
                 .doesNotContain("LOOKING ELECTION RECONFIGURED");
     }
 
-    /** A removed leader stops after a time limit, even if the learners never receive the new configuration. */
+    /** A removed leader steps down after a timeout, even if the learners never receive the new configuration. */
     @Test
     void aRemovedLeaderStopsEvenIfItsLearnersStay() {
         ZabProbe probe = leader().step(zab -> zab.propose(entry(E1 + 1, "1,2,4/")));
@@ -212,8 +212,8 @@ class ReconfigurationTest {
     }
 
     /**
-     * A member acknowledges a configuration only when its entry is durable. So after a crash, it still needs the new
-     * voters.
+     * A member acknowledges a configuration only when its entry is durable, so it still needs the new voters after a
+     * crash.
      */
     @Test
     void aConfigurationIsDurableBeforeItIsAcknowledged() {
@@ -324,8 +324,8 @@ class ReconfigurationTest {
     }
 
     /**
-     * ZOOKEEPER-1783: the list in the members' files gets a version. So it takes precedence over the list of a future
-     * member.
+     * ZOOKEEPER-1783: the list in the members' files gets a version, so that it takes precedence over a future member's
+     * list.
      */
     @Test
     void zk1783_theFirstConfigurationGetsAVersion() {
@@ -360,9 +360,9 @@ class ReconfigurationTest {
     }
 
     /**
-     * This member does not know a later configuration in which it votes. Members that know it wait for its vote, and
-     * join its round. If it changed the round for each voter, two voters that do not reach each other would cause
-     * messages without end.
+     * This member is unaware of a later configuration in which it votes. Members that know it wait for its vote, and
+     * join its round. If it switched rounds for each voter, two voters that cannot reach each other would cause an
+     * endless stream of messages.
      */
     @Test
     void aMemberWithoutAVotePassesOnTheBestVoteInOneRound() {

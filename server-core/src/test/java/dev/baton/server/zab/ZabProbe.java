@@ -16,7 +16,9 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
-/** A core for tests. It passes events, collects the results as text, and takes the usual steps to a phase. */
+/**
+ * A test driver for the ZAB core. It feeds events, collects the outputs as text, and has shortcuts to reach each phase.
+ */
 final class ZabProbe {
     static final long MILLI = 1_000_000;
     private static final long TICK = 500 * MILLI;
@@ -66,7 +68,7 @@ final class ZabProbe {
         return new LogEntry(Zxid.of(epoch, counter), new byte[] {(byte) epoch, (byte) counter});
     }
 
-    /** Passes an event, and takes the results as a server does. */
+    /** Feeds an event, and collects the outputs as a server does. */
     ZabProbe step(Consumer<ZabMachine> event) {
         zab.setTime(now);
         event.accept(zab);
@@ -109,7 +111,7 @@ final class ZabProbe {
         return step(core -> core.peerDown(peer, PeerConnectionType.QUORUM));
     }
 
-    /** Lets time pass, and sends every deadline on the way. */
+    /** Advances time, firing every deadline along the way. */
     ZabProbe pass(long nanos) {
         long until = now + nanos;
         while (zab.nextDeadlineNanos() <= until) {
@@ -128,12 +130,12 @@ final class ZabProbe {
         return forget();
     }
 
-    /** Lets the other members report that member 3 leads. */
+    /** Has the other members report that member 3 leads. */
     ZabProbe elected3() {
         return settle(3, 7);
     }
 
-    /** Lets the other members report a leader. The disk completes everything first, since a member votes only then. */
+    /** Has the other members report a leader. The disk completes everything first, since a member votes only then. */
     ZabProbe settle(long leader, long epoch) {
         persistAll();
         for (long voter = 1; voter <= voters; voter++) {
@@ -155,12 +157,12 @@ final class ZabProbe {
         return forget();
     }
 
-    /** Lets all other voters elect this member. */
+    /** Has all other voters elect this member. */
     ZabProbe elected() {
         return elected(1);
     }
 
-    /** Lets all other voters elect this member in the round {@code round}. */
+    /** Has all other voters elect this member in the given round. */
     ZabProbe elected(long round) {
         Vote vote = new Vote(self, zab.lastZxid(), round, zab.currentEpoch());
         for (long voter = 1; voter <= voters; voter++) {

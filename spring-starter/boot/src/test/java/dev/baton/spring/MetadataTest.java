@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.baton.spring.annotation.BatonFenceProperties;
 import dev.baton.spring.autoconfigure.BatonProperties;
 import dev.baton.spring.config.BatonConfigProperties;
 import dev.baton.spring.discovery.BatonDiscoveryProperties;
@@ -40,6 +41,15 @@ class MetadataTest {
             Map.entry("baton.read-only-allowed", "true"),
             Map.entry("baton.shuffle-servers", "false"),
             Map.entry("baton.auth", "a list; see below"),
+            Map.entry("baton.sasl.username", "orders"),
+            Map.entry("baton.sasl.password", "secret"),
+            Map.entry("baton.sasl.kerberos.principal", "orders@EXAMPLE.COM"),
+            Map.entry("baton.sasl.kerberos.keytab", "orders.keytab"),
+            Map.entry("baton.sasl.kerberos.ticket-cache", "true"),
+            Map.entry("baton.acl", "auth::cdrwa"),
+            Map.entry("baton.scope", "shop"),
+            Map.entry("baton.first-election-timeout", "7s"),
+            Map.entry("baton.config.name", "shop"),
             Map.entry("baton.ssl.enabled", "true"),
             Map.entry("baton.ssl.bundle", "shop"),
             Map.entry("baton.ssl.verify-hostname", "false"),
@@ -69,6 +79,12 @@ class MetadataTest {
             Map.entry("baton.embedded.enabled", "true"),
             Map.entry("baton.embedded.port", "2181"),
             Map.entry("baton.embedded.data-dir", "data"),
+            Map.entry("baton.fence.enabled", "true"),
+            Map.entry("baton.fence.initialize-schema", "always"),
+            Map.entry("baton.fence.table-name", "fences"),
+            Map.entry("baton.fence.timeout", "7s"),
+            Map.entry("baton.fence.retention", "7m"),
+            Map.entry("baton.fence.transaction-managers", "orders"),
             Map.entry("baton.lock-registry.enabled", "false"),
             Map.entry("baton.lock-registry.root", "/elsewhere"));
 
@@ -154,6 +170,7 @@ class MetadataTest {
                 "baton.config", binder.bindOrCreate("baton.config", BatonConfigProperties.class),
                 "baton.discovery", binder.bindOrCreate("baton.discovery", BatonDiscoveryProperties.class),
                 "baton.embedded", binder.bindOrCreate("baton.embedded", BatonEmbeddedProperties.class),
+                "baton.fence", binder.bindOrCreate("baton.fence", BatonFenceProperties.class),
                 "baton.lock-registry", binder.bindOrCreate("baton.lock-registry", BatonLockRegistryProperties.class));
     }
 

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.baton.bindings.metrics.JobMetrics;
 import dev.baton.bindings.metrics.LockMetrics;
+import dev.baton.bindings.metrics.QueueMetrics;
 import dev.baton.bindings.metrics.RequestMetrics;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
+import dev.baton.client.DataCodec;
+import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.spring.metrics.BatonClientMetrics;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -21,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -64,6 +69,8 @@ class SpringPageTest {
             new BatonClientMetrics(Map.of("x", client)).bindTo(registry);
             new RequestMetrics(registry, "x").onEnd("getData", "/x", 1, null);
             new LockMetrics(registry, "x");
+            new QueueMetrics(WorkQueue.on(client, "/x", DataCodec.bytes()), "x").bindTo(registry);
+            new JobMetrics("/x", Optional::empty).bindTo(registry);
             registry.forEachMeter(meter -> sorted.put(meter.getId().getName(), meter));
         }
         StringBuilder table = new StringBuilder("\n| meter | tags | description |\n|---|---|---|\n");
@@ -126,6 +133,9 @@ class SpringPageTest {
     @ValueSource(
             strings = {
                 "annotation/DocumentedAnnotations",
+                "annotation/DocumentedBusyLock",
+                "annotation/DocumentedQueue",
+                "annotation/DocumentedJobs",
                 "annotation/LeaderEventsTest",
                 "lock/DocumentedTransactions",
                 "recipes/DocumentedBeans"

@@ -35,7 +35,8 @@ class StarterArchitectureTest {
             Map.entry("dev.baton.server..", List.of("embedded")),
             Map.entry("io.micrometer.core..", List.of("metrics")),
             Map.entry("org.springframework.integration..", List.of("lock", "annotation")),
-            Map.entry("org.springframework.transaction..", List.of("lock", "annotation")),
+            Map.entry("org.springframework.transaction..", List.of("lock", "annotation", "queue")),
+            Map.entry("org.springframework.jdbc..", List.of("annotation")),
             Map.entry("org.springframework.boot.actuate..", List.of("actuator")),
             Map.entry("net.javacrumbs.shedlock..", List.of("shedlock")),
             Map.entry("org.springframework.test..", List.of("lock", "test")),
@@ -44,6 +45,8 @@ class StarterArchitectureTest {
             Map.entry("org.springframework.boot.testcontainers..", List.of("testcontainers")),
             Map.entry("org.springframework.boot.docker.compose..", List.of("compose")),
             Map.entry("org.springframework.cloud..", List.of("config", "discovery")),
+            Map.entry("kotlin..", List.of("annotation")),
+            Map.entry("kotlinx..", List.of("annotation")),
             Map.entry("reactor..", List.of("annotation", "discovery")));
 
     @Test
@@ -60,6 +63,7 @@ class StarterArchitectureTest {
             "dev.baton.client",
             "dev.baton.client.cache",
             "dev.baton.client.error",
+            "dev.baton.bindings.jdbc",
             "dev.baton.bindings.metrics",
             "dev.baton.client.event",
             "dev.baton.client.stream",

@@ -17,7 +17,11 @@ public final class TestServer implements AutoCloseable {
     }
 
     public static TestServer start(Path dir) {
-        return new TestServer(dir, BatonServer.start(options(dir, 0)));
+        return start(dir, 0);
+    }
+
+    public static TestServer start(Path dir, int port) {
+        return new TestServer(dir, BatonServer.start(options(dir, port)));
     }
 
     private static ServerOptions options(Path dir, int port) {

@@ -9,8 +9,8 @@ import org.testcontainers.containers.ContainerLaunchException;
 import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
 
 /**
- * Waits until the program in a container gives an expected answer. An open port does not show that a program is ready:
- * the proxy of the Docker engine accepts connections before the program starts.
+ * Waits until the program in a container gives the expected response. An open port does not prove that it is ready,
+ * because Docker's proxy accepts connections before the program starts.
  */
 final class AnswerWaitStrategy extends AbstractWaitStrategy {
     private static final int LOG_CHARS_MAX = 4_000;
@@ -19,7 +19,7 @@ final class AnswerWaitStrategy extends AbstractWaitStrategy {
     private final Question question;
     private final Predicate<String> isReady;
 
-    /** Asks the program in the container. */
+    /** A readiness probe for the program in the container. */
     interface Question {
         String ask() throws IOException;
     }
@@ -60,7 +60,7 @@ final class AnswerWaitStrategy extends AbstractWaitStrategy {
         return waitStrategyTarget.getCurrentContainerInfo().getState().getExitCodeLong();
     }
 
-    /** Returns the end of the container's log. It can contain lines of earlier starts. */
+    /** Returns the tail of the container's log, which may include lines from earlier starts. */
     private String logs() {
         String logs = waitStrategyTarget.getLogs();
         return logs.length() <= LOG_CHARS_MAX ? logs : logs.substring(logs.length() - LOG_CHARS_MAX);

@@ -3,7 +3,7 @@ package dev.baton.testing.containers;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * A Baton server in a container. Its image {@code baton} comes from the {@code Dockerfile} of the server. The container
+ * A Baton server in a container. The {@code baton} image is built from the server's {@code Dockerfile}. The container
  * exposes port 2181 for clients.
  *
  * <pre>{@code
@@ -16,13 +16,13 @@ import org.testcontainers.utility.DockerImageName;
 public class BatonContainer extends ServerContainer<BatonContainer> {
     private static final DockerImageName DEFAULT_IMAGE_NAME = DockerImageName.parse("baton");
 
-    /** Creates a container from an image with the name {@code baton} and any tag. */
+    /** Creates a container from an image named {@code baton}, with any tag. */
     public BatonContainer(String imageName) {
         this(DockerImageName.parse(imageName));
     }
 
     /**
-     * Creates a container from an image with the name {@code baton}, or from a
+     * Creates a container from an image named {@code baton}, or from a
      * {@linkplain DockerImageName#asCompatibleSubstituteFor(String) compatible substitute}.
      */
     public BatonContainer(DockerImageName imageName) {

@@ -14,23 +14,23 @@ import org.testcontainers.utility.DockerImageName;
  * }
  * }</pre>
  *
- * <p>{@link #withMemberImage} adds members of Apache ZooKeeper.
+ * <p>Use {@link #withMemberImage} to mix in Apache ZooKeeper members.
  */
 public final class BatonEnsemble extends ContainerEnsemble<BatonEnsemble> {
     private final @Nullable DockerImageName image;
 
     /**
-     * Creates an ensemble from an image that the first start builds. No registry has this image. It contains the server
-     * on the class path. The members log only if Logback is on the class path, too.
+     * Creates an ensemble whose image is built locally on the first start, from the server on the class path. The
+     * members log only if Logback is on the class path too.
      *
-     * <p>The build needs {@code eclipse-temurin:17-jdk} and {@code debian:12-slim}. The system property
-     * {@code baton.test.baseImage} names one local image instead, which has a shell and Java 17 or later.
+     * <p>Building the image requires {@code eclipse-temurin:17-jdk} and {@code debian:12-slim}. Alternatively, set the
+     * system property {@code baton.test.baseImage} to a single local image that has a shell and Java 17 or later.
      */
     public BatonEnsemble() {
         this.image = null;
     }
 
-    /** Creates an ensemble from an image that was built with the Dockerfile of the server. */
+    /** Creates an ensemble from an image that was built with the server's Dockerfile. */
     public BatonEnsemble(String imageName) {
         this.image = DockerImageName.parse(imageName);
     }

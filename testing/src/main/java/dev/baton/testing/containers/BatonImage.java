@@ -35,13 +35,13 @@ import org.testcontainers.utility.DockerImageName;
 import org.testcontainers.utility.MountableFile;
 
 /**
- * Builds the image of Baton's server from the libraries on the class path. The name of the image depends on their
- * content, so the next run finds it.
+ * Builds the Baton server image from the libraries on the class path. The image is named after their content, so later
+ * runs reuse it.
  */
 final class BatonImage {
     /**
-     * System property with the name of a local image that has Java 17 or later, and a shell. It replaces the two images
-     * that the Dockerfile names.
+     * The system property that names a local image with a shell and Java 17 or later. That image replaces both base
+     * images in the Dockerfile.
      */
     static final String BASE_PROPERTY = "baton.test.baseImage";
 
@@ -61,7 +61,7 @@ final class BatonImage {
             "image/bin/zkEnv.sh",
             "image/bin/zkServer.sh");
 
-    /** One class of each library that the server needs. The native transport of Netty is not among them. */
+    /** One class from each library that the server needs, not including Netty's native transport. */
     private static final List<String> LIBRARIES = List.of(
             "dev.baton.server.BatonServer",
             "dev.baton.server.tree.DataTree",
@@ -71,7 +71,6 @@ final class BatonImage {
             "io.netty.channel.Channel",
             "io.netty.channel.epoll.Epoll",
             "io.netty.channel.unix.Socket",
-            "io.netty.channel.uring.IoUring",
             "io.netty.handler.codec.ByteToMessageDecoder",
             "io.netty.handler.codec.http.HttpServerCodec",
             "io.netty.handler.ssl.SslHandler",
@@ -88,12 +87,14 @@ final class BatonImage {
 
     private BatonImage() {}
 
-    /** Returns the label of all images that the builds of a project leave. */
+    /** Returns the label that marks all images built for a project. */
     static String labelOf(Path project) {
         return "dev.baton.testing.project=" + Integer.toHexString(project.hashCode());
     }
 
-    /** Returns the image. The first call builds it if the Docker engine does not have it. Other calls wait for that. */
+    /**
+     * Returns the image, building it on the first call if the Docker engine does not have it. Concurrent calls wait.
+     */
     static synchronized DockerImageName get() {
         DockerImageName image = known;
         if (image == null) {
@@ -107,14 +108,14 @@ final class BatonImage {
         List<Path> libraries = libraries();
         DockerImageName name = DockerImageName.parse("baton:" + tag(libraries));
         if (!DockerEngine.has(name.toString())) {
-            LOG.info("building the image {}. Later runs use it again, until the class path changes", name);
+            LOG.info("building the image {}. Later runs reuse it until the class path changes", name);
             build(name.toString(), libraries);
             removeOthers(name.toString());
         }
         return name;
     }
 
-    /** Deletes what earlier builds have left for other class paths of this project. */
+    /** Deletes the images that earlier builds of this project left behind for other class paths. */
     private static void removeOthers(String name) {
         DockerClient docker = DockerClientFactory.lazyClient();
         String current = docker.inspectImageCmd(name).exec().getId();
@@ -123,15 +124,18 @@ final class BatonImage {
                 try {
                     docker.removeImageCmd(image.getId()).exec();
                 } catch (ConflictException | NotFoundException e) {
-                    LOG.debug("another test run uses or deletes the image {}", image.getId());
+                    LOG.debug("another test run is using or deleting the image {}", image.getId());
                 }
             }
         }
     }
 
-    /** Returns the jars and the directories of classes that the image contains. */
+    /** Returns the jars and class directories to put in the image. */
     static List<Path> libraries() {
-        return LIBRARIES.stream().flatMap(name -> placeOf(name).stream()).toList();
+        return LIBRARIES.stream()
+                .flatMap(name -> placeOf(name).stream())
+                .distinct()
+                .toList();
     }
 
     private static Optional<Path> placeOf(String className) {
@@ -148,8 +152,8 @@ final class BatonImage {
     }
 
     /**
-     * Returns a checksum of everything that the image depends on. That includes the label of the project, so no other
-     * project deletes the image between two uses.
+     * Returns a checksum of everything that the image depends on. That includes the project's label, so that another
+     * project cannot delete the image between two uses.
      */
     private static String tag(List<Path> libraries) {
         CRC32 sum = new CRC32();
@@ -173,7 +177,7 @@ final class BatonImage {
         return MountableFile.forClasspathResource(directory + file, EXECUTABLE);
     }
 
-    /** Returns the Dockerfile with a label in each stage, because the engine keeps an image of each. */
+    /** Returns the Dockerfile with a label added to every stage, because the engine keeps an image for each. */
     private static String dockerfile() {
         try (InputStream in = BatonImage.class.getResourceAsStream(DOCKERFILE)) {
             String text = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
@@ -183,7 +187,7 @@ final class BatonImage {
         }
     }
 
-    /** Returns the images that the Dockerfile names. */
+    /** Returns the Dockerfile's base images. */
     static List<String> baseImages() {
         return Pattern.compile("(?m)^ARG \\w+=(\\S+)$")
                 .matcher(dockerfile())
@@ -198,7 +202,7 @@ final class BatonImage {
         image.withFileFromString(MODULE + DOCKERFILE, dockerfile());
         List<String> classPath = new ArrayList<>();
         for (Path library : libraries) {
-            // Directories of classes in a build can have the same name.
+            // Class directories of different modules can have the same name.
             String copy = classPath.size() + "-" + library.getFileName();
             image.withFileFromPath(MODULE + "target/lib/" + copy, library);
             classPath.add(Files.isDirectory(library) ? copy + "/" : copy);
@@ -213,15 +217,15 @@ final class BatonImage {
             image.get();
         } catch (RuntimeException e) {
             throw new IllegalStateException(
-                    "cannot build the image of Baton's server: " + e.getMessage() + ". The build needs the images "
+                    "cannot build the Baton server image: " + e.getMessage() + ". The build needs the images "
                             + (base == null ? String.join(" and ", baseImages()) : base)
-                            + ". If the Docker engine cannot pull images, give it one with Java 17 and a shell, and set the"
-                            + " system property " + BASE_PROPERTY + " to its name.",
+                            + ". If the Docker engine cannot pull images, load one that has Java 17 and a shell,"
+                            + " and set the system property " + BASE_PROPERTY + " to its name.",
                     e);
         }
     }
 
-    /** Returns a jar without classes that names the libraries and the main class. */
+    /** Returns a manifest-only jar that lists the libraries and the main class. */
     private static byte[] startJar(List<String> classPath) {
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");

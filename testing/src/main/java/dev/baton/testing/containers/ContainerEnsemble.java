@@ -1,6 +1,8 @@
 package dev.baton.testing.containers;
 
 import com.google.errorprone.annotations.CheckReturnValue;
+import dev.baton.client.internal.Durations;
+import dev.baton.server.DataDirectories;
 import dev.baton.testing.EnsembleProxy.Port;
 import dev.baton.testing.SessionExpiry;
 import dev.baton.testing.TestEnsemble;
@@ -18,19 +20,19 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.testcontainers.containers.Network;
 import org.testcontainers.lifecycle.Startable;
 import org.testcontainers.lifecycle.Startables;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * An ensemble of servers in containers, one container for each member. Not thread-safe.
+ * An ensemble of servers with one container per member. This class is not thread-safe.
  *
- * <p>A further container forwards all connections: between members, and from clients to members. It injects the faults
- * of the network and the disks. The addresses for clients never change. The data of each member is in memory and may
- * take 256 MiB.
+ * <p>An additional proxy container forwards all connections, both between members and from clients, and injects network
+ * and disk faults. The client addresses never change. Each member keeps its data in memory, up to 256 MiB.
  *
- * @param <SELF> type of the ensemble, for chained calls
+ * @param <SELF> the type of the ensemble, for method chaining
  */
 public abstract class ContainerEnsemble<SELF extends ContainerEnsemble<SELF>> implements Startable, TestEnsemble {
     private static final int MEMBERS_MAX = 9;
@@ -50,7 +52,7 @@ public abstract class ContainerEnsemble<SELF extends ContainerEnsemble<SELF>> im
             "ZOO_4LW_COMMANDS_WHITELIST", "*",
             "ZK_SERVER_HEAP", "256"));
 
-    /** A member cannot listen at the address of its entry, because that is the address of the proxy. */
+    /** A member cannot bind to the address in its own entry, because that is the proxy's address. */
     private final List<String> options =
             new ArrayList<>(List.of("quorumListenOnAllIPs=true", "maxSessionTimeout=60000"));
 
@@ -60,10 +62,11 @@ public abstract class ContainerEnsemble<SELF extends ContainerEnsemble<SELF>> im
     private final List<MemberVolume> disks = new ArrayList<>();
     private int memberCount = MEMBERS;
     private @Nullable ProxyContainer proxy;
+    private boolean growingTokens;
 
     ContainerEnsemble() {}
 
-    /** Returns the image of members without another image. The first call can build it. */
+    /** Returns the default image for members. The first call may build it. */
     abstract DockerImageName image();
 
     abstract SELF self();
@@ -72,24 +75,24 @@ public abstract class ContainerEnsemble<SELF extends ContainerEnsemble<SELF>> im
     public SELF withMembers(int count) {
         if (count < 1 || count > MEMBERS_MAX) {
             throw new IllegalArgumentException(
-                    "member count " + count + " is not allowed. Allowed: 1 to " + MEMBERS_MAX);
+                    "member count is " + count + "; it must be between 1 and " + MEMBERS_MAX);
         }
         memberCount = count;
         return self();
     }
 
     /**
-     * Runs one member with another image. The image must read the variables of the official ZooKeeper image. So an
-     * ensemble can have members of Baton and of Apache ZooKeeper.
+     * Runs one member from a different image, for example to mix Baton and Apache ZooKeeper in one ensemble. The image
+     * must support the environment variables of the official ZooKeeper image.
      *
-     * @param member number of the member, from 1
+     * @param member the member's id, starting at 1
      */
     public SELF withMemberImage(int member, String image) {
         otherImages.put(member, DockerImageName.parse(image));
         return self();
     }
 
-    /** Sets an environment variable of all members, for example {@code ZOO_TICK_TIME}. */
+    /** Sets an environment variable for all members, for example {@code ZOO_TICK_TIME}. */
     public SELF withEnv(String name, String value) {
         environment.put(name, value);
         return self();
@@ -101,11 +104,18 @@ public abstract class ContainerEnsemble<SELF extends ContainerEnsemble<SELF>> im
         return self();
     }
 
+    /** Makes this ensemble issue larger fencing tokens than earlier test servers, and smaller ones than later ones. */
+    final SELF withGrowingTokens() {
+        growingTokens = true;
+        return self();
+    }
+
     /**
-     * Starts all members in parallel, and returns when they serve clients under one leader. On a running ensemble, this
-     * method has no effect.
+     * Starts all members in parallel and waits until they are serving clients under one leader. Has no effect if the
+     * ensemble is already running.
      *
-     * @throws IllegalStateException if no container can start, or if the members do not serve clients within two minutes
+     * @throws IllegalStateException if containers cannot be started, or if the members are not serving within two
+     *     minutes
      */
     @Override
     public void start() {
@@ -119,6 +129,9 @@ public abstract class ContainerEnsemble<SELF extends ContainerEnsemble<SELF>> im
             ids().forEach(id -> disks.add(MemberVolume.create()));
             proxy = new ProxyContainer(imageOf(1), disks, networks.get(MEMBER_NETWORK), networks.get(CLIENT_NETWORK));
             proxy.start();
+            if (growingTokens) {
+                proxy.initializeDisks();
+            }
             ids().forEach(id -> members.add(new ContainerMember(id, this, newMember(id))));
             Startables.deepStart(members.stream().map(ContainerMember::container))
                     .join();
@@ -152,7 +165,7 @@ public abstract class ContainerEnsemble<SELF extends ContainerEnsemble<SELF>> im
 
     final ProxyContainer proxy() {
         if (proxy == null) {
-            throw new IllegalStateException("the ensemble does not run. Call start() first.");
+            throw new IllegalStateException("the ensemble is not running. Call start() first.");
         }
         return proxy;
     }
@@ -169,7 +182,7 @@ public abstract class ContainerEnsemble<SELF extends ContainerEnsemble<SELF>> im
         return networks.get(CLIENT_NETWORK);
     }
 
-    /** Returns the connect string for clients in containers of {@link #getNetwork}. */
+    /** Returns the connect string for clients in containers attached to {@link #getNetwork}. */
     public String getInternalConnectString() {
         return ids().map(id -> ProxyContainer.HOST_NAME + ":" + Port.CLIENTS.of(id))
                 .collect(Collectors.joining(","));
@@ -181,26 +194,30 @@ public abstract class ContainerEnsemble<SELF extends ContainerEnsemble<SELF>> im
     }
 
     /**
-     * Returns the container of a member, for example to execute a command in it.
+     * Returns a member's container, for example to execute a command in it.
      *
-     * @param member number of the member, from 1
+     * @param member the member's id, starting at 1
      */
     @CheckReturnValue
     public ServerContainer<?> container(int member) {
         return members.get(member(member).id() - 1).container();
     }
 
-    /** The answer of a member that runs and is not paused. */
+    /** The response of a running, unpaused member. */
     private record Answer(ContainerMember member, SrvrAnswer srvr) {}
 
     private List<Answer> answers() {
-        return members.stream()
+        List<Answer> answers = members.stream()
                 .filter(ContainerMember::isActive)
                 .map(member -> new Answer(member, member.srvr().orElse(SrvrAnswer.NONE)))
                 .toList();
+        if (growingTokens) {
+            answers.forEach(answer -> DataDirectories.noteEpoch(answer.srvr().epoch()));
+        }
+        return answers;
     }
 
-    /** An isolated leader does not know at once that there is another one, so the newest epoch decides. */
+    /** An isolated leader takes a while to notice that it has been replaced, so the newest epoch wins. */
     private static Optional<Answer> newestLeader(List<Answer> answers) {
         return answers.stream()
                 .filter(answer -> answer.srvr().leads())
@@ -210,7 +227,7 @@ public abstract class ContainerEnsemble<SELF extends ContainerEnsemble<SELF>> im
     @Override
     public TestMember leader() {
         return newestLeader(answers())
-                .orElseThrow(() -> new IllegalStateException("the ensemble has no leader now"))
+                .orElseThrow(() -> new IllegalStateException("the ensemble currently has no leader"))
                 .member();
     }
 
@@ -234,8 +251,8 @@ public abstract class ContainerEnsemble<SELF extends ContainerEnsemble<SELF>> im
         long deadline = System.nanoTime() + limit.toNanos();
         while (!servesTogether()) {
             if (System.nanoTime() - deadline > 0) {
-                throw new IllegalStateException("the members do not serve clients under one leader after " + limit
-                        + ". Their states: " + states());
+                throw new IllegalStateException("the members are not serving clients under one leader after "
+                        + Durations.format(limit) + ". Their states: " + states());
             }
             if (Thread.currentThread().isInterrupted()) {
                 throw new IllegalStateException("interrupted while waiting for the ensemble");
@@ -262,7 +279,7 @@ public abstract class ContainerEnsemble<SELF extends ContainerEnsemble<SELF>> im
         Map<Integer, String> states = new TreeMap<>();
         for (ContainerMember member : members) {
             String answer = member.srvr().map(SrvrAnswer::text).orElse("no answer");
-            states.put(member.id(), member.isActive() ? answer.strip() : "does not run");
+            states.put(member.id(), member.isActive() ? answer.strip() : "not running");
         }
         return states;
     }
@@ -285,6 +302,9 @@ public abstract class ContainerEnsemble<SELF extends ContainerEnsemble<SELF>> im
 
     @Override
     public void close() {
+        if (growingTokens) {
+            noteLastEpoch();
+        }
         members.parallelStream().forEach(member -> member.container().stop());
         members.clear();
         if (proxy != null) {
@@ -295,6 +315,15 @@ public abstract class ContainerEnsemble<SELF extends ContainerEnsemble<SELF>> im
         networks.clear();
         disks.forEach(MemberVolume::close);
         disks.clear();
+    }
+
+    private void noteLastEpoch() {
+        try {
+            answers();
+        } catch (RuntimeException e) {
+            // The containers must be removed even if they cannot be queried, for example after a failed start.
+            LoggerFactory.getLogger(ContainerEnsemble.class).debug("cannot read the last epoch of {}", this, e);
+        }
     }
 
     @Override

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Injects the faults of one member. The proxy of the ensemble causes those of links and disks. */
+/** Injects faults into one member. Network and disk faults are delegated to the ensemble's proxy. */
 final class ContainerMember implements TestMember {
     private static final int CLIENTS = 0;
 
@@ -14,7 +14,7 @@ final class ContainerMember implements TestMember {
     private final ContainerEnsemble<?> ensemble;
     private final MemberContainer container;
 
-    /** The log of containers that {@link #replaceImage} has deleted. */
+    /** The log output of the containers that {@link #replaceImage} has deleted. */
     private String earlierLog = "";
 
     ContainerMember(int id, ContainerEnsemble<?> ensemble, MemberContainer container) {
@@ -42,12 +42,12 @@ final class ContainerMember implements TestMember {
         return container.isRunning();
     }
 
-    /** Returns whether the member can vote now. */
+    /** Returns whether the member can currently vote. */
     boolean isActive() {
         return isRunning() && !container.isPaused();
     }
 
-    /** Returns the answer to {@code srvr}, or nothing if the member does not answer. */
+    /** Returns the response to {@code srvr}, or empty if the member does not respond. */
     Optional<SrvrAnswer> srvr() {
         try {
             return Optional.of(container.srvr());
@@ -138,7 +138,7 @@ final class ContainerMember implements TestMember {
 
     private void changeFiles(String command) {
         if (isRunning()) {
-            throw new IllegalStateException("member " + id + " runs. Stop it before you change its files.");
+            throw new IllegalStateException("member " + id + " is running. Stop it before you change its files.");
         }
         ensemble.proxy().command(command, id);
     }

@@ -8,27 +8,27 @@ import org.testcontainers.DockerClientFactory;
 import org.testcontainers.utility.DockerImageName;
 import org.testcontainers.utility.ImageNameSubstitutor;
 
-/** Says why Testcontainers cannot use the Docker engine. Its own messages do not always name the missing image. */
+/** Explains why Testcontainers cannot use the Docker engine. Its own messages do not always name the missing image. */
 final class DockerEngine {
-    /** Testcontainers can need this image to find the address of the engine, if the tests run in a container. */
+    /** Testcontainers may need this image to find the engine's address when the tests themselves run in a container. */
     private static final DockerImageName TINY_IMAGE = DockerImageName.parse("alpine:3.17");
 
     private static final Pattern IMAGE = Pattern.compile("imageName=([^,)]+)");
 
-    /** A constant, because Testcontainers tries for minutes to pull a missing image. */
+    /** Computed only once, because Testcontainers spends minutes trying to pull a missing image. */
     private static final Optional<String> PROBLEM = findProblem();
 
     private DockerEngine() {}
 
-    /** Returns why no container can start here. Empty if one can. */
+    /** Returns why containers cannot be started here, or empty if they can. */
     static Optional<String> problem() {
         return PROBLEM;
     }
 
     /**
-     * Checks that containers can start.
+     * Checks that containers can be started.
      *
-     * @throws IllegalStateException if not; the message names the missing image
+     * @throws IllegalStateException if they cannot; the message names the missing image
      */
     static void check() {
         PROBLEM.ifPresent(problem -> {
@@ -56,7 +56,7 @@ final class DockerEngine {
         String variable = "TESTCONTAINERS_RYUK_DISABLED=true";
         Matcher named = IMAGE.matcher(String.valueOf(failure.getMessage()));
         String image = named.find() ? named.group(1) : "";
-        // Testcontainers has its own copy of the library with this exception.
+        // Compare by name, because Testcontainers shades the library that defines this exception.
         if (failure.getClass().getSimpleName().equals("ConditionTimeoutException")) {
             image = ImageNameSubstitutor.instance().apply(TINY_IMAGE).toString();
             variable = "TESTCONTAINERS_TINYIMAGE_CONTAINER_IMAGE to a local image with a shell";
@@ -68,7 +68,7 @@ final class DockerEngine {
                 + " or set the environment variable " + variable;
     }
 
-    /** Returns whether the engine has an image, so that it need not pull it. */
+    /** Returns whether the engine has an image locally, so that no pull is needed. */
     static boolean has(String image) {
         try {
             DockerClientFactory.lazyClient().inspectImageCmd(image).exec();

@@ -7,14 +7,14 @@ import com.github.dockerjava.api.model.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.testcontainers.containers.GenericContainer;
 
 /**
- * Finds free ports of the host for servers that stop and restart. The ports lie below the range that operating systems
- * use for outgoing connections. Another program could take a port of that range while the server is down.
+ * Finds free host ports for servers that stop and restart. The ports are below the ephemeral port range, because an
+ * outgoing connection could take a port in that range while the server is down.
  */
 final class FreePorts {
     private static final int FIRST = 26_000;
@@ -26,7 +26,7 @@ final class FreePorts {
 
     private FreePorts() {}
 
-    /** Publishes the exposed ports of a container that does not exist yet. */
+    /** Publishes the exposed ports of a container that is about to be created. */
     static void publish(GenericContainer<?> container, CreateContainerCmd create) {
         create.getHostConfig()
                 .withPortBindings(container.getExposedPorts().stream()
@@ -35,15 +35,15 @@ final class FreePorts {
     }
 
     /**
-     * Returns the binding for the port of a container. If the Docker engine runs on this machine, the binding uses the
-     * loopback address only.
+     * Returns a host binding for a container port. If the Docker engine is local, it binds only to the loopback
+     * address.
      */
     static Ports.Binding bindingFor(String host) {
         int port = next();
         return LOCAL.contains(host) ? Ports.Binding.bindIpAndPort("127.0.0.1", port) : Ports.Binding.bindPort(port);
     }
 
-    /** Returns a port that is free now. This process returns it again only after all others. */
+    /** Returns a port that is currently free. This process reuses a port only after cycling through all the others. */
     static int next() {
         for (int i = 0; i < COUNT; i++) {
             int port = FIRST + Math.floorMod(NEXT.getAndIncrement(), COUNT);
@@ -51,11 +51,12 @@ final class FreePorts {
                 return port;
             }
         }
-        throw new IllegalStateException("no free port from " + FIRST + " to " + (FIRST + COUNT - 1));
+        throw new IllegalStateException("no free port between " + FIRST + " and " + (FIRST + COUNT - 1));
     }
 
+    /** Binds a socket that never listens. A child process could inherit a listening one and block the port. */
     private static boolean isFree(int port) {
-        try (ServerSocket probe = new ServerSocket()) {
+        try (Socket probe = new Socket()) {
             probe.setReuseAddress(true);
             probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             return true;

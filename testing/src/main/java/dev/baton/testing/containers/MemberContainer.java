@@ -8,11 +8,11 @@ import org.testcontainers.containers.Network;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * A member of an ensemble in a container. {@link #start()} does not wait until the member serves clients, because that
- * needs other members.
+ * An ensemble member in a container. {@link #start()} does not wait until the member is serving clients, because that
+ * depends on the other members.
  */
 final class MemberContainer extends ServerContainer<MemberContainer> {
-    /** The health check of the image would start a JVM every ten seconds. No test reads its result. */
+    /** The image's health check would start a JVM every ten seconds, and no test reads its result. */
     static final HealthCheck NO_HEALTH_CHECK = new HealthCheck().withTest(List.of("NONE"));
 
     private static final String DATA = "/data";

@@ -18,15 +18,15 @@ import org.testcontainers.DockerClientFactory;
 import org.testcontainers.utility.ResourceReaper;
 
 /**
- * The disk of a member: a Docker volume in memory, with a small size so that a test can fill it. Its content exists
- * while at least one running container mounts it.
+ * A member's disk: an in-memory Docker volume that is small enough for a test to fill. Its content survives as long as
+ * at least one running container mounts it.
  */
 final class MemberVolume implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberVolume.class);
     private static final String SIZE = "256m";
 
-    /** The user {@code zookeeper} of both images. */
-    private static final int USER = 1000;
+    /** The uid of the {@code zookeeper} user in both images. */
+    static final int USER = 1000;
 
     /** The names of the volumes that exist. */
     private static final Set<String> EXISTING = ConcurrentHashMap.newKeySet();
@@ -57,24 +57,24 @@ final class MemberVolume implements AutoCloseable {
     }
 
     /**
-     * Deletes the volumes of ensembles that no test has closed. At the end of the process, Testcontainers deletes their
-     * containers, but no volume with options. If its {@code ryuk} container runs, that deletes everything later.
+     * Deletes the volumes of ensembles that were never closed. When the JVM exits, Testcontainers deletes their
+     * containers, but not volumes that have options. Its {@code ryuk} container, if enabled, deletes everything later.
      */
     @SuppressWarnings("deprecation")
     private static void closeAll() {
         if (!EXISTING.isEmpty()) {
-            ResourceReaper.instance().performCleanup(); // waits if it runs already
+            ResourceReaper.instance().performCleanup(); // waits if a cleanup is already running
             for (String name : EXISTING) {
                 try {
                     DockerClientFactory.lazyClient().removeVolumeCmd(name).exec();
                 } catch (ConflictException | NotFoundException e) {
-                    LOG.debug("the container ryuk deletes the volume {}", name);
+                    LOG.debug("leaving the volume {} for Ryuk to delete", name);
                 }
             }
         }
     }
 
-    /** Mounts this volume in a container that does not exist yet. */
+    /** Mounts this volume in a container that is about to be created. */
     void mount(CreateContainerCmd create, String directory) {
         List<Mount> mounts = new ArrayList<>();
         if (create.getHostConfig().getMounts() != null) {
@@ -84,7 +84,7 @@ final class MemberVolume implements AutoCloseable {
         create.getHostConfig().withMounts(mounts);
     }
 
-    /** Deletes the volume. No container may use it. */
+    /** Deletes the volume, which must no longer be in use. */
     @Override
     public void close() {
         DockerClientFactory.lazyClient().removeVolumeCmd(name).exec();

@@ -2,6 +2,7 @@ package dev.baton.testing.containers;
 
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.model.ContainerNetwork;
+import dev.baton.server.DataDirectories;
 import dev.baton.testing.EnsembleProxy;
 import dev.baton.testing.EnsembleProxy.Port;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,16 +21,18 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.utility.DockerImageName;
 import org.testcontainers.utility.MountableFile;
+import org.testcontainers.utility.PathUtils;
 
 /**
- * Runs {@link EnsembleProxy} between the members of an ensemble and their clients. It uses the image of a member, since
- * that has Java. It never restarts, so its ports on the host never change.
+ * Runs {@link EnsembleProxy} between the members of an ensemble and their clients. It reuses a member's image, because
+ * that already contains Java. It never restarts, so its host ports never change.
  */
 final class ProxyContainer extends GenericContainer<ProxyContainer> {
-    /** The host name for members, and for clients in containers. */
+    /** The proxy's host name, as seen by members and by clients in containers. */
     static final String HOST_NAME = "ensemble";
 
     private static final String CLASSES = "/proxy/";
+    private static final String INITIAL_DATA = "/initial-data";
     private static final String ROOT = "0";
     private static final List<String> COMMAND = List.of(
             "java",
@@ -41,12 +45,12 @@ final class ProxyContainer extends GenericContainer<ProxyContainer> {
     private final List<MemberVolume> disks;
     private final Network clients;
 
-    /** The connection directions that lose their messages. Clients have the number 0. */
+    /** The directions in which messages are being dropped. The id 0 stands for clients. */
     private final Set<Way> dropped = new HashSet<>();
 
     private record Way(int from, int to) {}
 
-    /** @param disks the disk of each member, in the order of their numbers */
+    /** @param disks the members' disks, ordered by member id */
     ProxyContainer(DockerImageName image, List<MemberVolume> disks, Network members, Network clients) {
         super(image);
         this.disks = disks;
@@ -63,7 +67,7 @@ final class ProxyContainer extends GenericContainer<ProxyContainer> {
         waitingFor(new AnswerWaitStrategy(() -> ask("ping"), EnsembleProxy.DONE::equals));
     }
 
-    /** Copies the program and the only library that it needs. Returns the class path in the container. */
+    /** Copies the proxy program and its only dependency into the container, and returns the class path there. */
     private String copyClasses() {
         List<String> classPath = new ArrayList<>();
         for (Class<?> needed : List.of(EnsembleProxy.class, Logger.class)) {
@@ -92,7 +96,9 @@ final class ProxyContainer extends GenericContainer<ProxyContainer> {
         }
     }
 
-    /** Joins the second network before the start, because Docker changes ports when a running container joins one. */
+    /**
+     * Joins the second network before starting, because Docker changes the ports of a running container that joins one.
+     */
     @Override
     protected void containerIsCreated(String containerId) {
         getDockerClient()
@@ -107,7 +113,34 @@ final class ProxyContainer extends GenericContainer<ProxyContainer> {
     @Override
     protected void waitUntilContainerStarted() {}
 
-    /** Waits until the program accepts commands. */
+    /** Writes an empty data tree in a new epoch to every disk, see {@link DataDirectories#initialize}. */
+    void initializeDisks() {
+        try {
+            Path local = Files.createTempDirectory("baton-disk-");
+            try {
+                DataDirectories.initialize(List.of(local));
+                copyFileToContainer(MountableFile.forHostPath(local.resolve("version-2")), INITIAL_DATA);
+            } finally {
+                PathUtils.recursiveDeleteDir(local);
+            }
+            for (int member = 1; member <= disks.size(); member++) {
+                String disk = EnsembleProxy.diskOf(member);
+                String script = "cp -R %s %s/version-2 && chown -R %d:%3$d %2$s"
+                        .formatted(INITIAL_DATA, disk, MemberVolume.USER);
+                ExecResult result = execInContainer("sh", "-c", script);
+                if (result.getExitCode() != 0) {
+                    throw new IOException(result.getStderr());
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot initialize the disks of the ensemble: " + e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while initializing the disks of the ensemble", e);
+        }
+    }
+
+    /** Waits until the proxy accepts commands. */
     void awaitReady() {
         getWaitStrategy().waitUntilReady(this);
     }
@@ -117,13 +150,13 @@ final class ProxyContainer extends GenericContainer<ProxyContainer> {
         return getHost() + ":" + getMappedPort(Port.CLIENTS.of(member));
     }
 
-    /** Discards what {@code from} sends to {@code to}, until one of them heals. Clients have the number 0. */
+    /** Drops what {@code from} sends to {@code to} until either is healed. The id 0 stands for clients. */
     void drop(int from, int to) {
         command("drop", from, to);
         dropped.add(new Way(from, to));
     }
 
-    /** Ends all faults of a member. */
+    /** Clears all of a member's faults. */
     void heal(int member) {
         command("heal", member);
         dropped.removeIf(way -> way.from() == member || way.to() == member);
@@ -135,9 +168,9 @@ final class ProxyContainer extends GenericContainer<ProxyContainer> {
     }
 
     /**
-     * Sends a command and returns when the program has executed it.
+     * Sends a command and waits until the proxy has executed it.
      *
-     * @throws IllegalStateException if the program cannot execute it; the message has the reason
+     * @throws IllegalStateException if the command fails; the message gives the reason
      */
     void command(Object... words) {
         String command =
@@ -146,14 +179,14 @@ final class ProxyContainer extends GenericContainer<ProxyContainer> {
         try {
             answer = ask(command);
         } catch (IOException e) {
-            throw new UncheckedIOException("the proxy of the ensemble does not answer: " + e.getMessage(), e);
+            throw new UncheckedIOException("the ensemble's proxy is not responding: " + e.getMessage(), e);
         }
         if (!answer.equals(EnsembleProxy.DONE)) {
-            throw new IllegalStateException("the proxy of the ensemble cannot execute '" + command + "': " + answer);
+            throw new IllegalStateException("the ensemble's proxy cannot execute '" + command + "': " + answer);
         }
     }
 
-    /** Asks a member for its state. The faults do not affect the answer. */
+    /** Queries a member's state, bypassing any injected faults. */
     SrvrAnswer srvr(int member) throws IOException {
         return new SrvrAnswer(ask("srvr " + member));
     }

@@ -7,26 +7,26 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * A standalone server in a container that uses the ZooKeeper protocol. Not thread-safe.
+ * A container that runs a standalone ZooKeeper-compatible server. This class is not thread-safe.
  *
- * <p>The port on the host does not change when the server restarts, because clients keep the addresses that they
- * received. Most other containers change it. {@link #stop()} deletes the container with its data. {@link #terminate()},
- * {@link #kill()} and {@link #restart()} keep both.
+ * <p>Unlike with most containers, the host port stays the same when the server restarts, because clients keep the
+ * addresses they were given. {@link #stop()} deletes the container and its data; {@link #terminate()}, {@link #kill()}
+ * and {@link #restart()} keep both.
  *
- * <p>Set options through the variables of the official ZooKeeper image, for example
- * {@code withEnv("ZOO_TICK_TIME", "2000")}, or with {@link #withOption}. The variable {@code SERVER_JVMFLAGS} has options
- * for a fast start, which limit the throughput. Set it to the empty string to measure performance.
+ * <p>Configure the server with {@link #withOption} or through the environment variables of the official ZooKeeper
+ * image, for example {@code withEnv("ZOO_TICK_TIME", "2000")}. By default, {@code SERVER_JVMFLAGS} favors fast startup
+ * over throughput; set it to the empty string for performance tests.
  *
- * @param <SELF> type of the container, for chained calls
+ * @param <SELF> the type of the container, for method chaining
  */
 public abstract class ServerContainer<SELF extends ServerContainer<SELF>> extends GenericContainer<SELF> {
-    /** The port for clients inside the container. */
+    /** The client port inside the container. */
     public static final int CLIENT_PORT = 2181;
 
     static final String EXTRA_OPTIONS = "ZOO_CFG_EXTRA";
     private static final int STOP_SECONDS_MAX = 30;
 
-    /** Lets the JVM compile less, since a server of a test runs only for a short time. */
+    /** Reduces JIT compilation, because a test server runs only briefly. */
     private static final String QUICK_START = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
     ServerContainer(DockerImageName imageName) {
@@ -38,9 +38,10 @@ public abstract class ServerContainer<SELF extends ServerContainer<SELF>> extend
     }
 
     /**
-     * Starts the server and returns when it serves clients.
+     * Starts the server and waits until it is serving clients.
      *
-     * @throws IllegalStateException if no container can start here; the message names a missing image of Testcontainers
+     * @throws IllegalStateException if containers cannot be started here; the message names any image that
+     *     Testcontainers is missing
      */
     @Override
     public void start() {
@@ -49,9 +50,9 @@ public abstract class ServerContainer<SELF extends ServerContainer<SELF>> extend
     }
 
     /**
-     * Adds a line to the configuration file of the server, through the variable {@code ZOO_CFG_EXTRA}.
+     * Adds a line to the server's configuration file, through the {@code ZOO_CFG_EXTRA} variable.
      *
-     * @throws IllegalArgumentException if the line contains a space, because the image separates options at spaces
+     * @throws IllegalArgumentException if the line contains a space, because the image splits options at spaces
      */
     public SELF withOption(String key, String value) {
         String line = optionLine(key, value);
@@ -62,8 +63,8 @@ public abstract class ServerContainer<SELF extends ServerContainer<SELF>> extend
     static String optionLine(String key, String value) {
         String line = key + "=" + value;
         if (line.chars().anyMatch(Character::isWhitespace)) {
-            throw new IllegalArgumentException("option '" + line
-                    + "' is not allowed: it contains a space, and the image separates options at spaces");
+            throw new IllegalArgumentException("invalid option '" + line
+                    + "': it must not contain whitespace, which the image uses to separate options");
         }
         return line;
     }
@@ -73,7 +74,7 @@ public abstract class ServerContainer<SELF extends ServerContainer<SELF>> extend
         return getHost() + ":" + getMappedPort(CLIENT_PORT);
     }
 
-    /** Ends the server with SIGKILL and returns when it has ended. The container keeps its data. */
+    /** Kills the server with SIGKILL and waits until it has exited. The container keeps its data. */
     public void kill() {
         if (isRunning()) {
             getDockerClient()
@@ -85,9 +86,9 @@ public abstract class ServerContainer<SELF extends ServerContainer<SELF>> extend
     }
 
     /**
-     * Stops the server with SIGTERM and returns when it has ended. The container keeps its data.
+     * Shuts the server down gracefully with SIGTERM and waits until it has exited. The container keeps its data.
      *
-     * @return exit code: 143 after SIGTERM, or 137 if Docker had to kill the server after 30 s
+     * @return the exit code: 143 after SIGTERM, or 137 if Docker had to kill the server after 30 s
      */
     public int terminate() {
         if (isRunning()) {
@@ -108,7 +109,10 @@ public abstract class ServerContainer<SELF extends ServerContainer<SELF>> extend
         return code;
     }
 
-    /** Starts the server with its data and returns when it serves clients. A running server stops first. */
+    /**
+     * Starts the server with its existing data and waits until it is serving clients. A running server is stopped
+     * first.
+     */
     public void restart() {
         terminate();
         startAgain();
@@ -120,20 +124,19 @@ public abstract class ServerContainer<SELF extends ServerContainer<SELF>> extend
         getDockerClient().startContainerCmd(getContainerId()).exec();
     }
 
-    /** Waits until the server serves clients. */
+    /** Waits until the server is serving clients. */
     final void awaitServing() {
         getWaitStrategy().waitUntilReady(this);
     }
 
     /**
-     * Stops all threads of the server. Its connections stay open. {@link #resume} ends the pause. A paused server counts
-     * as running.
+     * Freezes the server until {@link #resume} is called. Its connections stay open, and it still counts as running.
      */
     public void pause() {
         getDockerClient().pauseContainerCmd(getContainerId()).exec();
     }
 
-    /** Lets a paused server continue. On any other server, this method has no effect. */
+    /** Resumes a paused server. Has no effect if the server is not paused. */
     public void resume() {
         if (isPaused()) {
             getDockerClient().unpauseContainerCmd(getContainerId()).exec();
@@ -144,7 +147,7 @@ public abstract class ServerContainer<SELF extends ServerContainer<SELF>> extend
         return Boolean.TRUE.equals(getCurrentContainerInfo().getState().getPaused());
     }
 
-    /** Asks the server for its state. */
+    /** Queries the server's state. */
     SrvrAnswer srvr() throws IOException {
         return SrvrAnswer.of(getHost(), getMappedPort(CLIENT_PORT));
     }

@@ -8,13 +8,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The answer of a server to {@code srvr}. Servers of Baton and of Apache ZooKeeper answer with their mode while they
- * serve clients.
+ * A server's response to {@code srvr}. Both Baton and Apache ZooKeeper report their mode while they are serving
+ * clients.
  *
- * @param text the whole answer
+ * @param text the full response
  */
 record SrvrAnswer(String text) {
-    /** Stands for the missing answer of a member that does not serve clients. */
+    /** A placeholder for a member that is not serving clients and gave no response. */
     static final SrvrAnswer NONE = new SrvrAnswer("");
 
     private static final byte[] QUESTION = "srvr".getBytes(StandardCharsets.US_ASCII);
@@ -23,7 +23,7 @@ record SrvrAnswer(String text) {
     private static final int HEX = 16;
     private static final int EPOCH_SHIFT = 32;
 
-    /** Asks a server. A server without a quorum closes the connection, or says that it does not serve. */
+    /** Queries a server. A server without a quorum closes the connection or reports that it is not serving. */
     static SrvrAnswer of(String host, int port) throws IOException {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(host, port), SOCKET_MILLIS_MAX);
@@ -35,8 +35,8 @@ record SrvrAnswer(String text) {
     }
 
     /**
-     * Returns whether the server serves clients. A server whose whitelist lacks {@code srvr} says so only when it is
-     * ready.
+     * Returns whether the server is serving clients. The error that {@code srvr} is not in the whitelist counts too,
+     * because a server sends it only once it is ready.
      */
     boolean serves() {
         return text.contains("Mode: ") || text.contains("not in the whitelist");

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** Starts the ensembles of {@code @BatonTest(backend = CONTAINERS)}. */
 public final class TestcontainersProvider implements ContainerProvider {
-    /** System property with the image of Apache's servers. */
+    /** The system property that names the Apache ZooKeeper image. */
     static final String ZOOKEEPER_PROPERTY = "baton.test.zookeeperImage";
 
     private static final String ZOOKEEPER = "zookeeper:3.9";
@@ -20,8 +20,7 @@ public final class TestcontainersProvider implements ContainerProvider {
         String base = System.getProperty(BatonImage.BASE_PROPERTY);
         return base == null || DockerEngine.has(base)
                 ? Optional.empty()
-                : Optional.of(
-                        "the Docker engine has no image " + base + ", which " + BatonImage.BASE_PROPERTY + " names");
+                : Optional.of("the Docker engine has no image " + base + " (set by " + BatonImage.BASE_PROPERTY + ")");
     }
 
     /** {@inheritDoc} In a mixed ensemble, the last member runs Apache ZooKeeper. */
@@ -33,7 +32,7 @@ public final class TestcontainersProvider implements ContainerProvider {
             case ZOOKEEPER -> new ZookeeperEnsemble(zookeeper);
             case MIXED -> new BatonEnsemble().withMemberImage(members, zookeeper);
         };
-        ensemble.withMembers(members).start();
+        ensemble.withMembers(members).withGrowingTokens().start();
         return ensemble;
     }
 }

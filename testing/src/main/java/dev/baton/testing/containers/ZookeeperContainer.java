@@ -9,13 +9,13 @@ import org.testcontainers.utility.DockerImageName;
 public class ZookeeperContainer extends ServerContainer<ZookeeperContainer> {
     private static final DockerImageName DEFAULT_IMAGE_NAME = DockerImageName.parse("zookeeper");
 
-    /** Creates a container from an image with the name {@code zookeeper} and any tag. */
+    /** Creates a container from an image named {@code zookeeper}, with any tag. */
     public ZookeeperContainer(String imageName) {
         this(DockerImageName.parse(imageName));
     }
 
     /**
-     * Creates a container from an image with the name {@code zookeeper}, or from a
+     * Creates a container from an image named {@code zookeeper}, or from a
      * {@linkplain DockerImageName#asCompatibleSubstituteFor(String) compatible substitute}.
      */
     public ZookeeperContainer(DockerImageName imageName) {

@@ -22,7 +22,7 @@ final class AcknowledgementCheck {
         if (reads.isEmpty() && !acknowledged.isEmpty()) {
             return Optional.of(Violation.of(
                     "The test added items to '" + acknowledged.get(0).name()
-                            + "' and never read them. Call readAll at its end.",
+                            + "' and never read them. Call readAll at the end of the test.",
                     List.of()));
         }
         return reads.stream()

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks the changes of a resource that a lock or an election protects. After a change with one fencing token, the
- * resource must accept no change with a smaller one.
+ * Checks the changes to a resource that is protected by a lock or an election. Once the resource has accepted a change
+ * with one fencing token, it must not accept a change with a smaller one.
  */
 final class FencingCheck {
     private static final Comparator<Operation> BY_TOKEN =
@@ -19,7 +19,7 @@ final class FencingCheck {
                 .filter(Operation::isAnswered)
                 .sorted(BY_TOKEN.reversed())
                 .toList();
-        Operation newer = null; // of the changes with larger tokens, the one that ended first
+        Operation newer = null; // the change with a larger token that finished first
         for (Operation change : accepted) {
             if (newer != null && newer.isBefore(change)) {
                 return Optional.of(violation(newer, change));
@@ -32,7 +32,7 @@ final class FencingCheck {
     private static Violation violation(Operation newer, Operation older) {
         return Violation.of(
                 "'" + older.name()
-                        + "' accepted a change with an old fencing token. A later holder had changed it before:",
+                        + "' accepted a change with an old fencing token after a later holder had already changed it:",
                 List.of(newer, older));
     }
 }

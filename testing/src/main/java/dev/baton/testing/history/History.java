@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records how a test uses an application with several instances, and checks whether the results are possible.
+ * Records the calls that a test makes to a multi-instance application, and checks that a correct application could have
+ * returned those results.
  *
  * <pre>{@code
  * history.write("price", 7, () -> firstInstance.setPrice(7));
@@ -26,20 +27,22 @@ import org.jspecify.annotations.Nullable;
  * history.check();
  * }</pre>
  *
- * <p>{@link #check} finds these errors:
+ * <p>{@link #check} detects these errors:
  *
  * <ul>
- *   <li>A resource accepts a change from an earlier lock holder or leader: {@link #change}.
- *   <li>A register is not linearizable, for example because a read returns an old value: {@link #write}, {@link #read}.
- *   <li>An application loses what it has acknowledged: {@link #add}, {@link #readAll}.
- *   <li>Two instances lead at the same time: {@link #leaderStarted}, {@link #leaderStopped}.
+ *   <li>A resource accepts a change from a former lock holder or leader: {@link #change}.
+ *   <li>A register is not linearizable, for example because a read returns a stale value: {@link #write},
+ *       {@link #read}.
+ *   <li>The application loses an acknowledged write: {@link #add}, {@link #readAll}.
+ *   <li>Two instances act as the leader at the same time: {@link #leaderStarted}, {@link #leaderStopped}.
  * </ul>
  *
- * <p>A call that throws has an unknown outcome: the application may have carried it out or not. The checks accept both.
+ * <p>A call that throws an exception has an unknown outcome: it may or may not have taken effect, and the checks allow
+ * for both.
  *
- * <p>Any number of threads can record at the same time. One history belongs to one process, because different processes
- * have no common clock. If the instances are other processes, record the requests that the test sends to them. The
- * history keeps about 100 bytes for each call.
+ * <p>Any number of threads can record concurrently. A history is confined to one process, because processes have no
+ * common clock. If the instances run in other processes, record the requests that the test sends to them. The history
+ * uses about 100 bytes per call.
  */
 public final class History {
     /**
@@ -65,7 +68,7 @@ public final class History {
         T run() throws E;
     }
 
-    /** The character that replaces malformed bytes when Java decodes a text. */
+    /** The replacement character that Java substitutes for malformed bytes when it decodes text. */
     private static final char MALFORMED = '\uFFFD';
 
     private final long beginNanos = System.nanoTime();
@@ -74,11 +77,11 @@ public final class History {
     private boolean checked = true;
 
     /**
-     * Makes and records a change of a resource that a lock or an election protects. The change must reach the resource
-     * in this call, not earlier. A resource that rejects old tokens throws an exception.
+     * Runs and records a change to a resource that is protected by a lock or an election. The change must reach the
+     * resource during this call, not earlier. If the resource rejects a stale token, the call must throw an exception.
      *
-     * @param fencingToken token of the lock holder or the leader that makes the change
-     * @throws E what the call throws
+     * @param fencingToken the token of the lock holder or leader that makes the change
+     * @throws E if the call throws it
      */
     public <E extends Exception> void change(String resource, long fencingToken, Action<E> call) throws E {
         int index = begin(Kind.CHANGE, resource, fencingToken);
@@ -87,10 +90,10 @@ public final class History {
     }
 
     /**
-     * Makes and records a call that writes a register: a single value that any instance can read and write.
+     * Runs and records a write to a register, which is a single value that any instance can read and write.
      *
-     * @param value the new value. Write a different value each time, otherwise the check cannot decide.
-     * @throws E what the call throws
+     * @param value the new value. Write a different value each time, or the check will be inconclusive.
+     * @throws E if the call throws it
      */
     public <E extends Exception> void write(String register, @Nullable Object value, Action<E> call) throws E {
         int index = begin(Kind.WRITE, register, value);
@@ -99,10 +102,10 @@ public final class History {
     }
 
     /**
-     * Makes and records a call that reads a register.
+     * Runs and records a read of a register.
      *
-     * @return what the call returns
-     * @throws E what the call throws
+     * @return the result of the call
+     * @throws E if the call throws it
      */
     public <T extends @Nullable Object, E extends Exception> T read(String register, Query<T, E> call) throws E {
         int index = begin(Kind.READ, register, null);
@@ -112,10 +115,9 @@ public final class History {
     }
 
     /**
-     * Makes and records a call that adds an item to a collection. The application acknowledges the item when the call
-     * returns.
+     * Runs and records a call that adds an item to a collection. The item counts as acknowledged when the call returns.
      *
-     * @throws E what the call throws
+     * @throws E if the call throws it
      */
     public <E extends Exception> void add(String collection, Object item, Action<E> call) throws E {
         int index = begin(Kind.ADD, collection, item);
@@ -124,10 +126,10 @@ public final class History {
     }
 
     /**
-     * Makes and records a call that reads all items of a collection. Use the same type as for {@link #add}.
+     * Runs and records a call that reads all items of a collection. Use the same item type as for {@link #add}.
      *
-     * @return what the call returns
-     * @throws E what the call throws
+     * @return the result of the call
+     * @throws E if the call throws it
      */
     public <C extends Collection<?>, E extends Exception> C readAll(String collection, Query<C, E> call) throws E {
         int index = begin(Kind.READ_ALL, collection, null);
@@ -137,9 +139,9 @@ public final class History {
     }
 
     /**
-     * Records that an instance acts as the leader of a group from now on. Has no effect if it already does.
+     * Records that an instance has started acting as the leader of a group. Has no effect if it already is the leader.
      *
-     * @param instance a name that no other instance has
+     * @param instance a unique name for the instance
      */
     public synchronized void leaderStarted(String group, String instance) {
         if (leadership(group, instance).isEmpty()) {
@@ -148,8 +150,8 @@ public final class History {
     }
 
     /**
-     * Records that an instance no longer acts as the leader of a group. Has no effect if it did not. Call this also for
-     * an instance that the test has killed.
+     * Records that an instance has stopped acting as the leader of a group. Has no effect if it was not the leader.
+     * Also call this for an instance that the test has killed.
      */
     public synchronized void leaderStopped(String group, String instance) {
         leadership(group, instance).ifPresent(index -> end(index, instance));
@@ -185,7 +187,7 @@ public final class History {
         operations.set(index, operations.get(index).answered(++lastNumber, comparable(value)));
     }
 
-    /** Returns a value with {@code equals}: for the data of a znode its text, or its hexadecimal digits. */
+    /** Returns a value that can be compared with {@code equals}. Znode data is converted to text, or to hex digits. */
     private static @Nullable Object comparable(@Nullable Object value) {
         if (value instanceof byte[] data) {
             String text = new String(data, StandardCharsets.UTF_8);
@@ -196,11 +198,11 @@ public final class History {
     }
 
     /**
-     * Checks everything that was recorded so far. {@link HistoryExtension} calls this after each test that has not done
-     * so itself.
+     * Checks everything recorded so far. {@link HistoryExtension} calls this after each test that has not called it
+     * itself.
      *
-     * @throws AssertionError if the results are impossible. The message shows the operations that prove it. Also if a
-     *     check cannot decide; the message then says why.
+     * @throws AssertionError if the results are impossible, in which case the message shows the operations that prove
+     *     it, or if a check is inconclusive, in which case the message says why
      */
     public void check() {
         List<Operation> all;

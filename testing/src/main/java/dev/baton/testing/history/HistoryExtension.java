@@ -8,11 +8,12 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Passes a {@link History} to tests, constructors and lifecycle methods that have a parameter of this type. After the
- * test the extension calls {@link History#check}, unless the test has done so.
+ * Injects a {@link History} into tests, constructors and lifecycle methods that declare a parameter of that type. After
+ * each test, the extension calls {@link History#check} unless the test already has.
  *
- * <p>{@link dev.baton.testing.BatonTest} includes this extension. Other test classes use
- * {@code @ExtendWith(HistoryExtension.class)}. The tests of a class share a history that {@code @BeforeAll} received.
+ * <p>{@link dev.baton.testing.BatonTest} includes this extension; other test classes can use
+ * {@code @ExtendWith(HistoryExtension.class)}. A history injected into {@code @BeforeAll} is shared by all tests of the
+ * class.
  */
 public final class HistoryExtension implements ParameterResolver, AfterEachCallback {
     private static final Namespace NAMESPACE = Namespace.create(HistoryExtension.class);
@@ -20,7 +21,7 @@ public final class HistoryExtension implements ParameterResolver, AfterEachCallb
     /** Creates the extension. JUnit calls this. */
     public HistoryExtension() {}
 
-    /** Makes the parameters of a constructor belong to the test, not to the class. */
+    /** Scopes constructor parameters to the test rather than the class. */
     @Override
     public ExtensionContextScope getTestInstantiationExtensionContextScope(ExtensionContext root) {
         return ExtensionContextScope.TEST_METHOD;

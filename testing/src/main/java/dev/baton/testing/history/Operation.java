@@ -6,12 +6,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * One recorded call. The history numbers all calls and replies from 1, in the order in which they happened.
  *
- * @param name the resource, the register, the collection or the group
+ * @param name the name of the resource, register, collection or group
  * @param value what the call wrote or returned
- * @param thread name of the thread that made the call
- * @param startNanos time from the beginning of the history to the call
- * @param called number of the call
- * @param answered number of the reply, or {@link #NEVER}. The outcome of a call without a reply is unknown.
+ * @param thread the name of the calling thread
+ * @param startNanos the time from the start of the history to the call
+ * @param called the sequence number of the call
+ * @param answered the sequence number of the reply, or {@link #NEVER}. The outcome of a call without a reply is
+ *     unknown.
  */
 record Operation(
         Kind kind, String name, @Nullable Object value, String thread, long startNanos, long called, long answered) {
@@ -21,7 +22,7 @@ record Operation(
 
     static final Comparator<Operation> BY_CALL = Comparator.comparingLong(Operation::called);
 
-    /** Says what an operation does. */
+    /** What an operation does. */
     enum Kind {
         /** Changes a resource as the holder of a fencing token. */
         CHANGE,
@@ -55,7 +56,7 @@ record Operation(
         return new Operation(kind, name, result, thread, startNanos, called, number);
     }
 
-    /** Describes the operation for a person who reads the history. */
+    /** Returns a human-readable description of the operation. */
     String describe() {
         String what = switch (kind) {
             case CHANGE -> "change with token " + token();

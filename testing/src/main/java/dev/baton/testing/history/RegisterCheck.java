@@ -10,22 +10,22 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks whether a register is linearizable: each operation must be able to take effect at one instant between its call
- * and its reply.
+ * Checks whether a register is linearizable, meaning that each operation can be seen as taking effect at one instant
+ * between its call and its reply.
  *
- * <p>The test writes each value once, so it is known which write a read belongs to. The check groups the operations by
- * value. A group comes before another one if one of its operations ended before an operation of the other began. The
- * register is not linearizable if two groups must each come before the other. Gibbons and Korach prove in "Testing
- * Shared Memories" (1997) that no other violation exists, except a read that ended before its write began. So the check
- * always decides, in a time that hardly grows faster than the history.
+ * <p>The test writes each value only once, so every read can be matched to its write. The check groups the operations
+ * by value. One group precedes another if one of its operations finished before an operation of the other started. The
+ * register is not linearizable if two groups must each precede the other. Gibbons and Korach prove in "Testing Shared
+ * Memories" (1997) that the only other violation is a read that finished before its write started. The check is
+ * therefore always conclusive, and runs in nearly linear time.
  */
 final class RegisterCheck {
     /**
-     * The operations with one value.
+     * The operations that wrote or read one value.
      *
-     * @param write null for the value from before the history
-     * @param firstReply the operation that ended first
-     * @param lastCall the operation that began last
+     * @param write the write, or null for the register's initial value
+     * @param firstReply the operation that finished first
+     * @param lastCall the operation that started last
      */
     private record Group(@Nullable Operation write, Operation firstReply, Operation lastCall) {
         static Group of(List<Operation> operations) {
@@ -40,7 +40,10 @@ final class RegisterCheck {
                     operations.stream().max(Operation.BY_CALL).orElseThrow());
         }
 
-        /** Returns the number of the first reply that proves the value. */
+        /**
+         * Returns the sequence number of the first reply that shows the value had been written; 0 for the initial
+         * value.
+         */
         long provenFrom() {
             return write == null ? 0 : firstReply.answered();
         }
@@ -123,15 +126,16 @@ final class RegisterCheck {
 
     private static Violation neverWritten(Operation one, Operation other) {
         return Violation.of(
-                "'" + one.name() + "' returned two values that the test did not write. Only one can be from before the"
-                        + " test:",
+                "'" + one.name()
+                        + "' returned two values that the test did not write, but only one can be its initial value:",
                 List.of(one, other));
     }
 
     private static Violation undecided(List<Operation> sameValue) {
         return Violation.of(
-                "The check of '" + sameValue.get(0).name() + "' cannot decide, because the test wrote a value twice."
-                        + " Write a different value each time, and record a write with its retries as one call:",
+                "The check of '" + sameValue.get(0).name()
+                        + "' is inconclusive, because the test wrote a value twice. Write a different value each"
+                        + " time, and record a write with its retries as one call:",
                 sameValue.stream()
                         .filter(operation -> operation.kind() == Kind.WRITE)
                         .limit(2)

@@ -9,10 +9,10 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * A part of a history that contradicts a rule.
+ * A part of a history that violates a rule.
  *
- * @param summary names the rule and the contradiction
- * @param operations the operations that prove it, in the order of their calls
+ * @param summary the rule and how it was violated
+ * @param operations the operations that prove it, in call order
  */
 record Violation(String summary, List<Operation> operations) {
     private static final int COLUMN_WIDTH = 2;

@@ -42,7 +42,7 @@ class BatonContainerIT extends ContainerSuite {
                 .contains("java", "user=1000", "version-2");
     }
 
-    /** An operator examines a member with {@code docker exec}, without any tool on the own machine. */
+    /** An operator can inspect a member with {@code docker exec}, without installing anything locally. */
     @Test
     void hasTheCommandLine() throws Exception {
         assertThat(container().execInContainer("baton", "status").getStdout())
@@ -65,7 +65,7 @@ class BatonContainerIT extends ContainerSuite {
                     .isInstanceOf(ContainerLaunchException.class)
                     .rootCause()
                     .hasMessageContaining("the server stopped with exit code 2")
-                    .hasMessageContaining("Variable ZOO_TICK_TIME: value 'two seconds' is not allowed.");
+                    .hasMessageContaining("Variable ZOO_TICK_TIME: value 'two seconds' is invalid.");
         }
     }
 }

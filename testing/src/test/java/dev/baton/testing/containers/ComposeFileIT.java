@@ -28,12 +28,12 @@ class ComposeFileIT {
     /** On a busy machine, three servers need more than the default of a minute. */
     private static final Duration START_MAX = Duration.ofMinutes(4);
 
-    /** The keys that this test understands. With another one, it would start something else than Docker Compose. */
+    /** The keys that this test understands. With any other key, it would not start the same thing as Docker Compose. */
     private static final Set<String> KEYS = Set.of("image", "build", "restart", "ports", "volumes", "environment");
 
     @Test
     @SuppressWarnings("unchecked")
-    void startsAnEnsemble() throws IOException, InterruptedException {
+    void startsAnEnsemble() throws IOException {
         Map<String, Object> file = new Yaml().load(Files.readString(FILE));
         Map<String, Map<String, Object>> services = (Map<String, Map<String, Object>>) file.get("services");
         List<GenericContainer<?>> containers = new ArrayList<>();

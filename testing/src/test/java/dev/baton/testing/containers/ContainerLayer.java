@@ -69,7 +69,7 @@ final class ContainerLayer {
                         + ". Name a local image with Java 17 and a shell by -D" + BatonImage.BASE_PROPERTY + "=...");
     }
 
-    /** Tries once, because Testcontainers would repeat the attempt where no registry answers. */
+    /** Tries only once, because Testcontainers would keep retrying when no registry is reachable. */
     private static boolean pull(String image) {
         try {
             return DockerClientFactory.lazyClient()

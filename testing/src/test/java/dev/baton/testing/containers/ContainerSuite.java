@@ -27,8 +27,8 @@ abstract class ContainerSuite {
     static final int SIGTERM_EXIT_CODE = 143;
     static final Duration LIMIT = Duration.ofSeconds(120);
 
-    /** 20 ticks of 2 s, the most that either server grants. */
-    private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(40);
+    /** A session must outlast the longest start that the tests tolerate. */
+    private static final Duration SESSION_TIMEOUT = LIMIT;
 
     private static final byte[] DATA = "kept".getBytes(StandardCharsets.UTF_8);
 
@@ -45,6 +45,7 @@ abstract class ContainerSuite {
     void startOnce() {
         if (container == null) {
             container = prepared();
+            container.withOption("maxSessionTimeout", Long.toString(SESSION_TIMEOUT.toMillis()));
             container.start();
         }
     }
@@ -82,7 +83,7 @@ abstract class ContainerSuite {
 
     /** Uses the interface that embedded servers have too. */
     @Test
-    void keepsDataAddressAndSessionsAfterAKill() throws InterruptedException {
+    void keepsDataAddressAndSessionsAfterAKill() {
         TestEnsemble ensemble = container.asEnsemble();
         TestMember member = ensemble.member(1);
         String address = ensemble.connectString();
@@ -104,7 +105,7 @@ abstract class ContainerSuite {
     }
 
     @Test
-    void stopsInOrderAfterSigterm() throws InterruptedException {
+    void stopsInOrderAfterSigterm() {
         try (BatonClient client = connect()) {
             client.create("/stopped", DATA);
             long begun = System.nanoTime();
@@ -121,7 +122,7 @@ abstract class ContainerSuite {
     }
 
     @Test
-    void readsOptionsFromVariables() throws InterruptedException {
+    void readsOptionsFromVariables() {
         try (ServerContainer<?> other = prepared()) {
             other.withEnv("ZOO_TICK_TIME", "700");
             other.withOption("minSessionTimeout", "900");
@@ -132,7 +133,7 @@ abstract class ContainerSuite {
         }
     }
 
-    private static Duration negotiated(ServerContainer<?> server, Duration asked) throws InterruptedException {
+    private static Duration negotiated(ServerContainer<?> server, Duration asked) {
         try (BatonClient client = BatonClient.connect(ClientOptions.of(server.getConnectString())
                 .withSessionTimeout(asked)
                 .withOperationTimeout(LIMIT))) {

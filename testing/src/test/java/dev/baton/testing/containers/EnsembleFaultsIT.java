@@ -75,7 +75,7 @@ class EnsembleFaultsIT {
     }
 
     /** Writes through the other members, so it succeeds while the ensemble has a quorum without this one. */
-    private void writeWithout(int member) throws InterruptedException {
+    private void writeWithout(int member) {
         try (BatonClient client = connect(servers.member(2).connectString())) {
             client.create("/without-" + member, null);
             client.delete("/without-" + member);
@@ -98,7 +98,7 @@ class EnsembleFaultsIT {
 
     @ParameterizedTest
     @ValueSource(ints = {BATON, APACHE})
-    void pausedMembersDoNotAnswer(int id) throws InterruptedException {
+    void pausedMembersDoNotAnswer(int id) {
         servers.member(id).pause();
         assertThat(serves(id)).isFalse();
         assertThat(servers.member(id).isRunning()).isTrue();
@@ -109,7 +109,7 @@ class EnsembleFaultsIT {
 
     @ParameterizedTest
     @ValueSource(ints = {BATON, APACHE})
-    void membersWithoutTheOthersServeNobody(int id) throws InterruptedException {
+    void membersWithoutTheOthersServeNobody(int id) {
         servers.member(id).isolateFromMembers();
         await().atMost(LIMIT).until(() -> !serves(id));
         writeWithout(id);
@@ -130,7 +130,7 @@ class EnsembleFaultsIT {
 
     /** The follower still receives the new znode, until the leader gives the silent follower up. */
     @Test
-    void messagesCanGetLostInOneDirection() throws InterruptedException {
+    void messagesCanGetLostInOneDirection() {
         TestMember leader = servers.leader();
         TestMember follower = servers.members().stream()
                 .filter(member -> member != leader)
@@ -142,14 +142,13 @@ class EnsembleFaultsIT {
             writer.sync("/");
             follower.dropMessagesTo(leader);
             writer.create("/one-way", null);
-            await().atMost(Duration.ofSeconds(2))
-                    .until(() -> reader.exists("/one-way").isPresent());
+            await().atMost(LIMIT).until(() -> reader.exists("/one-way").isPresent());
             await().atMost(LIMIT).until(() -> !serves(follower.id()));
         }
     }
 
     @Test
-    void slowLinksDelayWrites() throws InterruptedException {
+    void slowLinksDelayWrites() {
         try (BatonClient client = connect(servers.leader().connectString())) {
             client.create("/slow", null);
             servers.leader().delayMessages(Duration.ofMillis(400));
@@ -161,7 +160,7 @@ class EnsembleFaultsIT {
 
     @ParameterizedTest
     @ValueSource(ints = {BATON, APACHE})
-    void fullDisksStopWrites(int id) throws InterruptedException {
+    void fullDisksStopWrites(int id) {
         servers.member(id).fillDisk();
         try (BatonClient client = connect(servers.member(2).connectString())) {
             client.create("/full-" + id, null);
@@ -188,7 +187,7 @@ class EnsembleFaultsIT {
 
     @ParameterizedTest
     @ValueSource(ints = {BATON, APACHE})
-    void damagedLogFilesAreFound(int id) throws InterruptedException {
+    void damagedLogFilesAreFound(int id) {
         try (BatonClient client = connect(servers.member(2).connectString())) {
             client.create("/damaged-" + id, data(1000));
         }
@@ -207,7 +206,7 @@ class EnsembleFaultsIT {
     }
 
     @Test
-    void imagesCanChange() throws InterruptedException {
+    void imagesCanChange() {
         try (BatonClient client = connect(servers.connectString())) {
             client.create("/image", null);
             servers.member(BATON).replaceImage(TestImages.zookeeper().toString());
@@ -223,7 +222,7 @@ class EnsembleFaultsIT {
     }
 
     @Test
-    void expiredSessionsLoseTheirEphemeralZnodes() throws InterruptedException {
+    void expiredSessionsLoseTheirEphemeralZnodes() {
         try (BatonClient owner = connect(servers.connectString());
                 BatonClient other = connect(servers.connectString())) {
             owner.create("/ephemeral", null, CreateOptions.of(CreateMode.EPHEMERAL));

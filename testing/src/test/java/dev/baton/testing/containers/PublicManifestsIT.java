@@ -17,8 +17,8 @@ import org.testcontainers.containers.Network;
 import org.testcontainers.images.builder.Transferable;
 
 /**
- * Runs the start commands and the probes of public Kubernetes manifests for the official ZooKeeper image. Only the image
- * is another one. Each test names its manifest and shortens it to the lines that use the image.
+ * Runs the start commands and probes of public Kubernetes manifests for the official ZooKeeper image, replacing only
+ * the image. Each test cites its manifest and reduces it to the lines that use the image.
  */
 @NeedsContainers
 @Timeout(300)
@@ -107,6 +107,23 @@ class PublicManifestsIT {
         assertPasses(pod, "bash", "-c", "echo srvr | nc 127.0.0.1 2181 | grep 'Mode: leader'");
         assertThat(pod.execInContainer("cat", "/data/myid").getStdout()).isEqualTo("2\n");
         assertThat(pod.execInContainer("cat", "/proc/1/cmdline").getStdout()).contains("-Xmx256m");
+    }
+
+    /** A custom command relies on the entry point for zoo.cfg, and the kubelet probes the pod's address. */
+    @Test
+    void aCommandThatAppendsToTheGeneratedConfiguration() {
+        GenericContainer<?> pod = pod("zookeeper", ROOT)
+                .withEnv("ZOO_4LW_COMMANDS_WHITELIST", "conf")
+                .withCommand(
+                        "sh",
+                        "-c",
+                        "chown zookeeper:zookeeper /data && echo maxSessionTimeout=$((ZOO_TICK_TIME * 50)) >>$ZOOCFGDIR/zoo.cfg"
+                                + " && exec /docker-entrypoint.sh zkServer.sh start-foreground");
+        pod.start();
+        assertPasses(pod, "sh", "-c", "echo conf | nc -w 10 localhost 2181 | grep maxSessionTimeout=100000");
+        // Some versions of nc close the connection at the end of their input.
+        String probe = "(printf 'GET /commands/ruok HTTP/1.0\\r\\n\\r\\n'; sleep 1) | nc -w 10 $(hostname) 8080";
+        assertPasses(pod, "sh", "-c", probe + " | grep '200 OK'");
     }
 
     /** {@code incubator/zookeeper} of github.com/helm/charts: starts the main class with the jars of the image. */

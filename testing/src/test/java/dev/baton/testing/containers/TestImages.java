@@ -14,7 +14,7 @@ import org.testcontainers.DockerClientFactory;
 import org.testcontainers.images.builder.ImageFromDockerfile;
 import org.testcontainers.utility.DockerImageName;
 
-/** Builds the images for the tests from the base images, once for each JVM, and deletes them at its end. */
+/** Builds the test images from the base images once per JVM, and deletes them when it exits. */
 public final class TestImages {
     private static final List<String> APACHE_LIBRARIES = List.of(
             "/org/apache/zookeeper/",
@@ -142,8 +142,8 @@ public final class TestImages {
     }
 
     /**
-     * Returns the runnable jar of a module. If the class path has the classes of a later build instead of the server's
-     * library, the jar is too old.
+     * Returns a module's runnable jar. If the class path has newer classes instead of the server's library jar, the
+     * runnable jar is stale.
      */
     private static Path runnable(Path module, String name) {
         try {

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Timeout;
 @NeedsContainers
 @Timeout(300)
 class ZookeeperFailoverIT {
-    /** If a follower cannot reach the new leader at once, the next election begins after 10 s, the {@code initLimit}. */
+    /**
+     * If a follower cannot reach the new leader immediately, the next election begins after 10 s, the
+     * {@code initLimit}.
+     */
     private static final Duration FAILOVER_MAX = Duration.ofSeconds(8);
 
     private static final int KILLS = 3;

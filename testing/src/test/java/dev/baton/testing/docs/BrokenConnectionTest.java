@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 @BatonTest
 class BrokenConnectionTest {
     @Test
-    void aReplyGetsLost(TestMember server) throws InterruptedException {
+    void aReplyGetsLost(TestMember server) {
         try (FaultProxy proxy = FaultProxy.to(server);
                 BatonClient client = BatonClient.connect(proxy.connectString())) {
             client.create("/balance", null);
@@ -30,7 +30,7 @@ class BrokenConnectionTest {
     }
 
     @Test
-    void allRepliesGetLost(TestMember server, BatonClient direct) throws InterruptedException {
+    void allRepliesGetLost(TestMember server, BatonClient direct) {
         try (FaultProxy proxy = FaultProxy.to(server);
                 BatonClient client = BatonClient.connect(proxy.connectString())) {
             client.create("/orders", null);
@@ -47,7 +47,7 @@ class BrokenConnectionTest {
     }
 
     @Test
-    void aRecorderSeesTheFrames(TestMember server) throws InterruptedException {
+    void aRecorderSeesTheFrames(TestMember server) {
         TrafficRecorder recorder = new TrafficRecorder();
         try (FaultProxy proxy = FaultProxy.to(server.connectString(), recorder);
                 BatonClient client = BatonClient.connect(proxy.connectString())) {

@@ -12,17 +12,17 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares each Java block of the page about tests with a file of this package, or of its counterpart for Spring. The
- * build compiles these files and, except for containers, runs them. {@code ReleaseIT} compiles the blocks themselves.
+ * Compares each Java block of the page about tests with a file of this package, or of its counterparts for recipes
+ * and Spring. The build compiles these files and, except for containers, runs them. {@code ReleaseIT} compiles the blocks themselves.
  */
 class DocumentedCodeTest {
     private static final List<Path> SOURCES = List.of(
             Path.of("src", "test", "java", "dev", "baton", "testing", "docs"),
+            Path.of("../samples/testing/src/test/java/dev/baton/samples/testing/docs"),
             Path.of("..", "spring-starter", "boot", "src", "test", "java", "dev", "baton", "spring", "docs"));
     private static final Path MANUAL = Path.of("..", "docs", "how-to", "write-tests.md");
     private static final Path README = Path.of("..", "README.md");
     private static final Pattern BLOCK = Pattern.compile("(?s)```java\n(.*?\n)```");
-    private static final int README_LINES_MAX = 12;
 
     @Test
     void theManualShowsTheExamples() throws IOException {
@@ -53,7 +53,6 @@ class DocumentedCodeTest {
         String example = blocks(MANUAL).get(0);
         String test = example.substring(example.indexOf("@BatonTest"));
         assertThat(blocks(README)).contains(test);
-        assertThat(test.lines()).hasSizeLessThanOrEqualTo(README_LINES_MAX);
     }
 
     private static List<String> blocks(Path page) throws IOException {

@@ -22,7 +22,7 @@ class EnsembleExampleIT {
     private static final Duration FIRST_WRITE_MAX = Duration.ofSeconds(Boolean.getBoolean("baton.full") ? 12 : 60);
 
     @Test
-    void ensemble() throws InterruptedException {
+    void ensemble() {
         new EnsembleInContainersTest().ordersSurviveTheLeader();
     }
 
@@ -31,7 +31,7 @@ class EnsembleExampleIT {
      * measurement.
      */
     @Test
-    void startsFastAndLeavesNothing() throws InterruptedException {
+    void startsFastAndLeavesNothing() {
         Duration time = timeToFirstWrite();
         for (int i = 1; i < ATTEMPTS_MAX && time.compareTo(FIRST_WRITE_MAX) > 0; i++) {
             time = timeToFirstWrite();
@@ -39,7 +39,7 @@ class EnsembleExampleIT {
         assertThat(time).isLessThan(FIRST_WRITE_MAX);
     }
 
-    private static Duration timeToFirstWrite() throws InterruptedException {
+    private static Duration timeToFirstWrite() {
         List<String> before = existing();
         long begun = System.nanoTime();
         Duration time;

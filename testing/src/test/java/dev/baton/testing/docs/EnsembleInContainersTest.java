@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** An example of the manual. {@code EnsembleExampleIT} runs it if there is a Docker engine. */
 class EnsembleInContainersTest {
     @Test
-    void ordersSurviveTheLeader() throws InterruptedException {
+    void ordersSurviveTheLeader() {
         try (BatonEnsemble servers = new BatonEnsemble()) {
             servers.start();
             try (BatonClient client = BatonClient.connect(servers.connectString())) {

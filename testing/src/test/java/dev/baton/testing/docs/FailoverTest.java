@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 @BatonTest(members = 3)
 class FailoverTest {
     @Test
-    void ordersSurviveTheLeader(BatonClient client, TestEnsemble servers) throws InterruptedException {
+    void ordersSurviveTheLeader(BatonClient client, TestEnsemble servers) {
         client.create("/orders", null);
         TestMember leader = servers.leader();
         leader.isolateFromMembers();

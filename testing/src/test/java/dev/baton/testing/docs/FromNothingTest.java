@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 @BatonTest(scope = BatonTest.Scope.METHOD, sessionTimeoutMillis = 2_000)
 class FromNothingTest {
     @Test
-    void startsFromNothing(TestEnsemble servers, BatonClient client, @ConnectString String address)
-            throws InterruptedException {
+    void startsFromNothing(TestEnsemble servers, BatonClient client, @ConnectString String address) {
         assertThat(client.getChildren("/").names()).containsExactly("zookeeper");
         assertThat(address).isEqualTo(servers.connectString());
     }

@@ -12,18 +12,18 @@ import org.testcontainers.utility.DockerImageName;
 /** The examples of the manual with one container, which the build compiles. The tests of the containers do the same. */
 class ServerInContainersTest {
     @Test
-    void baton() throws InterruptedException {
+    void baton() {
         // Testcontainers must not pull an image that you have built locally.
         DockerImageName image = DockerImageName.parse("my-registry/server:7").asCompatibleSubstituteFor("baton");
         survives(new BatonContainer(image).withImagePullPolicy(name -> false));
     }
 
     @Test
-    void zookeeper() throws InterruptedException {
+    void zookeeper() {
         survives(new ZookeeperContainer("zookeeper:3.9.5").withEnv("ZOO_TICK_TIME", "500"));
     }
 
-    private static void survives(ServerContainer<?> server) throws InterruptedException {
+    private static void survives(ServerContainer<?> server) {
         try (server) {
             server.start();
             try (BatonClient client = BatonClient.connect(server.getConnectString())) {

@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 @BatonTest(members = 3)
 class ShopTest {
     @Test
-    void everyInstanceShowsTheNewestPrice(BatonClient first, BatonClient second, History history)
-            throws InterruptedException {
+    void everyInstanceShowsTheNewestPrice(BatonClient first, BatonClient second, History history) {
         first.create("/price", null);
         for (int i = 1; i <= 100; i++) {
             byte[] price = Integer.toString(i).getBytes(StandardCharsets.UTF_8);
@@ -26,8 +25,7 @@ class ShopTest {
     }
 
     @Test
-    void noAcknowledgedOrderIsLost(TestEnsemble servers, BatonClient shop, History history)
-            throws InterruptedException {
+    void noAcknowledgedOrderIsLost(TestEnsemble servers, BatonClient shop, History history) {
         shop.create("/orders", null);
         for (TestMember member : servers.members()) {
             String order = "order-" + member.id();

@@ -13,14 +13,14 @@ import org.junit.jupiter.api.Test;
 /** Runs the examples of the manual with embedded servers. */
 class WithoutExtensionTest {
     @Test
-    void oneServer() throws InterruptedException {
+    void oneServer() {
         try (EmbeddedBaton server = EmbeddedBaton.start()) {
             survives(server);
         }
     }
 
     @Test
-    void oneServerWithOptions() throws InterruptedException {
+    void oneServerWithOptions() {
         try (EmbeddedBaton server = EmbeddedBaton.start(
                 options -> options.with(OptionTable.TICK_TIME, 2_000).with(OptionTable.FORCE_SYNC, true))) {
             survives(server);
@@ -28,13 +28,13 @@ class WithoutExtensionTest {
     }
 
     @Test
-    void anEnsemble() throws InterruptedException {
+    void anEnsemble() {
         try (EmbeddedEnsemble servers = EmbeddedEnsemble.start(3)) {
             survives(servers);
         }
     }
 
-    private static void survives(TestEnsemble servers) throws InterruptedException {
+    private static void survives(TestEnsemble servers) {
         try (BatonClient client = BatonClient.connect(servers.connectString())) {
             client.create("/orders", null);
             for (TestMember member : servers.members()) {

@@ -39,7 +39,7 @@ class HistoryTest {
 
         history.change("invoices", 0x10, () -> {});
         assertThat(violation()).isEqualToNormalizingNewlines("""
-                        'invoices' accepted a change with an old fencing token. A later holder had changed it before:
+                        'invoices' accepted a change with an old fencing token after a later holder had already changed it:
                           TIME  main  change with token 26  |-|
                           TIME  main  change with token 16      |-|""");
     }
@@ -128,7 +128,7 @@ class HistoryTest {
     void aValueThatWasWrittenTwice() {
         history.write("price", 7, () -> {});
         history.write("price", 7, () -> {});
-        assertThat(violation()).contains("cannot decide", "Write a different value each time");
+        assertThat(violation()).contains("is inconclusive", "Write a different value each time");
     }
 
     @Test

@@ -113,7 +113,7 @@ class RegisterCheckTest {
         return history;
     }
 
-    /** Lets a read in the second half return a value that certainly had a successor in the first half. */
+    /** Makes a read in the second half return a value that was definitely overwritten in the first half. */
     private static List<Operation> withOldValue(List<Operation> history, Random random) {
         Operation old = history.stream()
                 .filter(operation -> operation.kind() == Kind.WRITE && operation.isAnswered())

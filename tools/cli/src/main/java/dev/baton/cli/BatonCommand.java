@@ -11,7 +11,6 @@ import dev.baton.client.ClientOptions;
 import dev.baton.client.TlsOptions;
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.event.Watcher;
-import java.io.Console;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -28,32 +27,41 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** The command {@code baton} with the options of all commands. Each other command receives it in its constructor. */
+/**
+ * The top-level {@code baton} command, which holds the global options. Each subcommand receives it in its constructor.
+ */
 @Command(
         name = "baton",
         sortOptions = false,
-        description = "Operates ensembles of Baton and of Apache ZooKeeper.",
+        description = "Inspects and manages Baton and Apache ZooKeeper ensembles.",
         versionProvider = Version.class,
         synopsisSubcommandLabel = "COMMAND",
+        optionListHeading = "%nOptions for all commands:%n",
+        footer = {"", "Run 'baton COMMAND --help' for the options and examples of a command."},
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:fine",
+            "0:success",
             "1:the command failed",
-            "2:wrong command line",
-            "3:no server answers",
+            "2:invalid command line",
+            "3:no server is reachable",
             "4:the znode does not exist",
-            "5:no right",
-            "6:wrong version of a znode or of a server",
-            "7:status: a voter is missing, but clients can write"
+            "5:permission denied",
+            "6:znode version mismatch, or the server does not support the command",
+            "7:a member is missing: clients can write, or a list is incomplete"
         })
 public final class BatonCommand implements AutoCloseable {
+    /** The help text of the option {@code --yes} in commands that call {@link #confirmIfLarge}. */
+    public static final String YES_IF_LARGE_HELP =
+            "Do not ask for confirmation. On a terminal, the command asks if it affects more than 100 znodes.";
+
+    private static final int UNCONFIRMED_ZNODES_MAX = 100;
     private static final String SERVERS = "localhost:2181";
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-    /** How long the client may take for a session before the command looks whether a server listens. */
+    /** How long to wait for a session before checking whether any server is listening. */
     private static final Duration FIRST_WAIT = Duration.ofMillis(100);
 
-    /** The longest reply that a client can receive. An operator must be able to list, read and delete each znode. */
+    /** The maximum reply size. It is large because an operator must be able to list, read and delete any znode. */
     private static final int FRAME_BYTES_MAX = 1 << 30;
 
     @Option(
@@ -61,7 +69,7 @@ public final class BatonCommand implements AutoCloseable {
             paramLabel = "SERVERS",
             scope = ScopeType.INHERIT,
             order = 101,
-            description = "Servers as host:port,host:port/chroot. Default: BATON_CONNECT, or localhost:2181.")
+            description = "Connect string: host:port,host:port/chroot. Default: BATON_CONNECT, or localhost:2181.")
     private @Nullable String connect;
 
     @Option(
@@ -69,7 +77,8 @@ public final class BatonCommand implements AutoCloseable {
             paramLabel = "URL",
             scope = ScopeType.INHERIT,
             order = 102,
-            description = "Admin HTTP of the servers. {host} stands for each host. Default: http://{host}:8080.")
+            description =
+                    "URL of the servers' admin HTTP API. {host} is replaced with each member's host. Default: http://{host}:8080.")
     private @Nullable String admin;
 
     @Option(
@@ -77,21 +86,22 @@ public final class BatonCommand implements AutoCloseable {
             paramLabel = "SCHEME:CREDENTIALS",
             scope = ScopeType.INHERIT,
             order = 103,
-            description = "Identity, for example digest:user:password. BATON_AUTH hides it from other users.")
+            description =
+                    "Credentials, such as digest:user:password. Use BATON_AUTH to keep them out of the process list.")
     private @Nullable String auth;
 
     @Option(
             names = "--tls",
             scope = ScopeType.INHERIT,
             order = 103,
-            description = "Use TLS. BATON_TLS_TRUST, BATON_TLS_CERTIFICATE and BATON_TLS_KEY name files.")
+            description = "Use TLS, with the files in BATON_TLS_TRUST, BATON_TLS_CERTIFICATE and BATON_TLS_KEY.")
     private boolean tls;
 
     @Option(
             names = "--read-only",
             scope = ScopeType.INHERIT,
             order = 103,
-            description = "Also read from a server without a quorum, if it allows this. The data can be old.")
+            description = "Allow reads from a server in read-only mode, which has no quorum. The data may be stale.")
     private boolean readOnly;
 
     @Option(
@@ -99,16 +109,16 @@ public final class BatonCommand implements AutoCloseable {
             paramLabel = "FORMAT",
             scope = ScopeType.INHERIT,
             order = 104,
-            description = "One of table, json, ndjson, yaml. Default: table.")
+            description = "Output format: table, json, ndjson or yaml. Default: table.")
     private @Nullable OutputFormat output;
 
     @Option(
             names = "--timeout",
-            paramLabel = "SECONDS",
+            paramLabel = "DURATION",
             scope = ScopeType.INHERIT,
             order = 105,
-            description = "How long to wait for a server. Default: 10.")
-    private @Nullable Double timeout;
+            description = "How long to wait for a server, such as 30s or 2m. Default: 10s.")
+    private @Nullable String timeout;
 
     @Option(
             names = {"-h", "--help"},
@@ -148,24 +158,27 @@ public final class BatonCommand implements AutoCloseable {
         this.shell = shell;
     }
 
-    /** Returns the parent of a command in the shell. It uses the options and the connection of this one. */
+    /** Returns the parent command for one shell line, which shares this command's options and connection. */
     public BatonCommand forShellLine() {
         return new BatonCommand(settings, this);
     }
 
-    /** Returns the shell that this command is a line of, or null. */
+    /** Returns the shell in which this command runs, or null. */
     public @Nullable BatonCommand shell() {
         return shell;
     }
 
-    /** Returns the value of an option, of the shell's option, of a variable or of the configuration file, or null. */
+    /**
+     * Looks up a setting in the options, the shell's options, the environment and the configuration file; null if
+     * unset.
+     */
     private @Nullable String find(String name) {
         String option = switch (name) {
             case "connect" -> connect;
             case "admin" -> admin;
             case "auth" -> auth;
             case "output" -> output == null ? null : output.name();
-            case "timeout" -> timeout == null ? null : timeout.toString();
+            case "timeout" -> timeout;
             case "tls" -> tls ? "true" : null;
             case "read.only" -> readOnly ? "true" : null;
             default -> null;
@@ -188,7 +201,7 @@ public final class BatonCommand implements AutoCloseable {
             return printer(OutputFormat.valueOf(name));
         } catch (IllegalArgumentException e) {
             throw new CommandException(
-                    ExitCode.USAGE, "Unknown output format '" + name + "'. Allowed: table, json, ndjson, yaml.");
+                    ExitCode.USAGE, "Unknown output format '" + name + "': expected table, json, ndjson or yaml.");
         }
     }
 
@@ -198,7 +211,7 @@ public final class BatonCommand implements AutoCloseable {
         return new Printer(commandLine().getOut(), format, settings.terminal(), settings.allowsColours());
     }
 
-    /** Returns the line that shows the progress of long work. Each other output ends its present step. */
+    /** Returns the progress line for long-running work. Printing anything else ends the step that it is showing. */
     public ProgressLine progress() {
         ProgressLine line = progress;
         if (line == null) {
@@ -208,7 +221,7 @@ public final class BatonCommand implements AutoCloseable {
         return line;
     }
 
-    /** Erases the line of the progress, if there is one. */
+    /** Erases the progress line, if there is one. */
     public void endProgress() {
         ProgressLine line = progress;
         if (line != null) {
@@ -216,7 +229,7 @@ public final class BatonCommand implements AutoCloseable {
         }
     }
 
-    /** Prints a line for people, which is no part of the result. */
+    /** Prints an informational line that is not part of the result. */
     public void printNote(String text) {
         endProgress();
         commandLine().getErr().println(text);
@@ -224,27 +237,40 @@ public final class BatonCommand implements AutoCloseable {
     }
 
     /**
-     * Asks the operator before a change.
+     * Asks the operator to confirm a change.
      *
-     * @param yes whether the command line says yes already
-     * @throws CommandException if the operator does not agree, or cannot be asked
+     * @param yes whether the change was already confirmed on the command line
+     * @throws CommandException if the operator declines or cannot be asked
      */
     public void confirm(boolean yes, String question) {
         if (yes) {
             return;
         }
         endProgress();
-        Console console = System.console();
-        if (console == null) {
-            throw new CommandException(ExitCode.USAGE, question + " Without a terminal, add --yes.");
+        if (!settings.terminal().isInteractive()) {
+            throw new CommandException(
+                    ExitCode.USAGE, question + " Cannot ask for confirmation without a terminal: add --yes.");
         }
-        String answer = console.readLine("%s [y/N] ", question);
-        if (answer == null || !answer.strip().toLowerCase(Locale.ROOT).startsWith("y")) {
-            throw new CommandException(ExitCode.FAILED, "Nothing has changed.");
+        commandLine().getErr().print(question + " [y/N] ");
+        commandLine().getErr().flush();
+        if (!settings.terminal().readLine().strip().matches("(?i)y(es)?")) {
+            throw new CommandException(ExitCode.FAILED, "Canceled. Nothing was changed.");
         }
     }
 
-    /** Sets what prints events, so that an event does not break the line that the operator types. */
+    /**
+     * Asks before a command deletes or overwrites many znodes. Unlike {@link #confirm}, it proceeds if there is no
+     * terminal, because scripts written for ZooKeeper's shell have no {@code --yes}.
+     *
+     * @throws CommandException if the operator declines
+     */
+    public void confirmIfLarge(boolean yes, long znodes, String question) {
+        if (!yes && znodes > UNCONFIRMED_ZNODES_MAX && settings.terminal().isInteractive()) {
+            confirm(false, question);
+        }
+    }
+
+    /** Sets the printer for watch events, so that they do not garble the line that the operator is typing. */
     public void setEventPrinter(Consumer<String> printer) {
         eventPrinter = printer;
     }
@@ -255,7 +281,7 @@ public final class BatonCommand implements AutoCloseable {
     }
 
     private void printEvent(WatchedEvent event) {
-        // Several watches can report the same change. Servers before 3.9 do not name the transaction.
+        // Several watches can report the same change. Servers before 3.9 send no zxid, so their events are all printed.
         boolean isRepeated = event.zxid() > 0 && event.equals(lastEvent);
         lastEvent = event;
         if (printsEvents && !isRepeated) {
@@ -268,7 +294,7 @@ public final class BatonCommand implements AutoCloseable {
         }
     }
 
-    /** Sets whether events of watches are printed. */
+    /** Sets whether watch events are printed. */
     public void setPrintsEvents(boolean newPrintsEvents) {
         printsEvents = newPrintsEvents;
     }
@@ -284,33 +310,33 @@ public final class BatonCommand implements AutoCloseable {
         return find("connect", SERVERS);
     }
 
-    /** Returns the chroot of the connect string without its first slash, or an empty text. */
+    /** Returns the chroot of the connect string without its first slash, or an empty string. */
     public String chroot() {
         return servers().replaceFirst("^(zookeeper://)?[^/]*/?", "");
     }
 
-    /** Returns the sentence that says so if each server refuses connections, otherwise null. */
+    /** Returns an error message if all servers refuse connections, otherwise null. */
     public @Nullable String findRefusal() {
         List<ServerAddress> servers = ServerAddress.parse(servers());
         return servers.stream().allMatch(ServerAddress::refusesConnections)
-                ? "No server listens at "
+                ? "No server is listening at "
                         + servers.stream().map(ServerAddress::toString).collect(Collectors.joining(", "))
                         + ": connection refused."
                 : null;
     }
 
-    /** Fails if each server refuses connections. */
+    /** Fails if all servers refuse connections. */
     public void requireListener() {
         String refusal = findRefusal();
         if (refusal != null) {
             throw new CommandException(
                     ExitCode.NOT_CONNECTED,
-                    refusal + " Start a server, or name other servers with --connect or BATON_CONNECT.");
+                    refusal + " Start a server, or specify other servers with --connect or BATON_CONNECT.");
         }
     }
 
     /**
-     * Refuses a chroot, for a command that uses paths of the whole tree.
+     * Rejects a chroot, for commands that work with paths in the whole tree.
      *
      * @param path the znode that the operator names
      */
@@ -319,14 +345,15 @@ public final class BatonCommand implements AutoCloseable {
         if (!chroot.isEmpty()) {
             throw new CommandException(
                     ExitCode.USAGE,
-                    "This command does not work below a chroot. Remove /" + chroot
-                            + " from the servers, and name the znode /" + chroot + (path.equals("/") ? "" : path)
+                    "This command does not support a chroot. Remove /" + chroot
+                            + " from the connect string and use the full path /" + chroot
+                            + (path.equals("/") ? "" : path)
                             + ".");
         }
     }
 
     /**
-     * Returns the URLs where a server can have its admin HTTP.
+     * Returns the candidate URLs of a server's admin HTTP endpoint.
      *
      * @param host the server's name or IP address, without the brackets of an IPv6 address
      */
@@ -336,7 +363,8 @@ public final class BatonCommand implements AutoCloseable {
         for (String url : urls.split(",")) {
             if (!url.matches("https?://[^\\s{}]+")) {
                 throw new CommandException(
-                        ExitCode.USAGE, "'" + url + "' is no URL. Write --admin as http://{host}:8080.");
+                        ExitCode.USAGE,
+                        "Cannot parse --admin '" + url + "': expected a URL such as http://{host}:8080.");
             }
         }
         return List.of(urls.split(","));
@@ -344,12 +372,11 @@ public final class BatonCommand implements AutoCloseable {
 
     /** Returns how long to wait for a server, or the given default. */
     public Duration timeout(Duration otherwise) {
-        String seconds = find("timeout");
+        String text = find("timeout");
         try {
-            return seconds == null ? otherwise : Duration.ofNanos((long) (Double.parseDouble(seconds) * 1e9));
-        } catch (NumberFormatException e) {
-            throw new CommandException(
-                    ExitCode.USAGE, "'" + seconds + "' is no time in seconds. Correct BATON_TIMEOUT or the option.");
+            return text == null ? otherwise : new Interval.Seconds().convert(text);
+        } catch (CommandLine.TypeConversionException e) {
+            throw new CommandException(ExitCode.USAGE, "Invalid --timeout or BATON_TIMEOUT: " + e.getMessage() + ".");
         }
     }
 
@@ -362,7 +389,7 @@ public final class BatonCommand implements AutoCloseable {
         int colon = text.indexOf(':');
         if (colon < 1) {
             throw new CommandException(
-                    ExitCode.USAGE, "Option --auth needs a scheme, for example digest:user:password.");
+                    ExitCode.USAGE, "Cannot parse --auth: expected SCHEME:CREDENTIALS, such as digest:user:password.");
         }
         return AuthInfo.of(text.substring(0, colon), text.substring(colon + 1).getBytes(StandardCharsets.UTF_8));
     }
@@ -373,8 +400,8 @@ public final class BatonCommand implements AutoCloseable {
     }
 
     /**
-     * Returns the connected client of this process, or of the shell if this line names no other servers or identity.
-     * {@link #close} closes it.
+     * Returns the connected client of this process, or of the shell unless this line specifies other servers or
+     * credentials. {@link #close} closes it.
      *
      * @throws CommandException if no server answers in time
      */
@@ -390,31 +417,38 @@ public final class BatonCommand implements AutoCloseable {
         return Objects.requireNonNull(client);
     }
 
-    /** Replaces the client of this process by one of other servers. */
+    /** Replaces this process's client with one that connects to other servers. */
     public void connect(String newServers) throws InterruptedException {
         close();
         connect = newServers;
         Duration wait = timeout(CONNECT_TIMEOUT);
-        ClientOptions options = ClientOptions.of(newServers)
-                .withOperationTimeout(wait)
+        client = BatonClient.connect(clientOptions(auth()));
+        checkListener(client);
+        if (!client.awaitConnected(wait)) {
+            throw new CommandException(
+                    ExitCode.NOT_CONNECTED,
+                    "Cannot establish a session with " + newServers + " within " + wait.toMillis() / 1000.0
+                            + " s. Run 'baton status' to see why, or specify other"
+                            + " servers with --connect or BATON_CONNECT.");
+        }
+    }
+
+    /** Returns the options for a client that connects to this command's servers with the given credentials. */
+    public ClientOptions clientOptions(@Nullable AuthInfo identity) {
+        ClientOptions options = ClientOptions.of(servers())
+                .withOperationTimeout(timeout(CONNECT_TIMEOUT))
                 .withMaxFrameBytes(FRAME_BYTES_MAX)
                 .withReadOnlyAllowed(Boolean.parseBoolean(find("read.only")));
         SSLContext context = tls();
         if (context != null) {
             options = options.withTls(TlsOptions.of(() -> context));
         }
-        AuthInfo identity = auth();
-        client = BatonClient.connect(identity == null ? options : options.withAuth(identity));
-        checkListener(client);
-        if (!client.awaitConnected(wait)) {
-            throw new CommandException(
-                    ExitCode.NOT_CONNECTED,
-                    "No server at " + newServers + " has created a session within " + wait.toMillis() / 1000.0
-                            + " s. 'baton status' shows why. Name other servers with --connect or BATON_CONNECT.");
-        }
+        return identity == null ? options : options.withAuth(identity);
     }
 
-    /** Says at once if no server listens. Only an operator who has set a timeout wants to wait for the start of one. */
+    /**
+     * Fails fast if no server is listening, unless the operator has set a timeout in order to wait for one to start.
+     */
     private void checkListener(BatonClient connecting) throws InterruptedException {
         if (connecting.awaitConnected(FIRST_WAIT)) {
             return;
@@ -434,7 +468,7 @@ public final class BatonCommand implements AutoCloseable {
         return client;
     }
 
-    /** Closes the client of this process, which ends its session. */
+    /** Closes this process's client and its session. */
     @Override
     public void close() {
         if (client != null) {

@@ -1,6 +1,6 @@
 package dev.baton.cli;
 
-/** Ends a command with an exit code and a message for the operator. */
+/** Aborts a command with an exit code and a message for the operator. */
 public final class CommandException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -2,7 +2,7 @@ package dev.baton.cli;
 
 import picocli.CommandLine;
 
-/** All commands, for those that run or describe others: the shell and the completion. */
+/** Access to all commands, for the shell and tab completion. */
 public interface Commands {
     /**
      * Returns a parser that knows at least the command that the words begin with.
@@ -11,6 +11,6 @@ public interface Commands {
      */
     CommandLine parser(BatonCommand baton, String... words);
 
-    /** Runs a command and returns its exit code. Prints the message of a failure. */
+    /** Runs a command, prints any error message, and returns the exit code. */
     int run(BatonCommand baton, String... words);
 }

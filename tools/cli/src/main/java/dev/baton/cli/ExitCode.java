@@ -9,10 +9,10 @@ public final class ExitCode {
     public static final int NO_ZNODE = 4;
     public static final int NO_RIGHT = 5;
 
-    /** The version of a znode is not the given one, or a server is too old for the command. */
+    /** The znode version does not match, or a server is too old for the command. */
     public static final int VERSION = 6;
 
-    /** Clients can write, but a voter does not serve. Only {@code baton status} ends with this code. */
+    /** A member is missing. For {@code baton status}, clients can still write; other results are incomplete. */
     public static final int VOTER_MISSING = 7;
 
     private ExitCode() {}

@@ -36,28 +36,28 @@ public record ServerAddress(String host, int port) {
                 port = 0;
             }
             if (host.isEmpty() || host.indexOf('@') >= 0 || port < 1 || port > 65_535) {
-                // The message does not repeat a text with '@', because it can contain a password.
+                // Do not echo a value that contains '@', because it may include a password.
                 throw new IllegalArgumentException(
                         connectString.indexOf('@') < 0
-                                ? "'" + server + "' is no address of a server. Allowed: host:port,host:port."
-                                : "The list of servers contains '@'. Allowed: host:port,host:port."
-                                        + " Pass a user name and a password with --auth.");
+                                ? "Cannot parse server address '" + server + "': expected host:port,host:port."
+                                : "The connect string must not contain '@': expected"
+                                        + " host:port,host:port. Pass credentials with --auth.");
             }
             servers.add(new ServerAddress(host.startsWith("[") ? host.substring(1, host.length() - 1) : host, port));
         }
         return servers;
     }
 
-    /** Returns whether each IP address of the host refuses connections to the port. A silent or unknown host does not. */
+    /** Returns whether all of the host's IP addresses refuse connections; false for an unresponsive or unknown host. */
     boolean refusesConnections() {
         try {
             for (InetAddress address : InetAddress.getAllByName(host)) {
-                // The search for a proxy would count as time of the connection, and is slow on a busy machine.
+                // Skip the proxy lookup, which counts towards the connect timeout and is slow on a busy machine.
                 try (Socket socket = new Socket(Proxy.NO_PROXY)) {
                     socket.connect(new InetSocketAddress(address, port), REFUSAL_MILLIS);
                     return false;
                 } catch (ConnectException e) {
-                    // The next address can accept the connection.
+                    // Try the next address.
                 }
             }
             return true;
@@ -66,7 +66,7 @@ public record ServerAddress(String host, int port) {
         }
     }
 
-    // The methods that records have by default cost a tenth of the time of 'baton status' at their first call.
+    // Handwritten, because bootstrapping a record's generated methods takes 10% of the run time of 'baton status'.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ServerAddress server && host.equals(server.host) && port == server.port;

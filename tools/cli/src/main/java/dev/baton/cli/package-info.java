@@ -1,4 +1,4 @@
-/** The command line {@code baton}: what all its commands share. */
+/** Code shared by all commands of the {@code baton} command line. */
 @NullMarked
 package dev.baton.cli;
 

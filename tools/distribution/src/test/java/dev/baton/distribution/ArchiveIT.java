@@ -8,6 +8,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.Transaction;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
+import dev.baton.server.PortReservation;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Unpacks the archive and uses its scripts, on a Java runtime with only the modules that the server needs. The processes
  * get no environment variables except those of this test.
  */
+@Tag("extended")
 class ArchiveIT {
     /** The modules of the container image; the command line needs no others. */
     private static final String MODULES =
@@ -52,7 +55,7 @@ class ArchiveIT {
     /** A relative link of Markdown, without its heading. */
     private static final Pattern LINK = Pattern.compile("]\\(([^)#:\\s]+)[)#]");
 
-    private static final String PROGRESS = ": \\d+ %|: for \\d+ s";
+    private static final String PROGRESS = ": \\d+ %|: \\d+ s elapsed";
     private static final int ZNODES = 20_000;
 
     /** The digest of {@code super:secret}. */
@@ -64,6 +67,7 @@ class ArchiveIT {
     @TempDir
     private Path dir;
 
+    private final List<PortReservation> ports = new ArrayList<>();
     private final List<Process> processes = new ArrayList<>();
 
     /** The best time of each command line. */
@@ -97,7 +101,7 @@ class ArchiveIT {
         try (Stream<Path> files = Files.list(place)) {
             home = files.findFirst().orElseThrow();
         }
-        port = freePort();
+        port = reservePort();
         Files.writeString(home.resolve("conf/jvm.options"), "-Xlog:class+load\n", StandardOpenOption.APPEND);
         Path config = home.resolve("conf/zoo.cfg");
         Files.writeString(
@@ -105,7 +109,7 @@ class ArchiveIT {
                 Files.readString(config)
                                 .replace("clientPort=2181", "clientPort=" + port)
                                 .replace("dataDir=data", "dataDir=" + dir.resolve("data"))
-                        + "admin.serverPort=" + freePort() + "\n");
+                        + "admin.serverPort=" + reservePort() + "\n");
     }
 
     @AfterEach
@@ -113,13 +117,14 @@ class ArchiveIT {
         for (Process process : processes) {
             process.destroyForcibly().waitFor();
         }
-        assertThat(run(script("zkServer.sh"), "stop")).contains("STOPPED");
+        assertThat(run(script("zkServer.sh"), "stop")).containsAnyOf("STOPPED", "no zookeeper to stop");
+        ports.forEach(PortReservation::close);
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
+    private int reservePort() {
+        PortReservation reservation = PortReservation.open();
+        ports.add(reservation);
+        return reservation.port();
     }
 
     private String script(String name) {
@@ -171,32 +176,37 @@ class ArchiveIT {
         assertThat(run("sh", "-c", create)).contains("/a");
         assertThat(run(script("zkCli.sh"), "-server", server, "get", "/a")).contains("gr\u00fcn");
         assertThat(run(script("baton"), "doctor", home.resolve("conf/zoo.cfg").toString()))
-                .contains("purge", "the working directory of the server")
+                .contains("purge", "the working directory of server process")
                 .doesNotContain("ERROR", "is not known");
         onlyATerminalChangesTheOutput(server);
         if (Boolean.getBoolean("baton.full")) {
             eachAnswerTakesLessThanASecond(server);
         }
-        Path log = home.resolve("logs/zookeeper.out");
+        Path log;
+        try (Stream<Path> files = Files.list(home.resolve("logs"))) {
+            log = files.filter(file -> file.toString().endsWith(".out"))
+                    .findFirst()
+                    .orElseThrow();
+        }
         assertThat(Files.readString(log)).contains("serving mode=standalone", FROM_ARCHIVE);
         List<Path> archives = archives();
         assertThat(archives).hasSize(2);
 
         ProcessHandle crashed = ProcessHandle.of(
-                        Long.parseLong(Files.readString(home.resolve("logs/zookeeper_server.pid"))
+                        Long.parseLong(Files.readString(dir.resolve("data/zookeeper_server.pid"))
                                 .strip()))
                 .orElseThrow();
         crashed.destroyForcibly();
         await().atMost(START_MAX).until(() -> !crashed.isAlive());
         // After a reboot, another process can have the number of the server. This start also writes log files.
         Process other = new ProcessBuilder("sleep", "600").start();
-        Files.writeString(home.resolve("logs/zookeeper_server.pid"), String.valueOf(other.pid()));
+        Files.writeString(dir.resolve("data/zookeeper_server.pid"), String.valueOf(other.pid()));
         Files.writeString(
                 home.resolve("conf/jvm.options"),
-                "-Dlogback.configurationFile=conf/logback.xml\n",
+                "-Dlogback.configurationFile=conf/logback-files.xml\n",
                 StandardOpenOption.APPEND);
         try {
-            assertThat(run(script("zkServer.sh"), "restart")).contains("STOPPED", "STARTED");
+            assertThat(run(script("zkServer.sh"), "restart")).contains("no zookeeper to stop", "STARTED");
             assertThat(other.isAlive()).isTrue();
         } finally {
             other.destroy();
@@ -262,7 +272,7 @@ class ArchiveIT {
     void eachFirstAnswerTakesLessThanASecond() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "not run: a terminal needs the program script");
         run(script("baton"), "--version"); // writes the archive of classes
-        int adminPort = freePort();
+        int adminPort = reservePort();
         startTwoOfThree(adminPort);
         Files.writeString(
                 dir.resolve("environment"),
@@ -283,20 +293,20 @@ class ArchiveIT {
             String add = "member add --wait --timeout 2 'server.4=127.0.0.1:2:3;127.0.0.1:%d'";
             for (int round = 0; round < 3; round++) {
                 LockHandle held = Mutex.on(client, "/held").acquire(START_MAX);
-                time("lock /held -- echo mine", "Waiting for /held: .* holds it", process -> held.release(), "mine", 0);
+                time("lock /held -- echo mine", "Waiting for /held: held by ", process -> held.release(), "mine", 0);
                 time("status", "UNREACHABLE", "UNREACHABLE", 7);
                 time("status --watch", "UNREACHABLE", ArchiveIT::pressControlC, "UNREACHABLE", 130);
-                time(add.formatted(1), "Waiting up to 2 s", "Refused: the new member does not serve", 1);
+                time(add.formatted(1), "Waiting up to 2 s", "Refused: the new member is not serving", 1);
                 time(
                         add.formatted(silent.getLocalPort()),
                         "Waiting up to 2 s",
-                        "Refused: the new member does not serve",
+                        "Refused: the new member is not serving",
                         1);
                 time("backup save --data-dir member1 files.zip", PROGRESS, "files.zip", 0);
                 time("backup save http.zip", PROGRESS, "http.zip", 0);
-                time("backup verify files.zip", PROGRESS, "Fine: ", 0);
+                time("backup verify files.zip", PROGRESS, "The backup is valid: ", 0);
                 time("restore files.zip --to restored", PROGRESS, "Restored ", 0);
-                time("deleteall /big", PROGRESS, "Deleting /big", 0);
+                time("deleteall --yes /big", PROGRESS, "Deleting /big", 0);
                 assertThat(client.exists("/big")).isEmpty();
                 time(undo + " --dry-run", PROGRESS, (ZNODES + 1) + " znodes to create", 0);
                 time(undo + " --yes", PROGRESS, "Done: " + (ZNODES + 1) + " znodes to create", 0);
@@ -314,14 +324,14 @@ class ArchiveIT {
                 + SUPER_DIGEST + "\n");
         for (int id = 1; id <= 3; id++) {
             common.append("server.%d=127.0.0.1:%d:%d;127.0.0.1:%d\n"
-                    .formatted(id, freePort(), freePort(), id == 1 ? port : freePort()));
+                    .formatted(id, reservePort(), reservePort(), id == 1 ? port : reservePort()));
         }
         for (int id = 1; id <= 2; id++) {
             Path data = Files.createDirectory(dir.resolve("member" + id));
             Files.writeString(data.resolve("myid"), id + "\n");
             Path config = Files.writeString(
                     data.resolve("zoo.cfg"),
-                    common + "dataDir=" + data + "\nadmin.serverPort=" + (id == 1 ? adminPort : freePort()) + "\n");
+                    common + "dataDir=" + data + "\nadmin.serverPort=" + (id == 1 ? adminPort : reservePort()) + "\n");
             String jar = home.resolve("lib/baton-server.jar").toString();
             processes.add(process(dir, java().resolve("bin/java").toString(), "-jar", jar, config.toString())
                     .redirectOutput(data.resolve("output").toFile())

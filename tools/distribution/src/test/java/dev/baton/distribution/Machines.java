@@ -22,7 +22,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class Machines implements AutoCloseable {
     private static final Path SCRIPT = Path.of("src/test/machines/machines.sh");
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    /** Ends a command that hangs. One line can start several JVMs, each of which takes seconds on a busy machine. */
+    private static final Duration LIMIT = Duration.ofMinutes(3);
+
     private static final String PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     private final Process lab;

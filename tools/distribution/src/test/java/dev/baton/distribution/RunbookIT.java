@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import java.util.zip.Adler32;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,16 +32,18 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Installs the archive on machines with systemd, causes the fault of each page of the runbook, and runs the commands of
  * the page as they are written.
  */
+@Tag("extended")
 class RunbookIT {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String EXAMPLE_TIME = "2026-12-20T12:30Z";
     private static final List<String> MEMBERS = List.of("zk1", "zk2", "zk3");
     /** Without the word "Fine", which a slow disk of the build machine prevents. */
     private static final String FINE = "One member may fail.";
 
     private static final String KEYS = "/etc/baton/server.p12";
+
+    /** Only the pages about members and certificates use the settings after the entries. All others need the defaults. */
     private static final String SETTINGS = """
-            admin.serverAddress=0.0.0.0
             server.1=zk1:2888:3888;2181
             server.2=zk2:2888:3888;2181
             server.3=zk3:2888:3888;2181
@@ -130,6 +133,11 @@ class RunbookIT {
         return result.output();
     }
 
+    /** Waits until all members serve. The default timeouts are meant for operators, not for a saturated build machine. */
+    private static void awaitHealthy() {
+        awaitOutput("zk1", "baton status --timeout 20", FINE);
+    }
+
     /** Runs a command of an operator until it prints a text. */
     private static void awaitOutput(String machine, String line, String expected) {
         await(line)
@@ -161,6 +169,8 @@ class RunbookIT {
     static List<String> pages() throws IOException {
         try (Stream<Path> files = Files.list(RunbookPage.DIRECTORY)) {
             return files.map(file -> file.getFileName().toString().replace(".md", ""))
+                    // KubernetesIT runs this page.
+                    .filter(name -> !name.equals("kubernetes"))
                     .filter(name -> Boolean.getBoolean("baton.full") || !LONG.contains(name))
                     .sorted()
                     .toList();
@@ -170,7 +180,7 @@ class RunbookIT {
     @ParameterizedTest
     @MethodSource("pages")
     void everyCommandWorksAgainstItsFault(String name) throws IOException, InterruptedException {
-        awaitOutput("zk1", "baton status", FINE);
+        awaitHealthy();
         try (RunbookPage page = new RunbookPage(name, machines)) {
             switch (name) {
                 case "README" -> page.prints("zk1", FINE);
@@ -200,7 +210,7 @@ class RunbookIT {
     @Test
     void membersElectALeaderAlthoughFirewallsHaveForgottenTheirConnections() {
         assumeTrue(run("zk1", "command -v nft || true").contains("/nft"), "the firewalls need nftables");
-        awaitOutput("zk1", "baton status", FINE);
+        awaitHealthy();
         String leader = MEMBERS.stream()
                 .filter(member -> run(member, "curl -s localhost:8080/commands/leader")
                         .replace(" ", "")
@@ -224,7 +234,7 @@ class RunbookIT {
         awaitOutput(others.get(0), "baton create /elected && echo written", "written");
         others.forEach(member -> run(member, "nft delete table ip test"));
         run(leader, "systemctl start baton");
-        awaitOutput("zk1", "baton status", FINE);
+        awaitHealthy();
     }
 
     private static byte[] certificate(int days) throws IOException {
@@ -258,32 +268,38 @@ class RunbookIT {
         }
         page.prints("zk1", "Restarted 3 members.");
         page.prints("zk1", "valid");
-        page.prints("zk1", "baton_certificate_expiry_seconds 3.15");
+        page.prints("zk1", "baton_certificate_expiry_seconds  1       315");
     }
 
-    /** Changes a value in the log of a member that then leads. */
+    /** Changes a value in the log of a member, while the voter that could outvote it is down. */
     private static void dataDiffers(RunbookPage page) throws IOException {
-        run("zk1", "baton create /value good && systemctl stop baton");
+        run("zk1", "baton create /value good && touch /run/stopping && systemctl stop baton");
+        // The next start must replay the log.
+        run("zk1", "find /var/lib/baton/version-2 -name 'snapshot.*' -newer /run/stopping -delete");
         try (Stream<Path> logs = Files.list(machines.file("zk1", "/var/lib/baton/version-2"))) {
             for (Path log : logs.filter(file -> file.getFileName().toString().startsWith("log."))
                     .toList()) {
                 falsify(log);
             }
         }
+        run("zk3", "systemctl stop baton");
         run("zk1", "systemctl start baton");
-        awaitOutput("zk1", "baton status", FINE);
-        awaitOutput("zk1", page.exports() + "baton leader move 1", "Member 1 leads");
-        run("zk1", lines(200, "create /differs%"));
-        awaitOutput("zk2", "journalctl -u baton", "the tree differs from the leader's");
-        String digests = page.prints("zk1", "\"digest\"");
-        assertThat(run("zk2", "curl -s localhost:8080/commands/hash")).isNotEqualTo(digests);
-        page.prints("zk1", " leads.");
+        page.prints("zk1", "DATA DIFFERS", "no quorum of equal digests");
+        // The page's comparison comes later, when the data is equal again. It must also show a difference.
+        awaitOutput("zk1", page.exports() + "baton export / --connect zk1:2181", "evil");
+        page.succeeds("zk3", 1);
+        awaitOutput("zk1", "journalctl -u baton", "differs from that of the quorum [2, 3]");
+        awaitHealthy();
+        assertThat(run("zk1", "baton get /value")).contains("good");
+
+        // The manual repair works on any member.
+        page.prints("zk1", "Exported");
+        // Member 2 must not lead yet. The command fails if member 3 already does.
+        machines.run("zk1", page.exports() + "baton leader move 3");
+        page.prints("zk1", "Member 2 is now the leader");
         page.succeeds("zk1", 3);
         page.prints("zk1", FINE);
-        String count = page.prints("zk1", "digest_mismatches_count ");
-        assertThat(run("zk1", "baton get /value")).contains("good");
-        assertThat(run("zk1", "curl -s localhost:8080/metrics | grep digest_mismatches_count"))
-                .isEqualTo(count);
+        page.prints("zk1", "/var/lib/baton/damaged/baton-diverged.");
     }
 
     /** Replaces a value in a transaction log, with a correct checksum. */
@@ -319,7 +335,7 @@ class RunbookIT {
 
     private static void memberMissing(RunbookPage page) {
         run("zk1", "systemctl stop baton");
-        page.prints("zk1", "zk1:2181 does not answer: Connection refused");
+        page.prints("zk1", "zk1:2181 is unreachable: Connection refused");
         page.prints("zk1", "Stopped baton.service");
         page.succeeds("zk1", 1);
         page.prints("zk1", FINE);
@@ -348,13 +364,15 @@ class RunbookIT {
         page.prints("zk1", "jobs");
         page.prints("zk1", "201");
         page.succeeds("zk1", 3);
-        page.prints("zk1", "jvm_memory_bytes_max{area=\"heap\"} 4.");
+        awaitHealthy();
+        assertThat(page.prints("zk1", "jvm_memory_bytes_max{area=\"heap\"}"))
+                .containsPattern("jvm_memory_bytes_max\\{area=\"heap\"} +1 +4\\d{9}");
     }
 
     private static void noQuorum(RunbookPage page) {
         run("zk2", "systemctl stop baton");
         run("zk3", "systemctl stop baton");
-        page.prints("zk1", "No quorum", "zk2:2181 does not answer");
+        page.prints("zk1", "No quorum", "zk2:2181 is unreachable");
         page.succeeds("zk2", 1);
         page.prints("zk1", "zk3:2181");
         run("zk3", "systemctl start baton");
@@ -370,7 +388,10 @@ class RunbookIT {
                 EXAMPLE_TIME,
                 created.plusSeconds(1).truncatedTo(ChronoUnit.SECONDS).toString());
         run("zk1", "baton delete /orders/1");
-        page.prints("zk1", "delete     /orders/1");
+        run(
+                "zk1",
+                "(echo create /orders/old; seq -f 'create /orders/old/%g' 30; echo deleteall /orders/old) | baton shell");
+        page.prints("zk1", "to revert: baton undo /orders");
         page.prints("zk1", "[1]");
         page.prints("zk1", "1 znodes to create");
         page.prints("zk1", "Done: 1 znodes to create");
@@ -420,24 +441,21 @@ class RunbookIT {
                 """);
         page.prints("zk1", " path=/slow ");
         page.prints("zk1", "SLOW DISK");
-        page.prints("zk1", " leads.");
+        page.prints("zk1", " is now the leader.");
         // Otherwise the percentiles show the slow disks for two minutes.
         resetStatistics();
         page.prints("zk1", FINE);
     }
 
     private static void resetStatistics() {
-        run(
-                "zk1",
-                "for host in zk1 zk2 zk3; do curl -sf -X POST -H 'Authorization: digest super:secret'"
-                        + " $host:8080/commands/stat_reset; done");
+        run("zk1", "for member in 1 2 3; do curl -sf -X POST localhost:8080/commands/stat_reset?member=$member; done");
     }
 
     private static void tooManyConnections(RunbookPage page) throws IOException {
         Process clients = clients(70);
         awaitOutput("zk3", "journalctl -u baton", "connection refused reason=ADDRESS_LIMIT client=/10.0.7.12");
         page.prints("zk1", "10.0.7.12  6");
-        page.prints("zk1", "Ended ");
+        page.prints("zk1", "Expired ");
         clients.destroyForcibly();
         page.prints("zk1", "HOST");
     }

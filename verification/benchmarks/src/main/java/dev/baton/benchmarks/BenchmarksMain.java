@@ -3,6 +3,8 @@ package dev.baton.benchmarks;
 import dev.baton.benchmarks.backup.BackupCommand;
 import dev.baton.benchmarks.clients.ClientsCommand;
 import dev.baton.benchmarks.compare.CompareCommand;
+import dev.baton.benchmarks.recipes.HoldersCommand;
+import dev.baton.benchmarks.recipes.KeysCommand;
 import dev.baton.benchmarks.recipes.RecipesCommand;
 import dev.baton.benchmarks.scale.ScaleCommand;
 import picocli.CommandLine;
@@ -17,6 +19,8 @@ import picocli.CommandLine.Command;
             CompareCommand.class,
             ClientsCommand.class,
             RecipesCommand.class,
+            KeysCommand.class,
+            HoldersCommand.class,
             BackupCommand.class,
             ScaleCommand.class
         })

@@ -28,12 +28,17 @@ import org.apache.zookeeper.server.ZooKeeperServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Releases the next version into an empty file repository with {@code .ci/release}, and uses it as a stranger does. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "not run: .ci/release needs the tools of Linux")
+@DisabledIfSystemProperty(
+        named = "baton.test.skipRelease",
+        matches = "true",
+        disabledReason = "not run: the release rehearsal is left to .ci/test, to save time")
 class ReleaseIT {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final String ADDRESS = "https://example.org/owner/baton";
@@ -189,6 +194,7 @@ class ReleaseIT {
                 .containsExactlyInAnyOrder(
                         "baton-V.tar.gz",
                         "baton-V-image.tar",
+                        "baton-V-chart.tgz",
                         "baton.jar",
                         "baton-server.jar",
                         "baton-cli-V-cyclonedx.json",
@@ -207,7 +213,14 @@ class ReleaseIT {
         for (String name : List.of("LICENSE", "THIRD-PARTY", "CHANGELOG.md")) {
             assertThat(unpacked.resolve(name)).hasSameBinaryContentAs(ROOT.resolve(name));
         }
-        assertThat(unpacked.resolve("kubernetes/kustomization.yaml")).content().contains("newTag: " + version + "\n");
+        assertThat(unpacked.resolve("helm/baton/Chart.yaml"))
+                .content()
+                .contains("\nversion: " + version + "\n", "\nappVersion: " + version + "\n");
+        workspace
+                .run(
+                        unpacked,
+                        "tar -xzf '" + asset("baton-" + version + "-chart.tgz") + "' && diff -r baton helm/baton")
+                .success();
         assertThat(workspace
                         .run(unpacked, "java -jar lib/baton-server.jar --version")
                         .success())
@@ -230,7 +243,7 @@ class ReleaseIT {
             String command = "mvn test -Dembedded=" + server.connectString()
                     + " -Dzookeeper=127.0.0.1:" + apache.getLocalPort()
                     + " -DforkCount=0" // The tests run in the process of Maven, which saves two starts of a JVM.
-                    + " -Dbaton.test.baseImage=no-such-image:1"; // No container can start, also with an engine.
+                    + " -Dbaton.test.baseImage=no-such-image:1"; // No container can start, even with an engine.
             assertThat(workspace.run(project, command).success())
                     .contains("Tests run: 4, Failures: 0, Errors: 0, Skipped: 0")
                     .contains("Tests run: " + (examples + 2) + ", Failures: 0, Errors: 0, Skipped: 2");

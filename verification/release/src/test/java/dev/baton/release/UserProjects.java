@@ -102,7 +102,7 @@ final class UserProjects {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** Returns the dependencies of the README, without the end of the list. */
+    /** Returns the README's dependencies, without the closing tag. */
     private static String dependencies(String readme) {
         String dependencies = block(readme, "xml", "<dependencyManagement>");
         return dependencies.substring(0, dependencies.lastIndexOf("</dependencies>"));

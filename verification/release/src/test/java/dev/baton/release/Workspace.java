@@ -25,7 +25,7 @@ import org.w3c.dom.Node;
  * artifacts. So it downloads no library twice, and leaves no artifact of Baton behind.
  */
 final class Workspace implements AutoCloseable {
-    /** Options for a process that ends soon. */
+    /** JVM options for a short-lived process. */
     static final String JVM_OPTIONS = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
     private static final int COMMAND_MINUTES_MAX = 20;

@@ -4,9 +4,8 @@ import java.io.Serial;
 import java.security.GeneralSecurityException;
 
 /**
- * Reports that a file with keys or certificates cannot be used. The message continues a sentence that begins with the
- * name of the file, such as "holds no private key in PEM form". If another program can convert the file, the message
- * contains the command.
+ * Thrown when a key or certificate file is unusable. A parser's message is meant to follow the file name, as in "holds
+ * no private key in PEM form", and {@link KeyFiles} puts the name in front. If an external tool can convert the file, the message includes the command.
  */
 public final class KeyFileException extends GeneralSecurityException {
     @Serial

@@ -8,7 +8,7 @@ import java.security.KeyStore;
 import java.security.UnrecoverableKeyException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads key stores of the JDK, and says how to convert those that the JDK cannot read. */
+/** Reads Java key stores, and explains how to convert those that the JDK cannot read. */
 public final class KeyStoreParser {
     private static final String PEM_BEGIN = "-----BEGIN ";
 

@@ -19,21 +19,24 @@ import javax.crypto.spec.PBEKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds certificates, revocation lists and PKCS#8 private keys, plain or encrypted, in PEM text. It ignores everything
- * else, so all of them can be in the same text.
+ * Extracts certificates, revocation lists and private keys from PEM text. A key can be in PKCS#8 format, plain or
+ * encrypted, or in unencrypted PKCS#1 or SEC1 format. Each method ignores all other blocks, so one file can contain all
+ * of them.
  */
 public final class PemParser {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----\\s*([A-Za-z0-9+/=\\s]+?)-----END \\1-----");
 
-    /** The name of PBES2, or its number in some versions of the JDK. */
+    /** The name of PBES2, and its OID, which some JDK versions report instead. */
     private static final List<String> PBES2 = List.of("PBES2", "1.2.840.113549.1.5.13");
 
     private static final List<String> KEY_ALGORITHMS = List.of("RSA", "EC", "EdDSA");
 
+    private static final String CONVERT = "convert it with: openssl pkcs8 -topk8 -in old.pem -out new.pem";
+
     private PemParser() {}
 
-    /** Returns the DER encoding of each certificate, in the order of the text. The list is empty if there is none. */
+    /** Returns the DER encoding of each certificate in order of appearance, or an empty list if there is none. */
     public static List<byte[]> certificates(String text) {
         return blocks(text, "CERTIFICATE");
     }
@@ -73,13 +76,20 @@ public final class PemParser {
                     }
                     return key(decrypted(bytes(block), password));
                 }
-                case "RSA PRIVATE KEY", "EC PRIVATE KEY", "DSA PRIVATE KEY" ->
-                    throw new KeyFileException("is in the older form '" + block.group(1)
-                            + "'; convert it with: openssl pkcs8 -topk8 -nocrypt -in old.pem -out new.pem");
+                case "RSA PRIVATE KEY" -> {
+                    return key(new PKCS8EncodedKeySpec(Pkcs8.fromPkcs1(bytes(block))));
+                }
+                case "EC PRIVATE KEY" -> {
+                    return key(new PKCS8EncodedKeySpec(Pkcs8.fromSec1(bytes(block))));
+                }
                 default -> {
                     // another part of the text, for example a certificate
                 }
             }
+        }
+        // A key in OpenSSL's legacy encrypted format has header lines, so the block pattern above does not match it.
+        if (text.contains("Proc-Type: 4,ENCRYPTED")) {
+            throw new KeyFileException("is encrypted in OpenSSL's traditional format; " + CONVERT);
         }
         throw new KeyFileException("holds no private key in PEM form");
     }
@@ -97,9 +107,7 @@ public final class PemParser {
                     info.getAlgParameters());
         } catch (IOException | GeneralSecurityException e) {
             throw new KeyFileException(
-                    "is encrypted with a cipher that the JDK cannot read (" + e.getMessage()
-                            + "); convert it with: openssl pkcs8 -topk8 -in old.pem -out new.pem",
-                    e);
+                    "is encrypted with a cipher that the JDK cannot read (" + e.getMessage() + "); " + CONVERT, e);
         }
         try {
             return info.getKeySpec(cipher);
@@ -109,15 +117,15 @@ public final class PemParser {
     }
 
     /**
-     * Returns the name of the cipher. Keys of PBES2 have it in their parameters. For older keys, the name of the
-     * algorithm contains it, such as PBEWithMD5AndDES.
+     * Returns the name of the cipher. PBES2 keys have it in their parameters; for older keys it is part of the
+     * algorithm name, such as PBEWithMD5AndDES.
      */
     private static String cipherOf(EncryptedPrivateKeyInfo info) {
         boolean inParameters = PBES2.contains(info.getAlgName()) && info.getAlgParameters() != null;
         return inParameters ? info.getAlgParameters().toString() : info.getAlgName();
     }
 
-    /** Decodes a key. The text does not contain the algorithm of the key, so this method tries each one. */
+    /** Decodes a key. The PEM label does not name the key's algorithm, so this method tries each one. */
     private static PrivateKey key(KeySpec spec) throws GeneralSecurityException {
         for (String algorithm : KEY_ALGORITHMS) {
             try {

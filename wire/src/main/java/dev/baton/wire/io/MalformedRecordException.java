@@ -1,9 +1,9 @@
 package dev.baton.wire.io;
 
 /**
- * The bytes are not a valid record. Decoders throw this exception before they allocate memory for a wrong length. After
- * it, the position of the reader is undefined, and the input is unchanged. The exception has no stack trace: the other
- * side sent wrong bytes, and many wrong frames must not cost much time.
+ * Thrown when bytes do not form a valid record. Decoders throw it before allocating memory for an invalid length. The
+ * reader's position is undefined afterwards, but the input is unchanged. The exception has no stack trace, because the
+ * fault is the peer's and a flood of malformed frames must be cheap to reject.
  */
 public final class MalformedRecordException extends RuntimeException {
     private static final long serialVersionUID = 1L;

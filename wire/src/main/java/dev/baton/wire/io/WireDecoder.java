@@ -4,9 +4,9 @@ package dev.baton.wire.io;
 @FunctionalInterface
 public interface WireDecoder<T> {
     /**
-     * Reads one record at the position of the reader, and moves the reader to the end of the record.
+     * Reads one record at the reader's position and advances the reader past it.
      *
-     * @throws MalformedRecordException if the remaining bytes do not begin with such a record
+     * @throws MalformedRecordException if the remaining bytes do not start with such a record
      */
     T read(WireReader in);
 }

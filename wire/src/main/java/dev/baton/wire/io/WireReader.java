@@ -8,11 +8,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes big-endian numbers, strings, buffers and vectors from a range of a byte array. It compares each length and
- * count with the remaining bytes before it uses them. So an allocation never exceeds the size of the input times a
- * small constant. This class is not thread-safe; {@link #reset(byte[], int, int)} allows to use it again.
+ * Decodes big-endian numbers, strings, buffers and vectors from a range of a byte array. Every length and count is
+ * checked against the remaining bytes before use, so no allocation exceeds a small multiple of the input size. This
+ * class is not thread-safe. Call {@link #reset(byte[], int, int)} to reuse an instance.
  *
- * <p>All returned values are copies, and independent of the array.
+ * <p>All returned values are copies that do not share the array.
  */
 public final class WireReader {
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
@@ -27,7 +27,7 @@ public final class WireReader {
         this(bytes, 0, bytes.length);
     }
 
-    /** Creates a reader for {@code length} bytes of {@code bytes}, which begin at {@code offset}. */
+    /** Creates a reader for {@code length} bytes of {@code bytes}, starting at {@code offset}. */
     public WireReader(byte[] bytes, int offset, int length) {
         this.bytes = bytes;
         reset(bytes, offset, length);
@@ -41,7 +41,12 @@ public final class WireReader {
         limit = offset + length;
     }
 
-    /** Returns the number of bytes that were not read yet. */
+    /** Returns an independent reader over the unread bytes. */
+    public WireReader duplicate() {
+        return new WireReader(bytes, position, remaining());
+    }
+
+    /** Returns the number of unread bytes. */
     public int remaining() {
         return limit - position;
     }
@@ -81,7 +86,7 @@ public final class WireReader {
         return value;
     }
 
-    /** Reads a string that must not be null here. */
+    /** Reads a string that must not be null. */
     public String readString() {
         String value = readNullableString();
         if (value == null) {
@@ -91,8 +96,8 @@ public final class WireReader {
     }
 
     /**
-     * Reads the path of an operation that accepts any string. Null becomes an empty path, for which Apache ZooKeeper
-     * has the same result.
+     * Reads the path of an operation that accepts any string. Null becomes the empty path, which Apache ZooKeeper
+     * treats the same way.
      */
     public String readUncheckedPath() {
         String path = readNullableString();
@@ -134,7 +139,7 @@ public final class WireReader {
     }
 
     /**
-     * Reads the number of elements of a vector, and checks that the remaining bytes can contain them.
+     * Reads a vector's element count and checks that the remaining bytes can hold that many elements.
      *
      * @param minElementBytes the minimum size of an encoded element, at least 1
      * @return the count, or -1 for a null vector
@@ -142,12 +147,13 @@ public final class WireReader {
     public int readCount(int minElementBytes) {
         int count = readInt();
         if (count < -1 || count > remaining() / minElementBytes) {
-            throw new MalformedRecordException("vector of " + count + " elements in " + remaining() + " bytes");
+            throw new MalformedRecordException(
+                    "a vector of " + count + " elements does not fit in the remaining " + remaining() + " bytes");
         }
         return count;
     }
 
-    /** Reads a vector; null if its count is -1. */
+    /** Reads a vector, or returns null if its count is -1. */
     public <T> @Nullable List<T> readNullableList(int minElementBytes, WireDecoder<T> element) {
         int count = readCount(minElementBytes);
         if (count < 0) {
@@ -166,7 +172,7 @@ public final class WireReader {
         return list == null ? List.of() : list;
     }
 
-    /** Reads a vector of strings that are not null, and returns an empty list for a null vector. */
+    /** Reads a vector of non-null strings, and returns an empty list for a null vector. */
     public List<String> readStrings() {
         return readList(Integer.BYTES, WireReader::readString);
     }
@@ -174,21 +180,23 @@ public final class WireReader {
     /** Throws an exception if there are unread bytes. */
     public void expectEnd() {
         if (remaining() != 0) {
-            throw new MalformedRecordException(remaining() + " bytes left after the record");
+            throw new MalformedRecordException(remaining() + " unexpected bytes after the record");
         }
     }
 
     private int readLength(String what) {
         int length = readInt();
         if (length < -1 || length > remaining()) {
-            throw new MalformedRecordException(what + " of length " + length + " in " + remaining() + " bytes");
+            throw new MalformedRecordException(
+                    what + " of length " + length + " does not fit in the remaining " + remaining() + " bytes");
         }
         return length;
     }
 
     private void require(int count) {
         if (count < 0 || count > limit - position) {
-            throw new MalformedRecordException(count + " bytes needed, " + remaining() + " left");
+            throw new MalformedRecordException(
+                    "truncated record: expected " + count + " more bytes, but only " + remaining() + " remain");
         }
     }
 }

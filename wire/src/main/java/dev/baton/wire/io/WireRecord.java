@@ -1,9 +1,7 @@
 package dev.baton.wire.io;
 
-/**
- * A value that the protocol encodes as its fields in order, without tags and padding. Implementations are immutable.
- */
+/** A value that is encoded as its fields in order, without tags or padding. Implementations are immutable. */
 public interface WireRecord {
-    /** Appends the fields of this record. This never fails, unless the memory is full. */
+    /** Appends this record's fields. Fails only if memory is exhausted. */
     void writeTo(WireWriter out);
 }

@@ -10,8 +10,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes big-endian numbers, strings, buffers, vectors and frames into a byte array that grows. This class is not
- * thread-safe. Use an instance again after {@link #clear()}, which keeps the array.
+ * Encodes big-endian numbers, strings, buffers, vectors and frames into a growable byte array. This class is not
+ * thread-safe. Call {@link #clear()} to reuse an instance and its array.
  */
 public final class WireWriter {
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
@@ -39,7 +39,7 @@ public final class WireWriter {
         return size == 0;
     }
 
-    /** Returns the array itself. Its first {@link #size()} bytes are valid until the next write. */
+    /** Returns the backing array. Its first {@link #size()} bytes are valid until the next write. */
     public byte[] array() {
         return bytes;
     }
@@ -48,12 +48,12 @@ public final class WireWriter {
         return Arrays.copyOf(bytes, size);
     }
 
-    /** Removes the content and keeps the array. */
+    /** Discards the content but keeps the array. */
     public void clear() {
         size = 0;
     }
 
-    /** Removes the content, and also the array if it is larger than {@code capacityKept} bytes. */
+    /** Discards the content, and also the array if it is larger than {@code capacityKept} bytes. */
     public void clear(int capacityKept) {
         size = 0;
         if (bytes.length > capacityKept) {
@@ -88,20 +88,20 @@ public final class WireWriter {
         size += Long.BYTES;
     }
 
-    /** Overwrites four bytes that were written before. */
+    /** Overwrites four previously written bytes. */
     public void patchInt(int at, int value) {
         Objects.checkFromIndexSize(at, Integer.BYTES, size);
         INT.set(bytes, at, value);
     }
 
-    /** Writes bytes without their length. */
+    /** Writes raw bytes without a length prefix. */
     public void writeBytes(byte[] source, int offset, int length) {
         ensure(length);
         System.arraycopy(source, offset, bytes, size, length);
         size += length;
     }
 
-    /** Writes a buffer with its length; null has the length -1. */
+    /** Writes a length-prefixed buffer; null is written as length -1. */
     public void writeBuffer(byte @Nullable [] value) {
         if (value == null) {
             writeInt(-1);
@@ -111,7 +111,7 @@ public final class WireWriter {
         writeBytes(value, 0, value.length);
     }
 
-    /** Writes a string in UTF-8 with its length in bytes; null has the length -1. */
+    /** Writes a UTF-8 string prefixed with its length in bytes; null is written as length -1. */
     public void writeString(@Nullable String value) {
         if (value == null) {
             writeInt(-1);
@@ -132,7 +132,7 @@ public final class WireWriter {
         size = at + length;
     }
 
-    /** Writes a vector of records; null has the count -1. */
+    /** Writes a vector of records; null is written as count -1. */
     public void writeRecords(@Nullable List<? extends WireRecord> records) {
         if (records == null) {
             writeInt(-1);
@@ -152,14 +152,14 @@ public final class WireWriter {
         }
     }
 
-    /** Begins a frame and leaves space for its length. Returns the mark for {@link #endFrame(int)}. */
+    /** Starts a frame and reserves space for its length. Returns the mark to pass to {@link #endFrame(int)}. */
     public int beginFrame() {
         int mark = size;
         writeInt(0);
         return mark;
     }
 
-    /** Ends the frame that began at {@code mark}, and writes its length, which does not include the length field. */
+    /** Finishes the frame started at {@code mark} by filling in its length, which excludes the length field itself. */
     public void endFrame(int mark) {
         patchInt(mark, size - mark - Integer.BYTES);
     }
@@ -173,7 +173,7 @@ public final class WireWriter {
     private void grow(int extra) {
         long needed = (long) size + extra;
         if (needed > CAPACITY_MAX) {
-            throw new IllegalStateException("record of " + needed + " bytes cannot be held in one array");
+            throw new IllegalStateException("a record of " + needed + " bytes is too large for an array");
         }
         bytes = Arrays.copyOf(bytes, (int) Math.min(CAPACITY_MAX, Math.max(needed, 2L * bytes.length)));
     }

@@ -1,6 +1,6 @@
 /**
- * Reads and writes the primitive types of the protocol in byte arrays. This package does not know records and
- * operations. It never blocks. It never allocates memory for a length that exceeds the remaining input.
+ * Reads and writes the protocol's primitive types in byte arrays. This package knows nothing about specific records or
+ * operations, never blocks, and never allocates memory for a length that exceeds the remaining input.
  */
 @NullMarked
 package dev.baton.wire.io;

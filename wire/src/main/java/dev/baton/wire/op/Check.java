@@ -3,7 +3,7 @@ package dev.baton.wire.op;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 
-/** Makes a multi fail if the znode is missing or has another version. It is only valid as a part of a multi. */
+/** Makes a multi fail if the znode is missing or its version does not match. Valid only inside a multi. */
 public final class Check {
     static final OpSpec SPEC = new OpSpec(13, "check", OpKind.WRITE, false, true, false, Request::read, OpSpec::noBody);
 

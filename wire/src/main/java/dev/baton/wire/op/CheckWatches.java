@@ -9,7 +9,7 @@ public final class CheckWatches {
 
     private CheckWatches() {}
 
-    /** The type is the number of a {@link dev.baton.data.WatcherType}. The decoder does not check it. */
+    /** The type is a {@link dev.baton.data.WatcherType} code. The decoder does not validate it. */
     public record Request(String path, int type) implements OpRequest {
         public static Request read(WireReader in) {
             return new Request(in.readUncheckedPath(), in.readInt());

@@ -3,7 +3,7 @@ package dev.baton.wire.op;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 
-/** Ends the session and deletes its ephemeral znodes. The server then closes the connection. */
+/** Closes the session and deletes its ephemeral znodes. The server then closes the connection. */
 public final class CloseSession {
     static final OpSpec SPEC = OpSpec.alone(-11, "closeSession", OpKind.WRITE, Request::read, OpSpec::noBody);
 

@@ -6,7 +6,7 @@ import dev.baton.wire.io.WireWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Creates a znode and answers with its path. */
+/** Creates a znode and returns its path. */
 public final class Create {
     static final OpSpec SPEC = OpSpec.multiWrite(1, "create", Request::read, Create.Response::read);
 
@@ -37,7 +37,7 @@ public final class Create {
         }
     }
 
-    /** The path of the new node, with its sequence number if it has one. */
+    /** The path of the new znode, including its sequence number if it has one. */
     public record Response(String path) implements OpResponse {
         public static Response read(WireReader in) {
             return new Response(in.readString());

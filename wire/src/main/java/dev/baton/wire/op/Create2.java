@@ -7,7 +7,7 @@ import dev.baton.wire.io.WireWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Creates a znode and answers with its path and stat. */
+/** Creates a znode and returns its path and stat. */
 public final class Create2 {
     static final OpSpec SPEC = OpSpec.multiWrite(15, "create2", Request::read, Create2.Response::read);
 

@@ -6,7 +6,7 @@ import dev.baton.wire.io.WireWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Creates a container, whatever the flags are. With a sequential flag, the server also appends a number. */
+/** Creates a container, regardless of the flags. With a sequential flag, the server also appends a sequence number. */
 public final class CreateContainer {
     static final OpSpec SPEC = OpSpec.multiWrite(19, "createContainer", Request::read, Create2.Response::read);
 

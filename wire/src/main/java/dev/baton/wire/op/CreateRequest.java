@@ -18,7 +18,7 @@ public sealed interface CreateRequest extends OpRequest
     @Nullable
     List<Acl> acl();
 
-    /** Returns the number of a {@link dev.baton.data.CreateMode}. The decoder does not check it. */
+    /** Returns the {@link dev.baton.data.CreateMode} flag. The decoder does not validate it. */
     int flags();
 
     /** Returns the time to live in milliseconds, or {@link #NO_TTL}. */

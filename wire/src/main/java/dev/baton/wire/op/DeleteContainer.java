@@ -4,7 +4,7 @@ import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes an empty container, or a TTL znode whose time is over. Only servers send it. */
+/** Deletes an empty container or an expired TTL znode. Only servers send it. */
 public final class DeleteContainer {
     static final OpSpec SPEC =
             new OpSpec(20, "deleteContainer", OpKind.INTERNAL, false, false, false, Request::read, OpSpec::noBody);

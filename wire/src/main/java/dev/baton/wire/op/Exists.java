@@ -4,7 +4,7 @@ import dev.baton.data.Stat;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 
-/** Reads the stat of a znode. It can leave a watch even if the znode does not exist. */
+/** Reads the stat of a znode. It can set a watch even if the znode does not exist. */
 public final class Exists {
     static final OpSpec SPEC = OpSpec.alone(3, "exists", OpKind.READ, Request::read, Response::read);
 

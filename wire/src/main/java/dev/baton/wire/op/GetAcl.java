@@ -6,7 +6,7 @@ import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 import java.util.List;
 
-/** Reads the ACL of a znode. The server masks digests for clients without the permission ADMIN. */
+/** Reads the ACL of a znode. The server masks digests unless the client has the ADMIN permission. */
 public final class GetAcl {
     static final OpSpec SPEC = OpSpec.alone(6, "getACL", OpKind.READ, Request::read, Response::read);
 

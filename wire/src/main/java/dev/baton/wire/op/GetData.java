@@ -5,7 +5,7 @@ import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a node's data. */
+/** Reads a znode's data. */
 public final class GetData {
     static final OpSpec SPEC = OpSpec.multiRead(4, "getData", Request::read, Response::read);
 
@@ -29,7 +29,7 @@ public final class GetData {
         }
     }
 
-    /** The data and the stat. The data are null if the client stored null. */
+    /** The data and the stat. The data is null if the client stored null. */
     public record Response(byte @Nullable [] data, Stat stat) implements OpResponse {
         public static Response read(WireReader in) {
             return new Response(in.readNullableBuffer(), Stat.read(in));

@@ -11,7 +11,7 @@ public final class GetEphemerals {
 
     private GetEphemerals() {}
 
-    /** Selects the paths that begin with this text; null, a blank text or "/" selects all. */
+    /** Selects the paths that start with this prefix; null, a blank string or "/" selects all. */
     public record Request(@Nullable String prefixPath) implements OpRequest {
         public static Request read(WireReader in) {
             return new Request(in.readNullableString());

@@ -4,7 +4,7 @@ import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 import java.util.List;
 
-/** Executes several writes and checks in one transaction, all of them or none. */
+/** Executes several writes and checks atomically, in one transaction. */
 public final class Multi {
     static final OpSpec SPEC = OpSpec.alone(14, "multi", OpKind.WRITE, Request::read, Response::read);
 
@@ -28,8 +28,8 @@ public final class Multi {
     }
 
     /**
-     * One result for each operation. If one operation fails, all results are errors and nothing has changed. The error
-     * code in the header of the reply is still 0.
+     * One result per operation. If an operation fails, all results are errors and nothing has changed, but the error
+     * code in the reply header is still 0.
      */
     public record Response(List<MultiResult> results) implements OpResponse {
         public static Response read(WireReader in) {

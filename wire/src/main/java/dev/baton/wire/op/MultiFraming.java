@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The encoding of multi and multiRead: records with a header each, and an end mark. */
+/** The encoding of multi and multiRead: a sequence of records, each with a header, followed by an end marker. */
 final class MultiFraming {
     private static final int END = -1;
 

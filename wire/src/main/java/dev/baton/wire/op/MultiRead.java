@@ -12,7 +12,7 @@ public final class MultiRead {
 
     private MultiRead() {}
 
-    /** The reads of data and of children. The server ignores their watch flag. */
+    /** The getData and getChildren requests. The server ignores their watch flag. */
     public record Request(List<OpRequest> ops) implements OpRequest {
         public static Request read(WireReader in) {
             return new Request(MultiFraming.readRequests(in, OpSpec::inMultiRead));

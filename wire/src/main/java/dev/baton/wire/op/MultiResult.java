@@ -5,15 +5,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of one operation in a multi or multiRead.
  *
- * @param type the operation code after a success, otherwise {@link #ERROR_TYPE}
- * @param err the error code; 0 after a success, and for the operations before the one that failed
- * @param response the body after a success; null for an error
+ * @param type the opcode on success, otherwise {@link #ERROR_TYPE}
+ * @param err the error code; 0 on success, and for the operations before the one that failed
+ * @param response the body on success, or null for an error
  */
 public record MultiResult(int type, int err, @Nullable OpResponse response) {
-    /** The type of a result that is an error. */
+    /** The type of an error result. */
     public static final int ERROR_TYPE = -1;
 
-    /** Returns the result of a success. For containers and TTL znodes, the type is create2, as in Apache ZooKeeper. */
+    /** Returns a successful result. For containers and TTL znodes, the type is create2, as in Apache ZooKeeper. */
     public static MultiResult success(OpCode op, OpResponse response) {
         OpCode answeredAs = switch (op) {
             case CREATE_CONTAINER, CREATE_TTL -> OpCode.CREATE2;

@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All operations of the ZooKeeper protocol, version 3.9. The order of the constants has no meaning; the number is in
- * the spec.
+ * All operations of the ZooKeeper 3.9 protocol. The order of the constants is not significant; each opcode is defined
+ * in the operation's spec.
  */
 public enum OpCode {
     CREATE(Create.SPEC),
@@ -61,7 +61,7 @@ public enum OpCode {
         return spec;
     }
 
-    /** Returns the number in the protocol. */
+    /** Returns the opcode used on the wire. */
     public int code() {
         return spec.code();
     }
@@ -70,15 +70,15 @@ public enum OpCode {
         return spec.isWrite();
     }
 
-    /** Returns the operation with this number, or null if there is none. */
+    /** Returns the operation with this opcode, or null if there is none. */
     public static @Nullable OpCode of(int code) {
         return BY_CODE.get(code);
     }
 
     /**
-     * Decodes the body of a request. Ignores further bytes after it, as Apache ZooKeeper does.
+     * Decodes a request body. Trailing bytes are ignored, as in Apache ZooKeeper.
      *
-     * @throws MalformedRecordException if the body is not a request of this operation
+     * @throws MalformedRecordException if the body is not a valid request for this operation
      */
     public OpRequest decodeRequest(WireReader in) {
         return spec.request().read(in);

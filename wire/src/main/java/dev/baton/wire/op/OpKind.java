@@ -1,6 +1,6 @@
 package dev.baton.wire.op;
 
-/** Says how a server handles an operation. */
+/** How a server handles an operation. */
 public enum OpKind {
     /** The connected server replies from its own copy of the tree. */
     READ,
@@ -14,10 +14,10 @@ public enum OpKind {
      */
     LOCAL,
     /**
-     * The request concerns the identity of the connection. The server replies at once, possibly before earlier
+     * The request concerns the connection's identity. The server replies immediately, possibly ahead of earlier
      * requests.
      */
     CONNECTION,
-    /** Only servers send it to each other. They reject it from clients. */
+    /** Only servers send this operation to each other. It is rejected if a client sends it. */
     INTERNAL
 }

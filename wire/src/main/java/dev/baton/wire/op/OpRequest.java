@@ -2,7 +2,7 @@ package dev.baton.wire.op;
 
 import dev.baton.wire.io.WireRecord;
 
-/** The body of a request. It is immutable, except for arrays: records do not copy them. */
+/** The body of a request. It is immutable, except that arrays are not copied. */
 public sealed interface OpRequest extends WireRecord
         permits AddWatch.Request,
                 Auth.Request,

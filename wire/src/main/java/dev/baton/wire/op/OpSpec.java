@@ -6,8 +6,8 @@ import dev.baton.wire.io.WireReader;
 /**
  * The properties of an operation.
  *
- * @param code the number in the protocol
- * @param wireName the name in the documents of the protocol
+ * @param code the opcode used on the wire
+ * @param wireName the name in the protocol documentation
  * @param kind how a server handles it
  * @param topLevel whether a client may send it as a separate request
  * @param inMulti whether it may be part of a multi
@@ -53,7 +53,7 @@ public record OpSpec(
         return new OpSpec(code, wireName, OpKind.READ, true, false, true, request, response);
     }
 
-    /** Returns the name for users: the protocol's name without a version, for example {@code create} for create2. */
+    /** Returns the user-facing name: the wire name without a version suffix, for example {@code create} for create2. */
     public String userName() {
         return wireName.endsWith("2") ? wireName.substring(0, wireName.length() - 1) : wireName;
     }

@@ -11,8 +11,8 @@ public final class Reconfig {
     private Reconfig() {}
 
     /**
-     * Either adds and removes members, or replaces the whole list by {@code newMembers}. The reply contains the text of
-     * the new configuration.
+     * Either adds and removes members, or replaces the whole list with {@code newMembers}. The reply contains the text
+     * of the new configuration.
      */
     public record Request(
             @Nullable String joiningServers,

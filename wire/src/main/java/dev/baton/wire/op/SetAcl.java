@@ -13,7 +13,7 @@ public final class SetAcl {
 
     private SetAcl() {}
 
-    /** The server compares the version with that of the ACL; -1 matches any. Servers reject a null ACL. */
+    /** The version is the expected ACL version; -1 matches any. Servers reject a null ACL. */
     public record Request(String path, @Nullable List<Acl> acl, int version) implements OpRequest {
         public static Request read(WireReader in) {
             return new Request(in.readUncheckedPath(), in.readNullableList(Acl.MIN_BYTES, Acl::read), in.readInt());

@@ -5,7 +5,8 @@ import dev.baton.wire.io.WireWriter;
 import java.util.List;
 
 /**
- * Registers one-time watches again after a reconnection. The server reports changes after {@code relativeZxid} at once.
+ * Re-registers one-time watches after a reconnection. The server immediately reports changes made after
+ * {@code relativeZxid}.
  */
 public final class SetWatches {
     static final OpSpec SPEC = OpSpec.alone(101, "setWatches", OpKind.LOCAL, Request::read, OpSpec::noBody);

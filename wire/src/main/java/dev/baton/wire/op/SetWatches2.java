@@ -5,7 +5,7 @@ import dev.baton.wire.io.WireWriter;
 import java.util.List;
 
 /**
- * Registers watches again as setWatches does, including persistent ones. The server does not report earlier changes to
+ * Re-registers watches like setWatches, including persistent ones. The server does not report missed changes for
  * persistent watches.
  */
 public final class SetWatches2 {

@@ -26,7 +26,7 @@ public final class Sync {
         }
     }
 
-    /** The path of the request. It has no meaning. */
+    /** Echoes the request's path, which has no effect. */
     public record Response(String path) implements OpResponse {
         public static Response read(WireReader in) {
             return new Response(in.readString());

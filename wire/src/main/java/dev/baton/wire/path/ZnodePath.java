@@ -3,23 +3,23 @@ package dev.baton.wire.path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks, splits and joins paths of znodes. A path is absolute, has single slashes between its segments, and has no
- * relative segments.
+ * Validates, splits and joins znode paths. A valid path is absolute, separates its segments with single slashes, and
+ * has no relative segments.
  */
 public final class ZnodePath {
     public static final String ROOT = "/";
 
     private ZnodePath() {}
 
-    /** Returns whether {@link #defectOf(String)} finds no defect. */
+    /** Returns whether a path is valid according to {@link #defectOf(String)}. */
     public static boolean isValid(String path) {
         return defectOf(path) == null;
     }
 
     /**
-     * Returns a description of the first defect of a path, or null if the path is valid.
+     * Returns a description of the first problem with a path, or null if the path is valid.
      *
-     * <p>These characters are not valid: U+0000 to U+001F, U+007F to U+009F, U+D800 to U+F8FF and U+FFF0 to U+FFFF.
+     * <p>These characters are not allowed: U+0000 to U+001F, U+007F to U+009F, U+D800 to U+F8FF and U+FFF0 to U+FFFF.
      */
     public static @Nullable String defectOf(String path) {
         int length = path.length();
@@ -73,7 +73,7 @@ public final class ZnodePath {
         return parent.equals(ROOT) ? ROOT + name : parent + "/" + name;
     }
 
-    /** Returns whether a path is the root of a subtree or lies below it. */
+    /** Returns whether a path is at or below the root of a subtree. */
     public static boolean isWithin(String path, String root) {
         return root.equals(ROOT) || path.equals(root) || path.startsWith(root + "/");
     }

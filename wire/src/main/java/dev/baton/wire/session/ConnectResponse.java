@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * The first frame from a server. It has no header.
  *
  * @param timeoutMillis the negotiated session timeout; 0 or less means that the requested session has expired
- * @param password 16 bytes
- * @param readOnly whether the server has no quorum; null if the request had no such flag; the frame then does not
- *     contain it either
+ * @param password the 16-byte session password
+ * @param readOnly whether the server has no quorum; null if the request had no such flag, in which case the response
+ *     omits it too
  */
 public record ConnectResponse(
         int protocolVersion,

@@ -1,8 +1,8 @@
 package dev.baton.wire.session;
 
-/** The limits of the size of a frame. */
+/** Frame size limits. */
 public final class FrameLimits {
-    /** The size of the length prefix, which does not include itself. */
+    /** The size of the length prefix. A frame's length does not include the prefix. */
     public static final int LENGTH_BYTES = 4;
 
     /**

@@ -5,13 +5,14 @@ import dev.baton.wire.io.WireRecord;
 import dev.baton.wire.io.WireWriter;
 
 /**
- * The first record of each frame from the server after the handshake.
+ * The header of every server frame after the handshake.
  *
- * @param zxid the last zxid that the server has applied; for a write, the zxid of this write; 0 or less has no meaning
- * @param err the number of an {@link dev.baton.data.ErrorCode}; a body follows only if it is 0
+ * @param zxid the last zxid that the server has applied or, for a write, the zxid of that write; values of 0 or less
+ *     carry no information
+ * @param err an {@link dev.baton.data.ErrorCode} code; a body follows only if it is 0
  */
 public record ReplyHeader(int xid, long zxid, int err) implements WireRecord {
-    /** The size of the encoding. */
+    /** The encoded size in bytes. */
     public static final int BYTES = 16;
 
     public static ReplyHeader read(WireReader in) {
@@ -23,7 +24,7 @@ public record ReplyHeader(int xid, long zxid, int err) implements WireRecord {
         write(out, xid, zxid, err);
     }
 
-    /** Writes a header without creating an object, since the server does so for each reply. */
+    /** Writes a header without allocating an object, because the server does this for every reply. */
     public static void write(WireWriter out, int xid, long zxid, int err) {
         out.writeInt(xid);
         out.writeLong(zxid);

@@ -5,13 +5,13 @@ import dev.baton.wire.io.WireRecord;
 import dev.baton.wire.io.WireWriter;
 
 /**
- * The first record of each request frame after the handshake.
+ * The header of every request frame after the handshake.
  *
- * @param xid a number that the client chooses and the server returns in the reply; see {@link ReservedXids}
- * @param type the operation code
+ * @param xid a request id that the client chooses and the server echoes in the reply; see {@link ReservedXids}
+ * @param type the opcode
  */
 public record RequestHeader(int xid, int type) implements WireRecord {
-    /** The size of the encoding. */
+    /** The encoded size in bytes. */
     public static final int BYTES = 8;
 
     public static RequestHeader read(WireReader in) {

@@ -1,4 +1,4 @@
-/** The handshake and the headers of the protocol. */
+/** The protocol's handshake and frame headers. */
 @NullMarked
 package dev.baton.wire.session;
 

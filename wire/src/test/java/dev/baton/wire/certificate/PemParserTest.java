@@ -107,8 +107,8 @@ class PemParserTest {
     @Test
     void whatIsNoKeyIsSaid() {
         assertThatThrownBy(() -> PemParser.privateKey("nothing", null)).hasMessage("holds no private key in PEM form");
-        assertThatThrownBy(() -> PemParser.privateKey(block("RSA PRIVATE KEY", new byte[] {1}), null))
-                .hasMessageContaining("is in the older form 'RSA PRIVATE KEY'; convert it with: openssl pkcs8");
+        assertThatThrownBy(() -> PemParser.privateKey(block("EC PRIVATE KEY", new byte[] {1}), null))
+                .hasMessage("holds an EC key that is damaged or names no curve");
         assertThatThrownBy(() -> PemParser.privateKey(block("PRIVATE KEY", new byte[] {1}), null))
                 .hasMessageContaining("holds a key that is none of [RSA, EC, EdDSA]");
     }

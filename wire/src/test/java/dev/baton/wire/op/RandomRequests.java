@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Creates random requests and responses of any record type. So the tests also cover new operations. */
+/** Creates random requests and responses of any record type, so that the tests automatically cover new operations. */
 final class RandomRequests {
     private final SplittableRandom random;
 

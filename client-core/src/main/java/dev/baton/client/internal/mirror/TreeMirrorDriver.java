@@ -2,18 +2,20 @@ package dev.baton.client.internal.mirror;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.BatonException;
-import dev.baton.client.error.ClientClosedException;
+import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.ResponseTooLargeException;
+import dev.baton.client.error.ServerErrorException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.event.WatchedEvent;
-import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.ExponentialBackoff;
+import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.mirror.TreeCopy;
 import dev.baton.client.mirror.TreeMirror;
@@ -22,7 +24,9 @@ import dev.baton.client.mirror.TreeMirrorOutput;
 import dev.baton.client.stream.Freshness;
 import dev.baton.client.stream.StreamItem;
 import dev.baton.data.AddWatchMode;
+import dev.baton.data.ErrorCode;
 import dev.baton.data.Stat;
+import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -41,8 +45,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Runs a {@link TreeMirror} with a client. Each step holds a lock. Nearly all steps run on the event loop of the client,
- * so the inputs have the order of the server. Listeners run on the callback thread, without the lock.
+ * Runs a {@link TreeMirror} against a client. Every step holds a lock. Nearly all steps run on the client's event loop,
+ * so inputs arrive in server order. Listeners run on the callback thread, without the lock.
  */
 public final class TreeMirrorDriver implements AutoCloseable {
     private static final Logger LOG = SafeLogger.of(TreeMirrorDriver.class);
@@ -50,51 +54,55 @@ public final class TreeMirrorDriver implements AutoCloseable {
     private static final ExponentialBackoff BACKOFF =
             new ExponentialBackoff(Duration.ofMillis(20), Duration.ofMillis(1_280));
 
+    private final RecipeContext context;
     private final BatonClient client;
     private final String root;
     private final TreeMirror.Scope scope;
     private final TreeMirror mirror;
+    private final FailureLog failureLog;
     private final @Nullable Observer observer;
     private final List<Subscription> subscriptions = new ArrayList<>();
     private final ReentrantLock lock = new ReentrantLock();
     private final Deque<TreeMirrorOutput.Ask> pendingReads = new ArrayDeque<>();
-    private final CompletableFuture<Void> ready = new CompletableFuture<>();
+    /**
+     * Completes after the initial load. Replaced when it fails with a permission error, so that a later wait can
+     * succeed.
+     */
+    private volatile CompletableFuture<Void> ready = new CompletableFuture<>();
+
     private final AtomicBoolean started = new AtomicBoolean();
     private int reading;
     private int failures;
-    private boolean watchedBefore;
+
+    private boolean retrying;
     private boolean watching;
     private boolean watchRequested;
     private long watchEpoch;
     private boolean closed;
     private volatile Freshness freshness = new Freshness(Freshness.Level.STALE, Instant.now(), 0);
     private volatile @Nullable ListenerRegistration states;
+    private volatile ListenerRegistration credentials = () -> {};
     private @Nullable ListenerRegistration watch;
 
     /** Receives the items. All methods run on the callback thread, one at a time. */
     public interface Listener {
-        /** Receives the present state, once: a change for each znode, and then the end of the comparison. */
+        /** Called once with the current state: one change per znode, followed by {@code Resynced}. */
         void begin(List<StreamItem> state);
 
-        /** Receives each further item. */
+        /** Called for each subsequent item. */
         void item(StreamItem item);
 
-        /** The cache was closed. */
+        /** Called when the cache is closed. */
         void ended();
     }
 
-    /**
-     * Follows the copy for a recipe, without the callback thread. The methods must be fast and run no code of the user.
-     */
+    /** Observes the copy for a recipe, bypassing the callback thread. Its methods must be fast and run no user code. */
     public interface Observer {
-        /** Receives a change of the copy, under the lock. */
+        /** Called for each change to the copy, with the lock held. */
         void changed(StreamItem.Change change);
 
-        /** Runs after each step and after the end, under the lock. It can read the copy, but must call no other code. */
+        /** Called after each step and on close, with the lock held. May read the copy, but must not call other code. */
         void stepped();
-
-        /** Runs after {@link #stepped}, without the lock. */
-        void deliver();
     }
 
     /** A listener. The lock guards its fields, except for {@code closed}. */
@@ -125,9 +133,9 @@ public final class TreeMirrorDriver implements AutoCloseable {
             }
         }
 
-        /** Calls the listener on the callback thread, unless the registration was closed before. */
+        /** Calls the listener on the callback thread, unless the registration has been closed by then. */
         private void tell(Runnable call) {
-            ClientHooks.runCallback(client, () -> {
+            context.callback(() -> {
                 if (!closed) {
                     call.run();
                 }
@@ -142,11 +150,13 @@ public final class TreeMirrorDriver implements AutoCloseable {
     }
 
     private TreeMirrorDriver(BatonClient client, String root, TreeMirror.Scope scope, @Nullable Observer observer) {
-        this.client = ClientHooks.onEventLoop(client);
-        this.root = root;
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
+        this.root = Arguments.anyPath(root);
         this.scope = scope;
         this.mirror = new TreeMirror(root, scope);
         this.observer = observer;
+        this.failureLog = new FailureLog(LOG, root);
     }
 
     /** Returns a copy of a znode and all its descendants. */
@@ -161,30 +171,33 @@ public final class TreeMirrorDriver implements AutoCloseable {
                 client, root, withData ? TreeMirror.Scope.CHILDREN : TreeMirror.Scope.CHILD_NAMES, observer);
     }
 
-    /** Starts the mirror, unless it was started or closed before. */
+    /** Starts the mirror, unless it has already been started or closed. */
     public void start() {
         if (started.get() || started.getAndSet(true)) {
             return;
         }
-        ListenerRegistration listening = ClientHooks.addListener(client, this::stateChanged);
+        ListenerRegistration listening = context.addStateListener(this::stateChanged);
         states = listening;
+        credentials = context.addAuthListener(this::again);
         if (freshness.level() == Freshness.Level.ENDED) {
             listening.close();
+            credentials.close();
         } else if (client.state().isFinal()) {
             close();
-        } else if (isUp(client.state())) {
+        } else if (client.state().isConnected()) {
             step(new TreeMirrorInput.Up(false));
         }
     }
 
     public CompletableFuture<Void> ready() {
         start();
-        return CallbackFuture.of(ready.copy(), task -> ClientHooks.runCallback(client, task), unused -> {});
+        return context.observe(ready);
     }
 
-    /** Returns whether the copy was complete in time. The result is false if the driver is closed before. */
+    /** Returns whether the initial load finished within the timeout, or false if the driver is closed first. */
     public boolean awaitReady(Duration timeout) throws InterruptedException {
-        if (ClientHooks.isCallbackThread(client)) {
+        Arguments.notNegative("timeout", timeout);
+        if (context.isCallbackThread()) {
             throw new IllegalStateException("blocking call on the client's callback thread; use ready()");
         }
         start();
@@ -201,7 +214,7 @@ public final class TreeMirrorDriver implements AutoCloseable {
         }
     }
 
-    /** Adds a listener. Its first call comes when the copy is complete. */
+    /** Adds a listener, which is first called once the copy is loaded. */
     public ListenerRegistration addListener(Listener listener) {
         Subscription added = new Subscription(listener);
         underLock(() -> {
@@ -223,7 +236,7 @@ public final class TreeMirrorDriver implements AutoCloseable {
         return freshness;
     }
 
-    /** Reads from the copy. Returns null before the copy is complete for the first time. */
+    /** Reads from the copy. Returns null until the initial load has finished. */
     public <T> @Nullable T look(Function<TreeMirror, T> question) {
         start();
         lock.lock();
@@ -234,7 +247,7 @@ public final class TreeMirrorDriver implements AutoCloseable {
         }
     }
 
-    /** Runs an action between two steps. */
+    /** Runs an action with the lock held, so that it cannot overlap with a step of the mirror. */
     private void underLock(Runnable action) {
         lock.lock();
         try {
@@ -244,18 +257,18 @@ public final class TreeMirrorDriver implements AutoCloseable {
         }
     }
 
-    /** Returns a znode; null if it does not exist, or before the copy is complete for the first time. */
+    /** Returns a znode, or null if it does not exist or the initial load has not finished. */
     public @Nullable NodeData node(String path) {
         TreeCopy.Node node = look(copy -> copy.nodes().get(path));
         return node == null ? null : new NodeData(node.data(), node.stat());
     }
 
-    /** Does the same as {@link TreeMirror#isReading}. Only {@link Observer#stepped} may call it. */
+    /** See {@link TreeMirror#isReading}. Must be called on the event loop. */
     public boolean isReading(String path) {
         return mirror.isReading(path);
     }
 
-    /** Does the same as {@link TreeMirror#isSettled}. Only {@link Observer#stepped} may call it. */
+    /** See {@link TreeMirror#isSettled}. Must be called on the event loop. */
     public boolean isSettled() {
         return mirror.isSettled();
     }
@@ -274,12 +287,13 @@ public final class TreeMirrorDriver implements AutoCloseable {
             subscriptions.clear();
             stepped();
         } finally {
-            unlockAndDeliver();
+            lock.unlock();
         }
         ListenerRegistration listening = states;
         if (listening != null) {
             listening.close();
         }
+        credentials.close();
         ListenerRegistration watched = watch;
         if (watched != null) {
             watched.close();
@@ -289,11 +303,11 @@ public final class TreeMirrorDriver implements AutoCloseable {
 
     private void stateChanged(ConnectionStateChange change) {
         ConnectionState now = change.state();
-        if (isUp(now)) {
+        if (now.isConnected()) {
             step(new TreeMirrorInput.Up(!change.opensNewSession() && watching));
         } else if (now != ConnectionState.CONNECTING) {
             if (now == ConnectionState.LOST) {
-                // The watches have ended with the session. A request for a watch that is in flight fails.
+                // The watch is gone with the session, and a request for it that is still in flight will fail.
                 watching = false;
             }
             step(new TreeMirrorInput.Down());
@@ -301,11 +315,6 @@ public final class TreeMirrorDriver implements AutoCloseable {
                 close();
             }
         }
-    }
-
-    /** Returns whether the copy can be live. Recipes do not trust a server that is cut off from its ensemble. */
-    private boolean isUp(ConnectionState state) {
-        return scope.isChildren() ? state == ConnectionState.CONNECTED : state.isConnected();
     }
 
     private void onEvent(WatchedEvent event) {
@@ -326,15 +335,13 @@ public final class TreeMirrorDriver implements AutoCloseable {
                     case ASK -> pendingReads.addLast((TreeMirrorOutput.Ask) output);
                     case EMIT -> emit(((TreeMirrorOutput.Emit) output).item());
                     case LEVEL -> levelChanged(((TreeMirrorOutput.Level) output).level());
-                    case RETRY ->
-                        ClientHooks.runOnEventLoop(
-                                client, this::again, Duration.ofNanos(BACKOFF.pauseNanos(++failures)));
+                    case RETRY -> retryLater();
                 }
             }
             stepped();
             startReads();
         } finally {
-            unlockAndDeliver();
+            lock.unlock();
         }
     }
 
@@ -351,13 +358,6 @@ public final class TreeMirrorDriver implements AutoCloseable {
         }
     }
 
-    private void unlockAndDeliver() {
-        lock.unlock();
-        if (observer != null && !lock.isHeldByCurrentThread()) {
-            observer.deliver();
-        }
-    }
-
     private void levelChanged(Freshness.Level level) {
         if (level == Freshness.Level.STALE) {
             pendingReads.clear();
@@ -369,18 +369,68 @@ public final class TreeMirrorDriver implements AutoCloseable {
         }
     }
 
+    private void retryLater() {
+        if (!mirror.isSyncedOnce()
+                && !mirror.denied().isEmpty()
+                && mirror.nodes().isEmpty()) {
+            CompletableFuture<Void> refused = ready;
+            ready = new CompletableFuture<>();
+            refused.completeExceptionally(notPermitted(mirror.denied().first()));
+        }
+        // Schedule at most one retry. Adding credentials starts another resync, which may fail while a retry is already
+        // pending.
+        if (!retrying) {
+            retrying = true;
+            context.scheduleNanos(BACKOFF.pauseNanos(++failures), this::retry);
+        }
+    }
+
+    private void retry() {
+        underLock(() -> retrying = false);
+        if (freshness.level() != Freshness.Level.LIVE) {
+            again();
+        }
+    }
+
+    private BatonException notPermitted(String path) {
+        return ServerErrorException.of(ErrorCode.NO_AUTH, new ErrorContext("cache", path, client.lastZxid()));
+    }
+
+    /**
+     * Throws a {@link NoAuthException} if a path is missing from the copy because the client is not permitted to read
+     * it or one of its ancestors.
+     */
+    public void requireReadable(String path) {
+        underLock(() -> {
+            if (!mirror.denied().isEmpty() && !mirror.nodes().containsKey(path)) {
+                for (int end = path.length(); end >= 0; end = path.lastIndexOf('/', end - 1)) {
+                    String ancestor = end == 0 ? ZnodePath.ROOT : path.substring(0, end);
+                    if (mirror.denied().contains(ancestor)) {
+                        BatonException error = notPermitted(ancestor);
+                        error.fillInStackTrace();
+                        throw error;
+                    }
+                }
+            }
+        });
+    }
+
+    /** Returns the paths that the client was not permitted to read. */
+    public List<String> denied() {
+        List<String> paths = new ArrayList<>();
+        underLock(() -> paths.addAll(mirror.denied()));
+        return List.copyOf(paths);
+    }
+
     private void again() {
-        if (isUp(client.state())) {
+        if (client.state().isConnected()) {
             step(new TreeMirrorInput.Up(watching));
         }
     }
 
     /**
-     * Requests the watch, unless a request for it is in flight. After a broken connection, the client repeats that
-     * request itself.
-     *
-     * <p>A local session can begin on a member that lags. So the watch of each later session follows a sync. Otherwise
-     * old events and replies would take the copy back in time.
+     * Adds the watch, unless a request for it is already in flight. The client retries that request itself after a
+     * connection loss.
      */
     private void requestWatch(long epoch) {
         watchEpoch = epoch;
@@ -388,26 +438,23 @@ public final class TreeMirrorDriver implements AutoCloseable {
             return;
         }
         if (watching) {
-            client.syncAsync(root)
-                    .whenComplete((done, error) -> step(new TreeMirrorInput.Watching(watchEpoch, error == null)));
+            context.execute(() -> step(new TreeMirrorInput.Watching(watchEpoch, watching)));
             return;
         }
         watchRequested = true;
-        CompletableFuture<ListenerRegistration> added =
-                watchedBefore ? client.syncAsync(root).thenCompose(done -> addWatch()) : addWatch();
-        added.whenComplete(this::watchAnswered);
-    }
-
-    private CompletableFuture<ListenerRegistration> addWatch() {
-        return client.addWatchAsync(root, AddWatchMode.PERSISTENT_RECURSIVE, this::onEvent);
+        client.addWatchAsync(root, AddWatchMode.PERSISTENT_RECURSIVE, this::onEvent)
+                .whenComplete(this::watchAnswered);
     }
 
     private void watchAnswered(@Nullable ListenerRegistration registration, @Nullable Throwable error) {
+        if (error != null) {
+            failureLog.failed("cannot watch a subtree; its cache or view is out of date until a retry succeeds", error);
+        }
         lock.lock();
         try {
             watchRequested = false;
             watching = error == null;
-            watchedBefore |= watching;
+
             watch = registration;
             if (closed && registration != null) {
                 registration.close();
@@ -460,28 +507,44 @@ public final class TreeMirrorDriver implements AutoCloseable {
             byte @Nullable [] data,
             List<String> names,
             @Nullable Throwable error) {
-        boolean failed = error != null && !countsAsMissing(ask, error);
-        boolean closing = error instanceof ClientClosedException;
-        if (failed && !closing && error instanceof BatonException known && isUp(client.state())) {
-            LOG.warn("a cache cannot read and tries again: {}", known.getMessage());
+        boolean denied = error instanceof NoAuthException;
+        boolean failed = error != null && !denied && !countsAsMissing(ask, error);
+        if (failed && error != null) {
+            failureLog.failed("cannot read a subtree; its cache or view is out of date until a retry succeeds", error);
+        }
+        if (denied && !isDenied(ask.path())) {
+            LOG.warn(
+                    "the client is not permitted to read a znode, so it and its descendants are missing from a cache"
+                            + " or view; add credentials or change the ACL path={}",
+                    ask.path());
         }
         lock.lock();
         try {
             reading--;
-            step(new TreeMirrorInput.Answer(ask, stat, data, names, client.lastZxid(), failed));
+            step(new TreeMirrorInput.Answer(ask, stat, data, names, client.lastZxid(), failed, denied));
         } finally {
-            unlockAndDeliver();
+            lock.unlock();
         }
     }
 
-    /** Returns whether the copy continues without the znode. A copy of children cannot do without their list. */
-    private boolean countsAsMissing(TreeMirrorOutput.Ask ask, Throwable error) {
-        if (!scope.isChildren()) {
-            return error instanceof NoNodeException || error instanceof NoAuthException;
+    private boolean isDenied(String path) {
+        lock.lock();
+        try {
+            return mirror.denied().contains(path);
+        } finally {
+            lock.unlock();
         }
-        boolean unreadable = error instanceof NoAuthException || error instanceof ResponseTooLargeException;
-        if (unreadable && ask.what() != TreeMirrorOutput.What.CHILDREN) {
-            LOG.warn("the client cannot read a child path={}", ask.path(), error);
+    }
+
+    /**
+     * Returns whether to treat a failed read as a missing znode. A copy of children skips a child whose data exceeds
+     * the frame limit, but an oversized list of children remains a failure.
+     */
+    private boolean countsAsMissing(TreeMirrorOutput.Ask ask, Throwable error) {
+        if (scope.isChildren()
+                && error instanceof ResponseTooLargeException
+                && ask.what() != TreeMirrorOutput.What.CHILDREN) {
+            LOG.warn("cannot read a child znode because it exceeds maxFrameBytes path={}", ask.path(), error);
             return true;
         }
         return error instanceof NoNodeException;

@@ -5,18 +5,22 @@ import dev.baton.client.CreateOptions;
 import dev.baton.client.CreateResult;
 import dev.baton.client.NodeChildren;
 import dev.baton.client.NodeData;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.event.Watcher;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.CreateMode;
 import dev.baton.data.WatchEventType;
 import dev.baton.data.WatcherType;
 import dev.baton.recipes.LostReason;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
-import dev.baton.recipes.internal.node.SerialExecutor;
+import dev.baton.recipes.SequenceExhaustedException;
+import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.RejectedDeletion;
+import dev.baton.recipes.internal.node.Requests;
+import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.recipes.internal.statemachine.ContentionCommands;
 import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
@@ -25,30 +29,29 @@ import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.recipes.internal.statemachine.OwnNode;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
 import dev.baton.wire.path.ZnodePath;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Drives one {@link ContentionMachine}: sends its requests, and passes on replies, watch events, session changes and
- * time.
+ * Drives one {@link ContentionMachine}: sends its requests, and feeds it replies, watch events, session changes and
+ * timer events.
  *
- * <p>Events come from any thread; those of the client come from its event loop. One thread at a time takes them from
- * the queue and calls the machine, so no state needs a lock. That thread is often the event loop, so it must never run
- * code of the user.
+ * <p>Confined to the event loop, except for {@link #abandon}. Each event runs as a separate task, so the machine is
+ * never re-entered from one of its own commands.
  */
 public final class ContentionDriver {
     /**
-     * The recipe that wants to be admitted. The driver calls one of the methods, once. They must be fast and run no code
-     * of the user.
+     * The recipe that is waiting to be admitted. The driver calls exactly one of the methods, once. They must be fast
+     * and must not run user code.
      */
     public interface Listener {
         /**
@@ -60,7 +63,7 @@ public final class ContentionDriver {
         /**
          * The participation ended without an admission.
          *
-         * @param cause the rejection, or the end of the client; null if there is another reason
+         * @param cause the server's rejection or the error that closed the client; null for other reasons
          */
         void gaveUp(NotAdmittedReason reason, @Nullable Throwable cause);
 
@@ -69,75 +72,88 @@ public final class ContentionDriver {
     }
 
     private static final Logger LOG = SafeLogger.of(ContentionDriver.class);
-    private static final long LINGER_NANOS = 250_000_000;
-    private static final CreateOptions IN_LINE = CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL);
-    private static final CreateOptions IN_PLACE = CreateOptions.of(CreateMode.EPHEMERAL);
+    private static final long OWN_WATCH_DELAY_NANOS = 250_000_000;
+    private static final CreateOptions SEQUENTIAL = CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL);
+    private static final CreateOptions FIXED_NAME = CreateOptions.of(CreateMode.EPHEMERAL);
 
-    /** The parents with a warning about their sequence numbers. Each one has had more than 1.7 billion participants. */
-    private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
-
+    private final RecipeContext context;
     private final BatonClient client;
+    private final LocalParticipants participants;
+    private final ParentPath parents;
     private final SessionMonitor monitor;
     private final ContentionSpec spec;
     private final String parent;
     private final long startNanos = System.nanoTime();
-    private final long deadlineNanos;
     private final Listener listener;
-    private final SerialExecutor serial = new SerialExecutor();
+
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
-    /** The watches whose events have not arrived. */
-    private final List<Watch> watches = new CopyOnWriteArrayList<>();
+    /** The watches that have not fired yet. */
+    private final List<Watch> watches = new ArrayList<>();
 
-    // only tasks of serial use these
     private final ContentionMachine machine;
     private @Nullable String ownName;
+    private @Nullable Object thread;
+
+    /** The participants in the first listing, and when that arrived. */
+    private List<String> firstListing = List.of();
+
+    private long firstListingNanos;
+
+    /** When a participant that this one was watching last left. */
+    private long lastDepartureNanos = startNanos;
 
     /** The last permanent rejection; null if there is none. */
-    private @Nullable Throwable refusal;
+    private @Nullable Throwable rejection;
 
-    /** The nodes of local participants whose end this one waits for. */
+    /** The znodes of local participants that this one is waiting for. */
     private final Set<String> followed = new HashSet<>();
 
-    // only tasks of serial write these
-    private volatile @Nullable HeldNode hold;
-    private volatile boolean answered;
+    private @Nullable HeldNode hold;
+    private boolean listenerNotified;
+    private long deadlineNanos;
 
-    private volatile boolean watchesOwnNode;
+    private boolean watchesOwnNode;
+    private boolean deleteSent;
 
     private ContentionDriver(SessionMonitor monitor, ContentionSpec spec, Listener listener) {
         this.client = monitor.client();
         this.monitor = monitor;
+        this.context = monitor.context();
+        this.participants = LocalParticipants.join(context, spec.parent());
+        this.parents = new ParentPath(context, spec.parent(), spec.persistentParent());
         this.spec = spec;
         this.parent = spec.parent();
-        this.deadlineNanos = startNanos + RecipeTimer.boundedNanos(spec.timeout());
+        this.deadlineNanos = startNanos + RecipeContext.nanos(spec.timeout());
         this.listener = listener;
-        ContentionSpec.ExistingNode existing = spec.existing();
-        OwnNode own = existing == null
-                ? OwnNode.first(UUID.randomUUID(), spec.label(), spec.replaced())
-                : OwnNode.takenOver(existing.name(), existing.czxid());
-        this.ownName = own.name();
+        ContentionSpec.ReplacedNode replaced = spec.replaced();
+        OwnNode own = OwnNode.first(UUID.randomUUID(), spec.label(), replaced == null ? null : replaced.name());
         this.machine = new ContentionMachine(new Commands(), own, spec.rule(), spec.waits());
     }
 
-    /** Starts a participation. The listener can be called before this method returns. */
+    /** Returns whether an admitted participant is the only one. */
+    boolean isExclusive() {
+        return spec.rule() == AdmissionRule.MUTEX || spec.rule() == AdmissionRule.WRITER;
+    }
+
+    /** Starts a participation. The listener is called in a later task. */
     public static ContentionDriver start(SessionMonitor monitor, ContentionSpec spec, Listener listener) {
         ContentionDriver driver = new ContentionDriver(monitor, spec, listener);
         monitor.start(driver);
         return driver;
     }
 
-    /** Returns when the timeout ends, on the scale of {@link System#nanoTime()}. */
+    /** Returns the deadline, as a {@link System#nanoTime()} value. */
     long deadlineNanos() {
         return deadlineNanos;
     }
 
-    /** Returns when the participant starts to watch its own node. */
+    /** Returns when the participant starts watching its own znode. */
     long ownWatchDueNanos() {
-        return startNanos + LINGER_NANOS;
+        return startNanos + OWN_WATCH_DELAY_NANOS;
     }
 
-    /** Returns when {@link #checkClock} or {@link #timeOut} has something to do. */
+    /** Returns the time at which {@link #checkClock} or {@link #timeOut} must next be called. */
     long nextTickNanos(long now) {
         long wait = Long.MAX_VALUE / 2;
         HeldNode held = hold;
@@ -147,31 +163,54 @@ public final class ContentionDriver {
         if (!watchesOwnNode) {
             wait = Math.min(wait, Math.max(0, ownWatchDueNanos() - now));
         }
-        if (!answered && deadlineNanos - now > 0) {
+        if (!listenerNotified && deadlineNanos - now > 0) {
             wait = Math.min(wait, deadlineNanos - now);
         }
         return now + wait;
     }
 
     /** Returns whether the listener has received a result. */
-    boolean answered() {
-        return answered;
+    boolean listenerNotified() {
+        return listenerNotified;
     }
 
-    /** Returns a future that completes when the participant's node is deleted or certain to end with its session. */
+    /**
+     * Returns a future that completes when the participant's znode is deleted or is certain to disappear with its
+     * session.
+     */
     public CompletableFuture<Void> finished() {
         return finished.copy();
     }
 
-    /** Ends the participation: the recipe no longer needs it, or releases what it holds. */
+    /** Ends the participation, either giving up the wait or releasing what it holds. May be called from any thread. */
     public void abandon() {
-        tell(participant -> abandon(NotAdmittedReason.CANCELLED));
+        if (context.isClosing()) {
+            // While the client is closing, leave the znode to be deleted with the session. Deleting it now would admit
+            // the next holder while tasks may still be running under the lock, for example when a multi-lock releases
+            // its other parts.
+            enqueue(ContentionMachine::clientClosed);
+            return;
+        }
+        enqueue(participant -> abandon(NotAdmittedReason.CANCELLED));
     }
 
-    /** Ends the participation because of its timeout, unless the listener has received a result. */
+    /**
+     * Ends the participation on timeout, unless the listener already has a result. If the timeout is short, the
+     * participant still finds out whether it would have had to wait; see {@link Waits#replyTimeout}.
+     */
     void timeOut() {
-        tell(participant -> {
-            if (!answered) {
+        enqueue(participant -> {
+            if (listenerNotified) {
+                return;
+            }
+            long replyDeadline = startNanos + Waits.replyTimeout(client).toNanos();
+            if (replyDeadline - System.nanoTime() > 0) {
+                // Stop waiting for other participants, but give the requests in flight more time, so that even a tiny
+                // timeout acquires a free lock.
+                deadlineNanos = replyDeadline;
+                monitor.tickBy(replyDeadline);
+                participant.stopWaiting();
+            } else {
                 abandon(NotAdmittedReason.TIMEOUT);
             }
         });
@@ -179,71 +218,83 @@ public final class ContentionDriver {
 
     private void abandon(NotAdmittedReason reason) {
         machine.abandon(reason);
-        if (hold != null && !answered) {
-            // admitted, but abandoned before the session lease was sufficient
+        if (hold != null && !listenerNotified) {
+            // The participant was admitted, but the listener has not been told because the session lease was too short.
+            // The machine treats giving up as a release and reports nothing, so notify the listener here.
             reportGaveUp(reason);
         }
     }
 
     /** Tells the machine that its admission rule has changed. */
     public void ruleChanged() {
-        tell(ContentionMachine::ruleChanged);
+        enqueue(ContentionMachine::ruleChanged);
     }
 
-    /** Tells the machine what depends on time: the lease that is about to end, and the watch on the own node. */
+    /**
+     * Sends the machine the time-based events that are due: an expiring lease, and the start of the watch on its own
+     * znode.
+     */
     void checkClock() {
         if (!watchesOwnNode && ownWatchDueNanos() - System.nanoTime() <= 0) {
             watchesOwnNode = true;
-            tell(ContentionMachine::ownWatchDue);
+            enqueue(ContentionMachine::ownWatchDue);
         }
         HeldNode held = hold;
-        if (held != null && held.isSuspended()) {
-            tell(ContentionMachine::leaseExpiring);
+        if (held != null && held.isLeaseExpiring()) {
+            enqueue(ContentionMachine::leaseExpiring);
         }
     }
 
-    private void tell(Consumer<? super ContentionMachine> event) {
-        enqueue(event);
-        drain();
-    }
-
-    /** Adds an event for a caller that holds a lock. The caller must call {@link #drain()} without the lock. */
+    /** Queues an event for the machine, behind any pending events. */
     void enqueue(Consumer<? super ContentionMachine> event) {
-        serial.enqueue(() -> {
+        context.execute(() -> {
             try {
                 event.accept(machine);
                 LOG.trace("path={} {}", parent, machine);
             } catch (Throwable e) {
                 // later events must still reach the machine, such as the one that ends the wait
-                LOG.error("participant failed {}", this, e);
+                LOG.error("internal error in a lock or election participant {}", this, e);
             }
         });
     }
 
-    /** Passes the events in the queue to the machine, unless another thread is doing so. */
-    void drain() {
-        serial.drain();
+    private void reportGaveUp(NotAdmittedReason reason) {
+        if (reason == NotAdmittedReason.REFUSED && machine.isSequenceExhausted()) {
+            rejection = new SequenceExhaustedException(Failures.context("join", parent, client));
+        }
+        listenerNotified = true;
+        listener.gaveUp(reason, rejection);
     }
 
-    private void reportGaveUp(NotAdmittedReason reason) {
-        answered = true;
-        listener.gaveUp(reason, refusal);
+    /** Returns the name of the participant's znode, or null if it has none. */
+    public @Nullable String ownName() {
+        return ownName;
+    }
+
+    /** Records the requesting thread, for {@link #isOfSameThread}. Call it immediately after starting the driver. */
+    public void requestedBy(@Nullable Object caller) {
+        thread = caller;
+    }
+
+    /** Returns whether the thread that is waiting here also requested the given znode in the queue. */
+    public boolean isOfSameThread(String name) {
+        return thread != null && participants.isRequestedBy(name, thread);
     }
 
     /**
-     * Logs a warning when the sequence numbers below a node approach their overflow, once for each node.
+     * Returns how long this participant has seen another one at the head of the queue, or null if it has not.
      *
-     * @return whether this call has logged the warning
+     * @param directlyAhead whether nobody is waiting between the two, so that this participant saw the previous holder
+     *     leave
      */
-    static boolean warnOfOverflow(String parent, String name) {
-        if (!QueuePosition.isLateInRange(name) || !WARNED.add(parent)) {
-            return false;
+    public @Nullable Duration seenHolding(String holder, boolean directlyAhead) {
+        List<String> first = QueuePosition.inOrder(firstListing);
+        if (first.subList(0, AdmissionRule.holderCount(first)).contains(holder)) {
+            return Duration.ofNanos(System.nanoTime() - firstListingNanos);
         }
-        LOG.warn(
-                "sequence numbers have used 80 % of their range path={} node={}; Baton's clients keep the order after"
-                        + " the overflow, others do not. To restart at 0, delete the path while it has no participants",
-                parent, name);
-        return true;
+        return directlyAhead && lastDepartureNanos != startNanos
+                ? Duration.ofNanos(System.nanoTime() - lastDepartureNanos)
+                : null;
     }
 
     @Override
@@ -251,26 +302,34 @@ public final class ContentionDriver {
         return "ContentionDriver[" + parent + ", " + machine + "]";
     }
 
-    /** Executes the commands of the machine, which calls it in tasks of {@link #serial}. */
+    /** Executes the commands of the machine, which calls it on the event loop. */
     private final class Commands implements ContentionCommands, LocalParticipants.Follower {
         @Override
         public void create(int ticket, String prefix, @Nullable String replaced) {
             leaveOwnNode();
+            if (replaced == null) {
+                parents.createAhead();
+            }
             String path = ZnodePath.child(parent, prefix);
-            // the recipe computes the data of the node, which can throw
-            CompletableFuture<CreateResult> request = RecipeUtils.futureOf(() -> replaced == null
-                    ? client.createAsync(path, spec.data().get(), IN_LINE)
+            // the recipe computes the znode's data, which can throw
+            CompletableFuture<CreateResult> request = Futures.futureOf(() -> replaced == null
+                    ? client.createAsync(path, spec.data().get(), SEQUENTIAL)
                     : client.transaction()
                             .check(ZnodePath.child(parent, replaced))
-                            .create(path, spec.data().get(), IN_PLACE)
+                            .create(path, spec.data().get(), FIXED_NAME)
                             .commitAsync()
                             .thenApply(results -> results.created(1)));
             onReply(ticket, request, created -> {
                 String name = ZnodePath.name(created.path());
-                warnOfOverflow(parent, name);
+                participants.warnOfOverflow(parent, name);
+                // Do not register the znode if the participation has already finished, because nobody would unregister
+                // it.
                 if (!finished.isDone()) {
                     ownName = name;
-                    monitor.participants().appeared(name);
+                    participants.appeared(name);
+                    if (thread != null) {
+                        participants.requestedBy(name, thread);
+                    }
                 }
                 machine.created(
                         ticket, name, created.stat().czxid(), created.stat().ephemeralOwner());
@@ -278,42 +337,44 @@ public final class ContentionDriver {
         }
 
         /**
-         * Tells the local participants behind the own node to check it themselves, unless this client has deleted it.
+         * Tells local participants waiting behind our znode to check it with the server, unless this client has already
+         * deleted it.
          */
         private void leaveOwnNode() {
             if (ownName != null) {
-                monitor.participants().abandoned(ownName);
+                participants.abandoned(ownName);
                 ownName = null;
             }
         }
 
         @Override
         public void createParents(int ticket) {
-            CompletableFuture<Void> request = spec.persistentParent()
-                    ? RecipeUtils.ensureExists(client, parent, new byte[0], CreateOptions.DEFAULT.withParents())
-                    : RecipeUtils.ensureContainer(client, parent);
-            onReply(ticket, request, nothing -> machine.done(ticket));
+            onReply(ticket, parents.repair(), nothing -> machine.done(ticket));
         }
 
         @Override
         public void list(int ticket, boolean sync) {
-            var request = RecipeUtils.afterSync(sync, client, parent, () -> client.getChildrenAsync(parent));
+            var request = Requests.afterQuorumSync(sync, client, parent, () -> client.getChildrenAsync(parent));
             onReply(ticket, request, children -> listed(ticket, children));
         }
 
         private void listed(int ticket, NodeChildren children) {
             List<String> names = AdmissionRule.participants(children.names());
-            monitor.participants().listed(names);
+            if (firstListing.isEmpty()) {
+                firstListing = names;
+                firstListingNanos = System.nanoTime();
+            }
+            participants.listed(names);
             machine.listed(ticket, names);
         }
 
         @Override
         public void listLocally(int ticket) {
-            List<String> known = ownName == null ? null : monitor.participants().exactListingFor(ownName);
+            List<String> known = ownName == null ? null : participants.exactListingFor(ownName);
             if (known == null) {
                 list(ticket, false);
             } else {
-                tell(participant -> participant.listed(ticket, known));
+                enqueue(participant -> participant.listed(ticket, known));
             }
         }
 
@@ -326,18 +387,19 @@ public final class ContentionDriver {
 
         @Override
         public void watchNode(int ticket, String name, boolean sync) {
-            if (!name.equals(ownName) && monitor.participants().follow(name, ticket, this)) {
+            // If another participant of this client owns the znode, it notifies us directly, and no watch is needed.
+            if (!name.equals(ownName) && participants.follow(name, ticket, this)) {
                 followed.add(name);
                 return;
             }
             String path = ZnodePath.child(parent, name);
             Watch watch = new Watch(ContentionDriver.this, ticket, path, WatcherType.DATA);
-            // getData instead of exists, which would leave a watch on a missing node
+            // Use getData rather than exists, which would leave a watch on a missing znode.
             CompletableFuture<NodeData> request =
-                    RecipeUtils.afterSync(sync, client, parent, () -> watch.setBy(client.getDataAsync(path, watch)));
-            request.whenComplete((node, error) -> tell(participant -> {
+                    Requests.afterQuorumSync(sync, client, parent, () -> watch.setBy(client.getDataAsync(path, watch)));
+            request.whenComplete((node, error) -> enqueue(participant -> {
                 if (error == null) {
-                    boolean revoked = ParticipantInspector.isAsked(node.data());
+                    boolean revoked = ParticipantInspector.isRevocationRequested(node.data());
                     participant.nodeSeen(
                             ticket, node.stat().czxid(), node.stat().ephemeralOwner(), revoked);
                 } else if (CallbackFuture.unwrapped(error) instanceof NoNodeException) {
@@ -355,26 +417,31 @@ public final class ContentionDriver {
 
         @Override
         public void delete(int ticket, String name) {
-            client.deleteAsync(ZnodePath.child(parent, name))
-                    .whenComplete((nothing, error) -> tell(participant -> {
+            String path = ZnodePath.child(parent, name);
+            deleteSent = true;
+            client.deleteAsync(path)
+                    .whenComplete((nothing, error) -> enqueue(participant -> {
                         if (error == null || error instanceof NoNodeException) {
-                            monitor.participants().removed(name);
+                            participants.removed(name);
                             participant.done(ticket);
                             return;
                         }
-                        if (RecipeUtils.failureOf(error) == NodeFailure.REFUSED && !RecipeUtils.isFinal(error)) {
-                            LOG.warn(
-                                    "cannot delete the participant's node, it stays until the session ends path={} node={}",
-                                    parent,
-                                    name,
-                                    error);
+                        if (Failures.failureOf(error) == NodeFailure.REFUSED && !Failures.isFinal(error)) {
+                            // The name is unique to this participant, so no version is needed.
+                            RejectedDeletion.retry(
+                                    client,
+                                    client.sessionId(),
+                                    "a participant's znode",
+                                    path,
+                                    error,
+                                    () -> client.deleteAsync(path));
                         }
                         failed(ticket, error);
                     }));
         }
 
         private <T> void onReply(int ticket, CompletableFuture<T> request, Consumer<T> success) {
-            request.whenComplete((value, error) -> tell(participant -> {
+            request.whenComplete((value, error) -> enqueue(participant -> {
                 if (error == null) {
                     success.accept(value);
                 } else {
@@ -385,16 +452,16 @@ public final class ContentionDriver {
 
         private void failed(int ticket, Throwable wrapped) {
             Throwable error = CallbackFuture.unwrapped(wrapped);
-            if (RecipeUtils.isFinal(error)) {
-                refusal = error;
+            if (Failures.isFinal(error)) {
+                rejection = error;
                 machine.clientClosed();
                 return;
             }
-            // for the machine, only a missing node is a conflict
-            NodeFailure failure = RecipeUtils.failureOf(error);
+            // To the machine, a conflict means a missing znode. Treat any other conflict as a rejection.
+            NodeFailure failure = Failures.failureOf(error);
             if (failure == NodeFailure.REFUSED
                     || (failure == NodeFailure.CONFLICT && !(error instanceof NoNodeException))) {
-                refusal = error;
+                rejection = error;
                 failure = NodeFailure.REFUSED;
             }
             machine.failed(ticket, failure);
@@ -402,13 +469,18 @@ public final class ContentionDriver {
 
         @Override
         public void pause(int ticket, int attempt) {
-            monitor.after(attempt, () -> tell(participant -> participant.pauseOver(ticket)));
+            context.scheduleNanos(
+                    Requests.backoffNanos(attempt), () -> enqueue(participant -> participant.backoffElapsed(ticket)));
         }
 
         @Override
         public void admitted(String name, long czxid, long owner) {
             String path = ZnodePath.child(parent, name);
-            hold = new HeldNode(ContentionDriver.this, client, path, czxid, owner, monitor.callbacks());
+            ContentionSpec.ReplacedNode replaced = spec.replaced();
+            // A downgraded lock keeps its writer's token, because the new czxid is larger than the tokens of those
+            // already waiting behind it.
+            long token = replaced == null ? czxid : replaced.fencingToken();
+            hold = new HeldNode(ContentionDriver.this, context, path, token, owner);
             handOver();
         }
 
@@ -417,17 +489,17 @@ public final class ContentionDriver {
         }
 
         /**
-         * Passes the admission to the listener if the session lease is sufficient; otherwise the client extends it
-         * first.
+         * Hands the admission to the listener if enough of the session lease remains. Otherwise has the machine suspend
+         * and re-read its znode first, and tries again when it resumes.
          */
         private void handOver() {
             HeldNode held = held();
-            if (!held.isFresh()) {
-                tell(ContentionMachine::leaseExpiring);
+            if (!held.hasLeaseForAdmission()) {
+                enqueue(ContentionMachine::leaseExpiring);
                 return;
             }
             LOG.debug("admitted {}", held);
-            answered = true;
+            listenerNotified = true;
             if (!listener.admitted(held)) {
                 held.release();
             }
@@ -443,7 +515,7 @@ public final class ContentionDriver {
         public void resumed() {
             held().resume();
             LOG.debug("resumed {}", hold);
-            if (!answered) {
+            if (!listenerNotified) {
                 handOver();
             }
         }
@@ -456,13 +528,13 @@ public final class ContentionDriver {
 
         @Override
         public void lost(LostReason reason) {
-            if (answered) {
+            if (listenerNotified) {
                 LOG.debug("lost reason={} {}", reason, hold);
                 held().lose(reason);
             } else if (reason == LostReason.CLIENT_CLOSED) {
                 reportGaveUp(NotAdmittedReason.CLOSED);
             } else {
-                answered = true;
+                listenerNotified = true;
                 listener.lost(reason);
             }
         }
@@ -473,22 +545,26 @@ public final class ContentionDriver {
         }
 
         /**
-         * Ends all watches. This needs no request if all events have arrived, as after an admission and its release.
+         * Removes all watches. This needs no request if they have all fired, as is usual after an admission and a
+         * release.
          */
         @Override
         public void finished() {
             monitor.end(ContentionDriver.this);
             watches.forEach(watch -> watch.remove(client));
             watches.clear();
-            followed.forEach(name -> monitor.participants().unfollow(name, this));
+            followed.forEach(name -> participants.unfollow(name, this));
+            parents.leave(context.isClosing() && ownName != null && !deleteSent);
             leaveOwnNode();
+            participants.leave();
             finished.complete(null);
         }
     }
 
     private void watchEnded(int ticket, boolean deleted) {
-        tell(participant -> {
+        enqueue(participant -> {
             if (deleted) {
+                lastDepartureNanos = System.nanoTime();
                 participant.nodeGone(ticket);
             } else {
                 participant.changed(ticket);
@@ -496,17 +572,17 @@ public final class ContentionDriver {
         });
     }
 
-    /** A watch for one event, which the end of the participation can remove before. Thread-safe. */
+    /** A one-shot watch that is removed if the participation ends before it fires. */
     private static final class Watch implements Watcher {
         private final int ticket;
         private final String path;
         private final WatcherType type;
 
-        /** Null after the end, so that a client that still has the watch does not keep the participant in memory. */
-        private volatile @Nullable ContentionDriver driver;
+        /** Null once the participation has ended, so that a lingering watch does not keep the participant in memory. */
+        private @Nullable ContentionDriver driver;
 
         /** The session that has the watch; 0 until the read has a reply. */
-        private volatile long session;
+        private long session;
 
         Watch(ContentionDriver driver, int ticket, String path, WatcherType type) {
             this.driver = driver;
@@ -537,11 +613,15 @@ public final class ContentionDriver {
             }
         }
 
-        /** Removes the watch from the client. The server removes it too, unless other code of the client needs it. */
+        /**
+         * Removes the watch from the client. The server removes it too, unless another watcher in this client still
+         * needs it.
+         */
         void remove(BatonClient client) {
             driver = null;
+            // A watch from an earlier session has already disappeared with that session.
             if (session == 0 || session == client.sessionId()) {
-                RecipeUtils.unwatch(client, path, type, this);
+                Requests.unwatch(client, path, type, this);
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.baton.recipes.internal.contention;
 
+import dev.baton.client.internal.Arguments;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -8,15 +9,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parameters of one participation.
  *
- * @param parent the path below which the participants have their nodes
- * @param label the part of a node's name between the unique id and the number
- * @param data returns the data of the own node when the client creates it
+ * @param parent the parent path of the participants' znodes
+ * @param label the part of a znode's name between the unique id and the sequence number
+ * @param data supplies the data for this participant's znode when it is created
  * @param rule decides when the participant is admitted
- * @param waits false to end instead of waiting
- * @param replaced the node whose place the own node takes; null for a place at the end
- * @param existing the own node if it exists already; null to create one
- * @param timeout how long the participation can wait
- * @param persistentParent whether {@code parent}, if the client creates it, stays without participants
+ * @param waits false to give up instead of waiting
+ * @param replaced the znode whose position this participant takes over; null to join at the back
+ * @param timeout how long the participant may wait
+ * @param persistentParent whether {@code parent}, if the client creates it, remains when it has no participants
  */
 public record ContentionSpec(
         String parent,
@@ -24,40 +24,35 @@ public record ContentionSpec(
         Supplier<byte[]> data,
         AdmissionRule rule,
         boolean waits,
-        @Nullable String replaced,
-        @Nullable ExistingNode existing,
+        @Nullable ReplacedNode replaced,
         Duration timeout,
         boolean persistentParent) {
     private static final byte[] NOTHING = {};
 
-    /** A node that the session owns from an earlier process: its name, and the zxid that created it. */
-    public record ExistingNode(String name, long czxid) {}
+    /**
+     * A znode whose position and fencing token the new znode takes over. The new znode's own czxid would be larger than
+     * the tokens of the participants already waiting behind it.
+     */
+    public record ReplacedNode(String name, long fencingToken) {}
 
     public ContentionSpec {
-        if (timeout.isNegative() || timeout.isZero()) {
-            throw new IllegalArgumentException("timeout is " + timeout + "; it must be positive");
-        }
+        Arguments.positive(timeout);
     }
 
     /** Returns the parameters for a node without data, at the end of the queue. */
     public static ContentionSpec of(String parent, String label, AdmissionRule rule, boolean waits, Duration timeout) {
-        return new ContentionSpec(parent, label, () -> NOTHING, rule, waits, null, null, timeout, false);
+        return new ContentionSpec(parent, label, () -> NOTHING, rule, waits, null, timeout, false);
     }
 
     public ContentionSpec withData(Supplier<byte[]> newData) {
-        return new ContentionSpec(parent, label, newData, rule, waits, replaced, existing, timeout, persistentParent);
+        return new ContentionSpec(parent, label, newData, rule, waits, replaced, timeout, persistentParent);
     }
 
-    public ContentionSpec withReplaced(String newAnchor) {
-        return new ContentionSpec(parent, label, data, rule, waits, newAnchor, existing, timeout, persistentParent);
-    }
-
-    /** Returns a copy for an existing node, which does not wait for its admission. */
-    public ContentionSpec withExisting(ExistingNode newFormer) {
-        return new ContentionSpec(parent, label, data, rule, false, replaced, newFormer, timeout, persistentParent);
+    public ContentionSpec withReplaced(ReplacedNode newAnchor) {
+        return new ContentionSpec(parent, label, data, rule, waits, newAnchor, timeout, persistentParent);
     }
 
     public ContentionSpec withPersistentParent(boolean lasting) {
-        return new ContentionSpec(parent, label, data, rule, waits, replaced, existing, timeout, lasting);
+        return new ContentionSpec(parent, label, data, rule, waits, replaced, timeout, lasting);
     }
 }

@@ -1,48 +1,44 @@
 package dev.baton.recipes.internal.contention;
 
+import dev.baton.client.RecipeContext;
+import dev.baton.client.RecipeContext.Timer;
+import dev.baton.client.internal.Durations;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.HealthCheck;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Runs a health check of the user at once and then at intervals, on separate threads. Locks, elections and service
- * discovery share it. A check that throws or takes too long has failed. Thread-safe.
+ * Runs a user's health check on worker threads, first immediately and then periodically. A check fails if it throws an
+ * exception or times out. Shared by locks, elections and service discovery. Confined to the event loop.
  */
 public final class HealthChecker {
     private static final Logger LOG = SafeLogger.of(HealthChecker.class);
 
+    private final RecipeContext context;
+    private final HealthCheck check;
     private final BooleanSupplier healthy;
-    private final Duration interval;
-    private final Duration timeout;
     private final Object subject;
     private final Consumer<Boolean> results;
-
-    // guarded by this
-    private @Nullable ScheduledFuture<?> timer;
-    private @Nullable Thread asking;
-    private boolean late;
+    private Timer next = Timer.NONE;
     private boolean warned;
-    private boolean over;
+    private boolean stopped;
 
     /**
-     * Creates a checker, which {@link #start} starts.
+     * Creates a checker. Call {@link #start} to start it.
      *
-     * @param check has a function. After its timeout the checker interrupts the thread. The next check begins only
-     *     after the late one has returned
-     * @param subject the object that depends on the check, for logs
-     * @param results receives each result, on a thread that can run user code
+     * @param check a polling check. Its function is interrupted on timeout, and the next check starts only after it has
+     *     returned
+     * @param subject the object that depends on the check, for log messages
      */
-    public HealthChecker(HealthCheck check, Object subject, Consumer<Boolean> results) {
+    public HealthChecker(RecipeContext context, HealthCheck check, Object subject, Consumer<Boolean> results) {
+        this.context = context;
+        this.check = check;
         this.healthy = Objects.requireNonNull(check.function());
-        this.interval = check.interval();
-        this.timeout = check.timeout();
         this.subject = subject;
         this.results = results;
     }
@@ -51,107 +47,53 @@ public final class HealthChecker {
     public static HealthCheck requirePolling(HealthCheck check) {
         if (check.function() == null) {
             throw new IllegalArgumentException(
-                    "only a service instance can report its health itself; use HealthCheck.polling");
+                    "only a service instance can report its own health; use HealthCheck.polling");
         }
         return check;
     }
 
-    /** Starts the checks on another thread. */
+    /** Runs a check, and schedules the next one when it has returned. */
     public void start() {
-        schedule(Duration.ZERO, this::begin);
+        CompletableFuture<Boolean> timedOut = new CompletableFuture<>();
+        CompletableFuture<Boolean> result = context.offload(healthy::getAsBoolean, timedOut);
+        context.onTimeout(result, check.timeout(), () -> {
+            timedOut.complete(true);
+            failed("health check took longer than " + Durations.format(check.timeout()) + " of={}", null);
+        });
+        result.whenComplete((isHealthy, error) -> {
+            if (!timedOut.isDone()) {
+                report(isHealthy, error);
+            }
+            if (!stopped) {
+                next = context.schedule(check.interval(), this::start);
+            }
+        });
     }
 
-    /** Starts no further check and reports nothing more. The checker still interrupts a check that hangs. */
-    public synchronized void stop() {
-        over = true;
-        if (timer != null && asking == null) {
-            timer.cancel(false);
+    /** Stops running checks and reporting results. A check that hangs is still interrupted. */
+    public void stop() {
+        stopped = true;
+        next.cancel();
+    }
+
+    private void report(Boolean isHealthy, @Nullable Throwable error) {
+        if (error != null) {
+            failed("health check failed of={}", error);
+        } else if (!stopped) {
+            warned &= !isHealthy;
+            results.accept(isHealthy);
         }
     }
 
-    /** Replaces the timer, unless the checker has stopped. */
-    private synchronized void schedule(Duration delay, Runnable action) {
-        if (over) {
+    /** Reports a failure. Only the first of consecutive failures is logged. */
+    private void failed(String message, @Nullable Throwable error) {
+        if (stopped) {
             return;
         }
-        if (timer != null) {
-            timer.cancel(false);
-        }
-        timer = RecipeTimer.after(delay, action);
-    }
-
-    /**
-     * Runs a check on a new thread, since a check that hangs must not stop the timer's thread. Without a new thread the
-     * timeout ends the check.
-     */
-    private void begin() {
-        synchronized (this) {
-            late = false;
-        }
-        schedule(timeout, this::tooLate);
-        var unused = RecipeTimer.runOnNewThread(this::check);
-    }
-
-    private void check() {
-        synchronized (this) {
-            if (over || late) {
-                return;
-            }
-            asking = Thread.currentThread();
-        }
-        boolean result = ask();
-        if (ended(result)) {
-            results.accept(result);
-        }
-    }
-
-    private boolean ask() {
-        try {
-            return healthy.getAsBoolean();
-        } catch (Throwable e) {
-            warn("health check failed of={}", e);
-            return false;
-        }
-    }
-
-    /** Plans the next check. Returns whether the result counts. */
-    private synchronized boolean ended(boolean result) {
-        asking = null;
-        warned &= !result;
-        if (over && timer != null) {
-            timer.cancel(false);
-        }
-        schedule(interval, this::begin);
-        return !over && !late;
-    }
-
-    private void tooLate() {
-        boolean reports;
-        synchronized (this) {
-            late = true;
-            reports = !over;
-            if (asking == null) {
-                // there was no thread for the check
-                schedule(interval, this::begin);
-            } else {
-                // under the monitor, so that the interrupt cannot reach the thread's next task
-                asking.interrupt();
-            }
-        }
-        if (reports) {
-            warn("health check took longer than " + timeout + " of={}", null);
-            results.accept(false);
-        }
-    }
-
-    /** Logs the first of several failures that follow each other. */
-    private void warn(String message, @Nullable Throwable error) {
-        synchronized (this) {
-            if (warned) {
-                return;
-            }
+        if (!warned) {
             warned = true;
+            LOG.warn(message, subject, error);
         }
-        LOG.warn(message, subject, error);
+        results.accept(false);
     }
 }

@@ -1,23 +1,32 @@
 package dev.baton.recipes.internal.contention;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
-import dev.baton.client.internal.ClientHooks;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
-import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.OrderedNotifier;
+import dev.baton.recipes.internal.node.Listeners;
+import dev.baton.recipes.internal.statemachine.ContentionMachine;
+import dev.baton.wire.path.ZnodePath;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The node of an admitted participant, with its session and its state. Thread-safe. */
+/**
+ * The znode of an admitted participant, with its session and state.
+ *
+ * <p>Thread-safe, because a stalled event loop must never make the znode look held. Any thread can check the lease or
+ * release the znode, and a watchdog notifies the listeners before the lease expires.
+ */
 public final class HeldNode {
     private static final Logger LOG = SafeLogger.of(HeldNode.class);
-    private static final int MARGIN = 16;
+    private static final int MARGIN_DIVISOR = 16;
     private static final long MARGIN_NANOS_MAX = 250_000_000;
 
     private final ContentionDriver driver;
@@ -25,35 +34,44 @@ public final class HeldNode {
     private final String path;
     private final long fencingToken;
     private final long sessionId;
-    private final Callbacks callbacks;
+    private final RecipeContext context;
     private final CompletableFuture<LostReason> lost = new CompletableFuture<>();
     private final CompletableFuture<Void> revocation = new CompletableFuture<>();
     private volatile boolean warnsOfLoss = true;
 
-    /** Null until the first listener, because most locks have none. Set only under the monitor. */
-    private volatile @Nullable OrderedNotifier<LockState> states;
+    private final Listeners<LockState> states = new Listeners<>(LockState.HELD);
 
     /** Changed only under the monitor. */
     private volatile LockState state = LockState.HELD;
 
-    HeldNode(
-            ContentionDriver driver,
-            BatonClient client,
-            String path,
-            long fencingToken,
-            long sessionId,
-            Callbacks callbacks) {
+    /** Null until the first listener, because most locks have none. Guarded by this. */
+    private @Nullable Timer watchdog;
+
+    HeldNode(ContentionDriver driver, RecipeContext context, String path, long fencingToken, long sessionId) {
         this.driver = driver;
-        this.client = client;
+        this.client = context.client();
         this.path = path;
         this.fencingToken = fencingToken;
         this.sessionId = sessionId;
-        this.callbacks = callbacks;
+        this.context = context;
     }
 
-    /** Returns the zxid that created the node. */
+    /** Returns the zxid that created the node, or the token of the node that it replaced. */
     public long fencingToken() {
         return fencingToken;
+    }
+
+    /**
+     * Returns this znode as an exclusive hold on its recipe.
+     *
+     * @throws IllegalStateException if the recipe admits several holders at a time
+     */
+    public ExclusiveHold exclusiveHold() {
+        if (!driver.isExclusive()) {
+            throw new IllegalStateException("cannot fence " + path + ": it is a read lock or a semaphore permit, whose"
+                    + " holders run at the same time with different tokens. Use a mutex or the write lock");
+        }
+        return new ZnodeHold(client, ZnodePath.parent(path), path, fencingToken);
     }
 
     /** Returns the path of the node. */
@@ -66,92 +84,103 @@ public final class HeldNode {
         return sessionId;
     }
 
-    /** Returns the callbacks of the recipe. */
-    public Callbacks callbacks() {
-        return callbacks;
+    /** Returns the context of the recipe. */
+    public RecipeContext context() {
+        return context;
     }
 
-    /** Returns the view of the client for the library. */
+    /** Returns the view of the client that recipes use internally. */
     public BatonClient client() {
         return client;
     }
 
+    /** Returns the state. A znode whose lease has expired is suspended, even if the event loop has not noticed yet. */
     public LockState state() {
-        return state;
+        LockState now = state;
+        return now == LockState.HELD && leaseNanos() <= 0 ? LockState.SUSPENDED : now;
     }
 
-    /** Returns whether the client can prove now that it holds the node. Sends no request. */
+    /** Returns whether the client can currently prove that it holds the znode. Sends no request. */
     public boolean isProven() {
         return state == LockState.HELD && client.state() == ConnectionState.CONNECTED && leaseNanos() > 0;
     }
 
     /** Returns the remaining session lease; 0 if the node is lost or released. */
     public long remainingNanos() {
-        return isOver() ? 0 : Math.max(0, leaseNanos());
+        return isLostOrReleased() ? 0 : Math.max(0, leaseNanos());
     }
 
     /**
-     * Returns a future that completes with the reason when the node is lost. It never completes after a release. Code
-     * that depends on it can run on the event loop.
+     * Returns a future that completes on the event loop, with the reason, when the znode is lost. It never completes
+     * after a release.
      */
     public CompletableFuture<LostReason> lost() {
         return lost.copy();
     }
 
-    /** Does the same when another client asks the participant to release its node. */
+    /** Returns a future that completes on the event loop when another client requests revocation. */
     public CompletableFuture<Void> revocation() {
         return revocation.copy();
     }
 
-    /**
-     * Adds a listener, which receives the current state first and then each change, in order. It can run on the event
-     * loop, so it must be fast and run no code of the user.
-     */
-    public ListenerRegistration addListener(Consumer<LockState> listener) {
-        ListenerRegistration registration;
-        synchronized (this) {
-            OrderedNotifier<LockState> notifier = states;
-            if (notifier == null) {
-                notifier = new OrderedNotifier<>(state);
-                states = notifier;
-            }
-            registration = notifier.subscribe(listener);
+    /** Adds a listener as {@link Listeners#add} does. It receives the current state first and then each change. */
+    public synchronized ListenerRegistration addListener(Executor thread, Consumer<LockState> listener) {
+        if (watchdog == null) {
+            watchdog = Timer.NONE;
+            watchLease();
         }
-        deliver();
-        return registration;
+        return states.add(thread, listener);
+    }
+
+    /** Suspends the znode if its lease is about to expire, and otherwise schedules the next check. */
+    private synchronized void watchLease() {
+        if (watchdog == null || state != LockState.HELD) {
+            return;
+        }
+        watchdog.cancel();
+        long nanos = nanosUntilExpiring();
+        if (nanos > 0) {
+            // Run off the event loop, so that listeners are warned in time even if the loop is stalled.
+            watchdog = context.scheduleOffLoop(nanos, this::watchLease);
+        } else {
+            suspend();
+            // Have the machine re-read the znode. It resumes the hold if the znode is unchanged.
+            driver.enqueue(ContentionMachine::leaseExpiring);
+        }
     }
 
     /**
-     * Releases the node. Returns at once, and deletes the node in the background. The result is false if it was lost or
-     * released before.
+     * Releases the znode. Returns immediately and deletes it in the background. The result is false if it was already
+     * lost or released.
      */
-    public boolean release() {
-        if (!end(LockState.RELEASED)) {
+    public synchronized boolean release() {
+        if (isLostOrReleased()) {
             return false;
         }
-        // first, since the next participant waits for it
-        driver.abandon();
-        deliver();
+        state = LockState.RELEASED;
+        driver.abandon(); // before notifying listeners, because the next participant is waiting
+        publishState();
         return true;
     }
 
     /**
-     * Gives up the node as lost. Listeners learn the reason before the client deletes the node. The result is false if
-     * it was lost or released before.
+     * Gives the znode up as lost. Must be called on the event loop. Listeners learn the reason before the client
+     * deletes the znode. The result is false if it was already lost or released.
      */
     public boolean giveUp(LostReason reason) {
-        if (!end(LockState.LOST)) {
+        if (!markLost()) {
             return false;
         }
-        // first: a task under the lock must stop before the next participant is admitted
+        // Report first, because a task running under the lock must be cancelled before the next participant is
+        // admitted.
         reportLoss(reason);
         driver.abandon();
         return true;
     }
 
     /**
-     * Returns a future that completes, never exceptionally, when the node is deleted or certain to end with its
-     * session.
+     * Returns a future that completes, never exceptionally, when the znode is deleted or is certain to disappear with
+     * its session.
      */
     public CompletableFuture<Void> gone() {
         return driver.finished();
@@ -165,25 +194,25 @@ public final class HeldNode {
     /** Changes the state from suspended to held. */
     void resume() {
         replace(LockState.SUSPENDED, LockState.HELD);
+        watchLease();
     }
 
     /** Changes the state to lost, unless the node was lost or released before. */
     void lose(LostReason reason) {
-        if (end(LockState.LOST)) {
+        if (markLost()) {
             reportLoss(reason);
         }
     }
 
     private void reportLoss(LostReason reason) {
-        deliver();
         lost.complete(reason);
         if (warnsOfLoss && reason != LostReason.CLIENT_CLOSED) {
             LOG.warn("the lock is lost reason={} {}", reason, this);
         }
     }
 
-    /** Turns off the warning after a loss, for a recipe that logs its own. */
-    public void logNoLoss() {
+    /** Suppresses the warning on loss, for recipes that log their own. */
+    public void suppressLossWarning() {
         warnsOfLoss = false;
     }
 
@@ -192,78 +221,65 @@ public final class HeldNode {
     }
 
     /** Returns whether the session lease is sufficient for an admission: at least a sixth of the session timeout. */
-    boolean isFresh() {
+    boolean hasLeaseForAdmission() {
         return client.state() == ConnectionState.CONNECTED
                 && leaseNanos() >= client.sessionTimeout().toNanos() / 6;
     }
 
-    /** Returns whether the participant must be suspended because its session lease is about to end. */
-    boolean isSuspended() {
+    /** Returns whether the participant must be suspended because its session lease is about to expire. */
+    boolean isLeaseExpiring() {
         return nanosUntilExpiring() <= 0;
     }
 
     /**
-     * Returns the time until {@link #isSuspended()} can become true; the longest time if the participant does not hold
-     * the node.
+     * Returns the time until {@link #isLeaseExpiring()} can become true, or {@code Long.MAX_VALUE} if the znode is not
+     * currently held.
      */
     long nanosUntilExpiring() {
-        long forListeners = Math.min(client.sessionTimeout().toNanos() / MARGIN, MARGIN_NANOS_MAX);
-        return state == LockState.HELD ? leaseNanos() - forListeners : Long.MAX_VALUE;
+        // Suspend slightly early, so that listeners have time to run before the lease expires.
+        long marginNanos = Math.min(client.sessionTimeout().toNanos() / MARGIN_DIVISOR, MARGIN_NANOS_MAX);
+        return state == LockState.HELD ? leaseNanos() - marginNanos : Long.MAX_VALUE;
     }
 
     /**
-     * Returns how long the session certainly lives, in nanoseconds; 0 or less if that is uncertain. It reads the
-     * session id before and after the lease. If the client has opened a new session in between, the lease belongs to
-     * that one.
+     * Returns how long the session is guaranteed to stay alive, in nanoseconds; 0 or less if there is no guarantee. The
+     * session id is read both before and after the lease, because the lease would belong to a different session if the
+     * client opened a new one in between.
      */
     private long leaseNanos() {
         if (client.sessionId() != sessionId) {
             return 0;
         }
-        long remaining = ClientHooks.leaseExpiryNanos(client) - System.nanoTime();
+        long remaining = context.leaseExpiryNanos() - System.nanoTime();
         return client.sessionId() == sessionId ? remaining : 0;
     }
 
-    private boolean isOver() {
+    private boolean isLostOrReleased() {
         LockState now = state;
         return now == LockState.LOST || now == LockState.RELEASED;
     }
 
-    private void replace(LockState from, LockState to) {
-        synchronized (this) {
-            if (state != from) {
-                return;
-            }
-            publish(to);
+    private synchronized void replace(LockState from, LockState to) {
+        if (state == from) {
+            state = to;
+            publishState();
         }
-        deliver();
     }
 
-    /** Publishes a final state. The caller must call {@code deliver()}. */
-    private boolean end(LockState last) {
-        synchronized (this) {
-            if (isOver()) {
-                return false;
-            }
-            publish(last);
+    private synchronized boolean markLost() {
+        if (isLostOrReleased()) {
+            return false;
         }
+        state = LockState.LOST;
+        publishState();
         return true;
     }
 
-    /** Changes the state. The caller holds the monitor. */
-    private void publish(LockState next) {
-        state = next;
-        OrderedNotifier<LockState> notifier = states;
-        if (notifier != null) {
-            notifier.publish(next);
+    private synchronized void publishState() {
+        if (watchdog != null && isLostOrReleased()) {
+            watchdog.cancel();
         }
-    }
-
-    private void deliver() {
-        OrderedNotifier<LockState> notifier = states;
-        if (notifier != null) {
-            notifier.deliver();
-        }
+        states.publish(state);
     }
 
     @Override

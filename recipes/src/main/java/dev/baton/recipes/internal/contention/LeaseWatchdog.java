@@ -1,30 +1,31 @@
 package dev.baton.recipes.internal.contention;
 
-import dev.baton.recipes.internal.node.RecipeTimer;
-import java.util.concurrent.ScheduledFuture;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.RecipeContext.Timer;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
-/** Calls an action once when the remaining lease is shorter than a margin. Thread-safe. */
+/** Calls an action once when the remaining lease is shorter than a margin, even if the event loop is stalled. Thread-safe. */
 public final class LeaseWatchdog {
     private static final long PAUSE_NANOS_MIN = 1_000_000;
 
+    private final RecipeContext context;
     private final LongSupplier remainingNanos;
     private final long marginNanos;
     private final Runnable action;
 
     // guarded by this
-    private @Nullable ScheduledFuture<?> timer;
+    private Timer timer = Timer.NONE;
     private boolean over;
 
     /**
-     * Creates a watchdog, which {@link #check} starts.
+     * Creates a watchdog. Call {@link #check} to start it.
      *
-     * @param remainingNanos returns the remaining lease, which can grow again
-     * @param marginNanosMax the margin; an eighth of the current lease counts if that is shorter
-     * @param action called at most once, on a thread that can run user code
+     * @param remainingNanos returns the remaining lease, which can grow when it is renewed
+     * @param marginNanosMax the margin, unless an eighth of the current lease is shorter
+     * @param action called at most once, on any thread; it must not block
      */
-    public LeaseWatchdog(LongSupplier remainingNanos, long marginNanosMax, Runnable action) {
+    public LeaseWatchdog(RecipeContext context, LongSupplier remainingNanos, long marginNanosMax, Runnable action) {
+        this.context = context;
         this.remainingNanos = remainingNanos;
         this.marginNanos = Math.min(marginNanosMax, remainingNanos.getAsLong() / 8);
         this.action = action;
@@ -34,7 +35,7 @@ public final class LeaseWatchdog {
         return marginNanos;
     }
 
-    /** Checks the lease now, and again when the margin can be reached. */
+    /** Checks the lease now, and schedules another check for when it could reach the margin. */
     public void check() {
         long wait = remainingNanos.getAsLong() - marginNanos;
         if (wait <= 0) {
@@ -47,14 +48,12 @@ public final class LeaseWatchdog {
             if (over) {
                 return;
             }
-            if (timer != null) {
-                timer.cancel(false);
-            }
-            timer = RecipeTimer.afterNanos(Math.max(PAUSE_NANOS_MIN, wait), this::check);
+            timer.cancel();
+            timer = context.scheduleOffLoop(Math.max(PAUSE_NANOS_MIN, wait), this::check);
         }
     }
 
-    /** Stops the watchdog: no call begins afterwards. */
+    /** Stops the watchdog. The action is not started afterwards. */
     public void stop() {
         end();
     }
@@ -62,9 +61,7 @@ public final class LeaseWatchdog {
     private synchronized boolean end() {
         boolean first = !over;
         over = true;
-        if (timer != null) {
-            timer.cancel(false);
-        }
+        timer.cancel();
         return first;
     }
 }

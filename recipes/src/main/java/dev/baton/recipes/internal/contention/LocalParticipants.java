@@ -1,30 +1,31 @@
 package dev.baton.recipes.internal.contention;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.baton.client.BatonClient;
-import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
- * The participants of one client below one node, which report the end of their nodes to each other. If many threads use
- * one client, most participants are local. A participant behind a local one then needs no read, no watch and no event
- * from the server.
+ * One client's participants under one znode, which notify each other directly when their znodes go away. If many
+ * threads share a client, most participants are local, and one that waits behind a local participant needs no read,
+ * watch or event from the server.
  *
- * <p>The server still decides each admission. A node counts as deleted when the server has replied to its removal. The
- * reply also proves that the session, which owns the other nodes, was alive then. If a participant loses its node in
- * another way, the participants behind it must ask the server.
+ * <p>The server still decides each admission. A znode counts as deleted only when the server has replied to the delete.
+ * That reply also proves that the session, which owns the other znodes, was alive at the time. If a participant loses
+ * its znode in any other way, those behind it must ask the server.
  *
- * <p>Thread-safe. Replies can arrive in any order: a late one only makes a participant ask the server.
+ * <p>Confined to the event loop. Replies can arrive in any order; a late one merely makes a participant ask the server.
  */
 final class LocalParticipants {
-    /** A participant that waits for the end of a local node. */
+    /** A participant that is waiting for a local znode to go away. */
     interface Follower {
         /**
          * Reports that the local participant no longer has the node.
@@ -37,23 +38,36 @@ final class LocalParticipants {
 
     private record Following(int ticket, Follower follower) {}
 
-    /** By client and parent node, with weak references. */
-    private static final Cache<Object, Cache<String, LocalParticipants>> ALL =
-            Caffeine.newBuilder().weakKeys().build();
+    private static final Logger LOG = SafeLogger.of(LocalParticipants.class);
 
-    /** The nodes of local participants, each with the participants that wait for its end; guarded by this. */
+    /** What a client knows about all its participants, by the path of their parent on the server. */
+    private static final class OfClient {
+        final Map<String, LocalParticipants> byParent = new HashMap<>();
+
+        /**
+         * The parents for which a sequence number overflow warning has been logged. The set stays small, because a
+         * warning takes more than 1.7 billion participants.
+         */
+        final Set<String> warned = new HashSet<>();
+    }
+
+    private OfClient all = new OfClient();
+    private String key = "";
+    private int members;
+
+    /** The threads that requested the local znodes, where known. */
+    private final Map<String, Object> threadsByNode = new HashMap<>();
+
+    /** The znodes of local participants, each with the participants that are waiting for it. */
     private final Map<String, List<Following>> followersByNode = new HashMap<>();
 
     /**
      * The latest list of the children, without local participants that have left since. It is null while there are no
-     * other local participants; guarded by this.
+     * other local participants.
      */
     private @Nullable List<String> children;
 
-    /**
-     * Calls the followers on the event loop. The thread that releases a lock must not run their code, and they must not
-     * call each other.
-     */
+    /** Calls each follower in a separate task, so that the calls do not nest. */
     private final Executor loop;
 
     LocalParticipants(Executor loop) {
@@ -61,20 +75,54 @@ final class LocalParticipants {
     }
 
     /**
-     * Returns the local participants of a client below a node. All recipe objects for the znode share them, also those
-     * of other views of the client.
+     * Registers a participant with its client's other participants under the same znode, until it calls {@link #leave}.
+     * They are shared by all recipe objects for that znode, even across views of the client.
      */
-    static LocalParticipants below(BatonClient client, String parent) {
-        ClientHooks.NodeKey key = ClientHooks.nodeKey(client, parent);
-        return ALL.get(
-                        key.owner(),
-                        unknown -> Caffeine.newBuilder().weakValues().build())
-                .get(key.path(), unknown -> new LocalParticipants(task -> ClientHooks.runOnEventLoop(client, task)));
+    static LocalParticipants join(RecipeContext context, String parent) {
+        OfClient all = context.shared(OfClient.class, OfClient::new);
+        String key = context.serverPath(parent);
+        LocalParticipants participants =
+                all.byParent.computeIfAbsent(key, absent -> new LocalParticipants(context::execute));
+        participants.all = all;
+        participants.key = key;
+        participants.members++;
+        return participants;
+    }
+
+    /** Removes a participant. When the last one leaves, the client forgets the znode. */
+    void leave() {
+        if (--members == 0) {
+            all.byParent.remove(key);
+        }
+    }
+
+    /**
+     * Logs a warning when the sequence numbers below a node approach their overflow, once for each node.
+     *
+     * @return whether this call has logged the warning
+     */
+    boolean warnOfOverflow(String parent, String name) {
+        if (!QueuePosition.isLateInRange(name) || !all.warned.add(parent)) {
+            return false;
+        }
+        LOG.warn(
+                "80% of the sequence numbers are used path={} node={}; locks and elections will fail when they"
+                        + " run out. To restart at 0, delete the path while it has no participants",
+                parent, name);
+        return true;
     }
 
     /** Adds a node of a local participant. */
-    synchronized void appeared(String name) {
+    void appeared(String name) {
         followersByNode.putIfAbsent(name, new ArrayList<>(2));
+    }
+
+    void requestedBy(String name, Object thread) {
+        threadsByNode.put(name, thread);
+    }
+
+    boolean isRequestedBy(String name, Object thread) {
+        return threadsByNode.get(name) == thread;
     }
 
     /** Reports that the server has deleted a node, or that the node did not exist. */
@@ -84,14 +132,15 @@ final class LocalParticipants {
         }
     }
 
-    /** Reports that a participant no longer follows its node, which can still exist. */
+    /** Reports that a participant no longer tracks its znode, which may still exist. */
     void abandoned(String name) {
         for (Following following : forget(name, false)) {
             loop.execute(() -> following.follower().localNodeEnded(following.ticket(), false));
         }
     }
 
-    private synchronized List<Following> forget(String name, boolean gone) {
+    private List<Following> forget(String name, boolean gone) {
+        threadsByNode.remove(name);
         List<Following> followers = followersByNode.remove(name);
         if (followersByNode.isEmpty()) {
             children = null;
@@ -102,17 +151,17 @@ final class LocalParticipants {
     }
 
     /**
-     * Reports the end of a node to a participant, like a watch. The result is false if the node is not local; then the
-     * participant must ask the server.
+     * Notifies a participant when a znode goes away, like a watch. Returns false if the znode is not local, in which
+     * case the participant must ask the server.
      */
-    synchronized boolean follow(String name, int ticket, Follower follower) {
+    boolean follow(String name, int ticket, Follower follower) {
         unfollow(name, follower);
         List<Following> followers = followersByNode.get(name);
         return followers != null && followers.add(new Following(ticket, follower));
     }
 
-    /** Stops the reports to a participant. */
-    synchronized void unfollow(String name, Follower follower) {
+    /** Stops notifying a participant. */
+    void unfollow(String name, Follower follower) {
         List<Following> followers = followersByNode.get(name);
         if (followers != null) {
             followers.removeIf(following -> following.follower() == follower);
@@ -120,15 +169,17 @@ final class LocalParticipants {
     }
 
     /** Stores a list of the children from the server. */
-    synchronized void listed(List<String> names) {
+    void listed(List<String> names) {
         children = followersByNode.size() > 1 ? new ArrayList<>(names) : null;
     }
 
     /**
-     * Returns a list that contains exactly the participants before an own node, or null if this client does not know
-     * them. It knows them if they are all local: since the list of the server, they can only have left.
+     * Returns a listing that contains exactly the participants ahead of a local znode, or null if this client does not
+     * know them. It knows them if they are all local, because nobody can have joined ahead since the server's listing,
+     * and every local departure has been recorded.
      */
-    synchronized @Nullable List<String> exactListingFor(String own) {
+    @Nullable
+    List<String> exactListingFor(String own) {
         if (children == null) {
             return null;
         }

@@ -2,6 +2,7 @@ package dev.baton.recipes.internal.contention;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.data.Stat;
@@ -18,22 +19,25 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the participants below a node from outside, and asks them to release their nodes. */
+/** Lists the participants under a znode and sends them revocation requests, without taking part. */
 public final class ParticipantInspector {
     /** The data with which Curator's clients ask the owner of a node to release it. */
     private static final String REVOKE = "__REVOKE__";
 
     /**
-     * The suffix with which Baton asks the owner, whose data stay readable. It cannot be part of the owner's values,
-     * since they contain no blanks.
+     * The suffix that Baton appends to request revocation, which keeps the owner's data readable. It cannot occur in
+     * the owner's values, since they contain no spaces.
      */
-    private static final String ASKED = " asked=" + REVOKE;
+    private static final String REVOCATION_SUFFIX = " asked=" + REVOKE;
+
+    /** A long queue is read in batches, which stay below the client's limit on requests in flight. */
+    private static final int READS_AT_A_TIME = 256;
 
     private ParticipantInspector() {}
 
     /**
-     * Lists the participants in their order. Participants that leave meanwhile can be missing. The result is empty if
-     * the parent does not exist.
+     * Lists the participants in order. Those that leave during the call may be missing. The result is empty if the
+     * parent does not exist.
      */
     public static <T> CompletableFuture<List<T>> listAsync(
             BatonClient client, String parent, BiFunction<String, NodeData, T> participant) {
@@ -56,6 +60,18 @@ public final class ParticipantInspector {
 
     private static <T> CompletableFuture<List<T>> readAll(
             BatonClient client, String parent, List<String> names, BiFunction<String, NodeData, T> participant) {
+        List<T> found = new ArrayList<>();
+        CompletableFuture<Void> batches = CompletableFuture.completedFuture(null);
+        for (int from = 0; from < names.size(); from += READS_AT_A_TIME) {
+            List<String> batch = names.subList(from, Math.min(names.size(), from + READS_AT_A_TIME));
+            batches = batches.thenCompose(
+                    before -> readBatch(client, parent, batch, participant).thenAccept(found::addAll));
+        }
+        return batches.thenApply(done -> List.copyOf(found));
+    }
+
+    private static <T> CompletableFuture<List<T>> readBatch(
+            BatonClient client, String parent, List<String> names, BiFunction<String, NodeData, T> participant) {
         List<CompletableFuture<Optional<T>>> reads = new ArrayList<>(names.size());
         for (String name : names) {
             String path = ZnodePath.child(parent, name);
@@ -72,25 +88,26 @@ public final class ParticipantInspector {
     }
 
     /**
-     * Asks the first participant to release its node. If it leaves before the request arrives, its successor receives
-     * the request. A sync precedes each reading, because the caller can know a participant that the connected server
-     * does not know yet.
+     * Asks the first participant to release its znode. If it leaves before the request arrives, its successor receives
+     * the request. Each listing follows a sync, because the caller may know of a participant that the connected server
+     * has not seen yet.
      *
      * @param ask sends the request; it fails with {@link NoNodeException} if the participant has left
      * @return the participant that received the request, or empty if there is none
      */
-    public static <T> CompletableFuture<Optional<T>> askFirstAsync(
+    public static <T> CompletableFuture<Optional<T>> revokeFirstAsync(
             BatonClient client,
             String parent,
             BiFunction<String, NodeData, T> participant,
             Function<T, CompletableFuture<?>> ask) {
-        return client.syncAsync(parent)
+        return RecipeContext.of(client)
+                .quorumSync(parent)
                 .thenCompose(synced -> namesInOrder(client, parent))
                 .thenCompose(names -> names.isEmpty()
                         ? CompletableFuture.completedFuture(Optional.<T>empty())
                         : ask(client, ZnodePath.child(parent, names.get(0)), participant, ask))
                 .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof NoNodeException
-                        ? askFirstAsync(client, parent, participant, ask)
+                        ? revokeFirstAsync(client, parent, participant, ask)
                         : CompletableFuture.failedFuture(error));
     }
 
@@ -105,27 +122,27 @@ public final class ParticipantInspector {
         });
     }
 
-    /** Asks the owner of a node to release it, and replaces the data of the node. */
+    /** Requests revocation by overwriting the znode's data. */
     public static CompletableFuture<Stat> requestRevocationAsync(BatonClient client, String path) {
         return client.setDataAsync(path, REVOKE.getBytes(StandardCharsets.US_ASCII));
     }
 
     /**
-     * Asks a client of Baton to release its node, and keeps the data of the node.
+     * Requests revocation from a Baton client, preserving the znode's data.
      *
-     * @param record the data without an earlier request, and without blanks in values
+     * @param record the data, without any earlier request and without spaces in its values
      */
     public static CompletableFuture<Stat> requestRevocationAsync(BatonClient client, String path, byte[] record) {
-        String asked = new String(record, StandardCharsets.UTF_8) + ASKED;
+        String asked = new String(record, StandardCharsets.UTF_8) + REVOCATION_SUFFIX;
         return client.setDataAsync(path, asked.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns whether the data of a node contain a request to its owner. */
-    public static boolean isAsked(byte @Nullable [] data) {
+    /** Returns whether a znode's data contains a revocation request. */
+    public static boolean isRevocationRequested(byte @Nullable [] data) {
         if (data == null) {
             return false;
         }
         String text = new String(data, StandardCharsets.UTF_8);
-        return text.equals(REVOKE) || text.endsWith(ASKED);
+        return text.equals(REVOKE) || text.endsWith(REVOCATION_SUFFIX);
     }
 }

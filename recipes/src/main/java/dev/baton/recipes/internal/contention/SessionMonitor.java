@@ -1,171 +1,133 @@
 package dev.baton.recipes.internal.contention;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.event.ConnectionStateChange;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.event.ListenerRegistration;
-import dev.baton.client.internal.ClientHooks;
-import dev.baton.recipes.internal.node.Callbacks;
-import dev.baton.recipes.internal.node.RecipeTimer;
-import dev.baton.recipes.internal.node.RecipeUtils;
+import dev.baton.recipes.internal.node.Sessions;
 import dev.baton.recipes.internal.statemachine.ContentionMachine;
 import dev.baton.recipes.internal.statemachine.SessionEvents;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves all participants of one recipe object: reports session changes and timeouts to them, and extends the session
- * lease while there are any.
+ * Serves all participants of one recipe object: reports session changes and timeouts to them, and renews the session
+ * lease while there are any. Confined to the event loop.
  *
- * <p>One timer serves all participants, so a short acquisition needs no separate timer. It stops one period after the
- * last participant. The monitor holds no lock while participants act or while it sends a request.
+ * <p>One timer serves all participants, so a short acquisition needs no timer of its own. It stops one period after the
+ * last participant.
  */
 public final class SessionMonitor {
     /** Ticks per session timeout. */
     private static final int TICKS = 6;
 
+    private final RecipeContext context;
     private final BatonClient client;
-    private final Callbacks callbacks;
-    private final LocalParticipants participants;
-
-    // guarded by this
     private final Set<ContentionDriver> drivers = new LinkedHashSet<>();
     private @Nullable ListenerRegistration states;
-    private @Nullable ScheduledFuture<?> tick;
+    private @Nullable ListenerRegistration closeStep;
+    private Timer tick = Timer.NONE;
     private long tickAtNanos;
 
-    /**
-     * Creates a monitor for one recipe object.
-     *
-     * @param client the client of the recipe's user
-     * @param path the node below which the participants have their nodes
-     */
-    public SessionMonitor(BatonClient client, String path) {
-        this.client = ClientHooks.onEventLoop(client);
-        this.callbacks = Callbacks.of(client);
-        this.participants = LocalParticipants.below(this.client, path);
+    /** Creates a monitor for one recipe object. May be called from any thread. */
+    public SessionMonitor(RecipeContext context) {
+        this.context = context;
+        this.client = context.client();
     }
 
-    /** Starts a participant: reports the current session to it, and then each change. */
-    public void start(ContentionDriver driver) {
-        synchronized (this) {
-            drivers.add(driver);
-            if (states == null) {
-                states = ClientHooks.addListener(client, this::onStateChange);
-            }
-            // The listener can still receive older changes. The participant recognises them by their session.
-            driver.enqueue(RecipeUtils.firstEventOf(client));
-            driver.enqueue(ContentionMachine::start);
-            arm(earlier(driver.deadlineNanos(), driver.ownWatchDueNanos()));
-        }
-        driver.drain();
+    /** Returns the context of the recipe. */
+    public RecipeContext context() {
+        return context;
     }
 
-    /**
-     * Stops the timer and the listener at once if there are no participants. Without this call they would stop one
-     * period after the last participant. A recipe calls it when it needs no further participants.
-     */
-    public synchronized void close() {
-        if (drivers.isEmpty()) {
-            forgetClient();
-            if (tick != null) {
-                tick.cancel(false);
-                tick = null;
-            }
-        }
-    }
-
-    private void forgetClient() {
-        if (states != null) {
-            states.close();
-            states = null;
-        }
-    }
-
-    /** Returns the view of the client for the library. */
+    /** Returns the client for the recipe's requests. */
     public BatonClient client() {
         return client;
     }
 
-    /** Returns the callbacks of the recipe. */
-    public Callbacks callbacks() {
-        return callbacks;
+    /** Starts a participant: reports the current session to it, and then each change. */
+    void start(ContentionDriver driver) {
+        drivers.add(driver);
+        if (states == null) {
+            states = context.addStateListener(change -> tellAll(Sessions.eventOf(change)));
+            closeStep = context.beforeClose(this::stopParticipants);
+        }
+        // The listener may still receive older changes. The participant recognizes them by their session id.
+        driver.enqueue(context.isClosing() ? SessionEvents::clientClosed : Sessions.firstEventOf(client));
+        driver.enqueue(ContentionMachine::start);
+        tickBy(earlier(driver.deadlineNanos(), driver.ownWatchDueNanos()));
     }
 
-    /** Returns the local participants. */
-    LocalParticipants participants() {
-        return participants;
-    }
-
-    synchronized void end(ContentionDriver driver) {
+    void end(ContentionDriver driver) {
         drivers.remove(driver);
-        if (client.state().isFinal()) {
-            close(); // no timer must outlive the client
+        if (client.state().isFinal() || context.isClosing()) {
+            close(); // no timer may outlive the client
         }
     }
 
-    /** Runs an action after the pause for the given attempt. */
-    void after(int attempt, Runnable action) {
-        var unused = RecipeTimer.afterNanos(RecipeTimer.pauseNanos(attempt), action);
+    /** Stops the timer and the listeners now, rather than one period later, if there are no participants. */
+    public void close() {
+        if (drivers.isEmpty() && states != null && closeStep != null) {
+            states.close();
+            closeStep.close();
+            states = null;
+            closeStep = null;
+            tick.cancel();
+            tick = Timer.NONE;
+        }
     }
 
-    private void onStateChange(ConnectionStateChange change) {
-        enqueueForAll(RecipeUtils.eventOf(change)).forEach(ContentionDriver::drain);
-    }
-
-    private synchronized List<ContentionDriver> enqueueForAll(Consumer<SessionEvents> event) {
+    private void tellAll(Consumer<SessionEvents> event) {
         drivers.forEach(driver -> driver.enqueue(event));
-        return List.copyOf(drivers);
     }
 
-    /** Plans the next tick within one period, and not after the given time. */
-    private void arm(long latestNanos) {
+    /** Ends all participations before the client closes its session. Completes when the holders have been notified. */
+    private CompletableFuture<?> stopParticipants() {
+        tellAll(SessionEvents::clientClosed);
+        CompletableFuture<Void> finished = CompletableFuture.allOf(
+                drivers.stream().map(ContentionDriver::finished).toArray(CompletableFuture<?>[]::new));
+        if (drivers.stream().noneMatch(ContentionDriver::listenerNotified)) {
+            return finished;
+        }
+        // Use a timer, which fires only after all follow-up tasks have run and queued the application's listeners.
+        return finished.thenRunAsync(() -> {}, done -> context.scheduleNanos(0, () -> context.callback(done)));
+    }
+
+    /**
+     * Schedules the next tick for the given time or one period from now, whichever is first, unless an earlier tick is
+     * already scheduled.
+     */
+    void tickBy(long latestNanos) {
         long now = System.nanoTime();
         long at = earlier(now + periodNanos(), latestNanos);
-        if (tick != null && tickAtNanos - at <= 0) {
-            return;
+        if (tick == Timer.NONE || at - tickAtNanos < 0) {
+            tick.cancel();
+            tickAtNanos = at;
+            tick = context.scheduleNanos(at - now, this::onTick);
         }
-        if (tick != null) {
-            tick.cancel(false);
-        }
-        tickAtNanos = at;
-        tick = RecipeTimer.afterNanos(at - now, this::onTick);
     }
 
     private void onTick() {
-        List<ContentionDriver> present = prepareTick();
-        if (!present.isEmpty()) {
-            ClientHooks.renewLease(client);
-        }
-        List<ContentionDriver> late = new ArrayList<>();
-        for (ContentionDriver driver : present) {
-            if (!driver.answered() && driver.deadlineNanos() - System.nanoTime() <= 0) {
-                late.add(driver);
-            } else {
-                driver.checkClock();
-            }
-        }
-        // last, since it leads to user code, and the holders must not wait for that
-        late.forEach(ContentionDriver::timeOut);
-    }
-
-    private synchronized List<ContentionDriver> prepareTick() {
-        tick = null;
+        tick = Timer.NONE;
         if (drivers.isEmpty()) {
-            forgetClient();
-            return List.of();
+            close();
+            return;
         }
+        context.renewLease();
         long now = System.nanoTime();
         long next = now + periodNanos();
         for (ContentionDriver driver : drivers) {
             next = earlier(next, driver.nextTickNanos(now));
+            if (!driver.listenerNotified() && driver.deadlineNanos() - now <= 0) {
+                driver.timeOut();
+            } else {
+                driver.checkClock();
+            }
         }
-        arm(next);
-        return new ArrayList<>(drivers);
+        tickBy(next);
     }
 
     private long periodNanos() {

@@ -1,14 +1,13 @@
 /**
- * The drivers of contention: {@link dev.baton.recipes.internal.contention.ContentionDriver} runs the state machine of
- * one participant and sends its requests. {@link dev.baton.recipes.internal.contention.SessionMonitor} reports session
- * changes and time to all participants of one recipe object. {@link dev.baton.recipes.internal.contention.HeldNode} is
- * the node of an admitted participant.
+ * The drivers for locks, semaphores and elections. {@link dev.baton.recipes.internal.contention.ContentionDriver} runs
+ * one participant's state machine and sends its requests. {@link dev.baton.recipes.internal.contention.SessionMonitor}
+ * delivers session changes and timer events to all participants of one recipe object.
+ * {@link dev.baton.recipes.internal.contention.HeldNode} is the znode of an admitted participant.
  *
- * <p>The code runs on the event loop and on callers' threads, so it never blocks and never runs code of the user.
- * {@link dev.baton.recipes.internal.node.Callbacks} passes results and events on.
+ * <p>The code follows the threading rule of {@link dev.baton.client.RecipeContext}.
  *
- * <p>The recipes are thin types over this package, which knows neither locks nor leaders. Not part of the API; it can
- * change at any time.
+ * <p>The recipes are thin wrappers around this package, which knows nothing about locks or leaders. It is not part of
+ * the API and can change at any time.
  */
 @NullMarked
 package dev.baton.recipes.internal.contention;

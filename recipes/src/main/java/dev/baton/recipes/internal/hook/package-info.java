@@ -1,4 +1,4 @@
-/** The hook that Baton's Spring Boot starter sets. No application uses it. */
+/** A hook for Baton's Spring Boot starter. Not for use by applications. */
 @NullMarked
 package dev.baton.recipes.internal.hook;
 

@@ -1,8 +1,10 @@
 package dev.baton.recipes.internal.node;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.error.OutcomeUnknownException;
-import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.internal.Arguments;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -10,36 +12,31 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the data of one znode by its version. Changes that arrive during a write share the next write, in the order
- * of the calls. The updater uses the result of its last write as the current state until another client changes the
- * znode.
+ * Applies optimistic updates to one znode. Changes that arrive during a write are batched into the next write, in call
+ * order. Each write is based on a read that started after all of its calls.
  *
- * <p>Each call ends at its own timeout, also while it waits for others or shares a write with a call that has more
- * time.
+ * <p>Each call has its own timeout, which applies even while it is queued or shares a write with a call that has more
+ * time. Confined to the event loop.
  */
 public final class BatchedNodeUpdater {
     private static final int TOGETHER_MAX = 1_000;
-    private static final Duration FUNCTION_MARGIN = Duration.ofMillis(100);
 
-    /** The zxid of a state that includes changes of this process that are not written yet. */
+    /** The placeholder zxid for a state that includes local changes that have not been written yet. */
     private static final long UNCOMMITTED = -1;
 
+    private final RecipeContext context;
     private final BatonClient client;
-    private final Callbacks callbacks;
     private final String path;
 
-    // guarded by this
     private final Deque<Pending> waiting = new ArrayDeque<>();
     private boolean busy;
     private List<Pending> running = List.of();
     private long runningUntilNanos;
-    private @Nullable ScheduledFuture<?> timer;
+    private Timer timer = Timer.NONE;
     private long timerAtNanos;
-    private @Nullable NodeSnapshot last;
 
     private static final class Pending {
         final String verb;
@@ -49,10 +46,10 @@ public final class BatchedNodeUpdater {
         final boolean byUser;
         final CompletableFuture<Outcome> result = new CompletableFuture<>();
 
-        /** Whether a write that has begun includes this change; guarded by the updater. */
+        /** Whether this change is part of a write that has started. */
         boolean begun;
 
-        /** Whether the call has ended while others of the same write continue; guarded by the updater. */
+        /** Whether this call has ended while others in the same write continue. */
         boolean isOver;
 
         NodeSnapshot before = NodeSnapshot.MISSING;
@@ -86,17 +83,17 @@ public final class BatchedNodeUpdater {
     public record Outcome(NodeSnapshot before, byte[] after, NodeSnapshot node, boolean written) {}
 
     public BatchedNodeUpdater(BatonClient client, String path) {
-        this.client = ClientHooks.onEventLoop(client);
-        this.callbacks = Callbacks.of(client);
-        this.path = RecipeUtils.path(path);
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
+        this.path = Arguments.path(path);
     }
 
-    /** Returns the callbacks of the recipe. */
-    public Callbacks callbacks() {
-        return callbacks;
+    /** Returns the context of the recipe. */
+    public RecipeContext context() {
+        return context;
     }
 
-    /** Returns the view of the client for the library. */
+    /** Returns the view of the client that recipes use internally. */
     public BatonClient client() {
         return client;
     }
@@ -105,44 +102,30 @@ public final class BatchedNodeUpdater {
         return path;
     }
 
-    /** Makes a change. The edit must run no code of the user. The call fails with what the edit throws. */
+    /** Applies a change. The edit must not run user code. If it throws an exception, the call fails with it. */
     public CompletableFuture<Outcome> change(
             String verb, NodeUpdate.Change edit, NodeUpdate.WriteIdentity identity, Duration timeout) {
         return change(verb, edit, identity, timeout, false);
     }
 
-    /**
-     * Makes a change with a function of the user. It runs on a separate thread. If it blocks, the call still ends soon
-     * after its timeout.
-     */
+    /** Applies a change computed by a user function, which runs on a worker thread and is interrupted on timeout. */
     public CompletableFuture<Outcome> changeByUser(String verb, NodeUpdate.Change edit, Duration timeout) {
-        CompletableFuture<Outcome> result = change(verb, edit, NodeUpdate.WriteIdentity.AMBIGUOUS, timeout, true);
-        RecipeUtils.onTimeout(
-                result,
-                timeout.plus(FUNCTION_MARGIN),
-                () -> result.completeExceptionally(new OutcomeUnknownException(
-                        RecipeUtils.context(verb, path, client), "the function of the caller has not returned")));
-        return result;
+        return change(verb, edit, NodeUpdate.WriteIdentity.AMBIGUOUS, timeout, true);
     }
 
     private CompletableFuture<Outcome> change(
             String verb, NodeUpdate.Change edit, NodeUpdate.WriteIdentity identity, Duration timeout, boolean byUser) {
+        context.checkOnLoop();
         Pending pending = new Pending(
-                verb,
-                edit,
-                identity,
-                System.nanoTime() + RecipeTimer.boundedNanos(RecipeUtils.positive(timeout)),
-                byUser);
-        synchronized (this) {
-            Pending first = waiting.peek();
-            waiting.add(pending);
-            if (busy || first != null) {
-                arm(pending.deadlineNanos);
-            }
-            if (!busy && first != null) {
-                // A call without company has no timer, because its update ends it.
-                arm(first.deadlineNanos);
-            }
+                verb, edit, identity, System.nanoTime() + RecipeContext.nanos(Arguments.positive(timeout)), byUser);
+        Pending first = waiting.peek();
+        waiting.add(pending);
+        if (busy || first != null) {
+            arm(pending.deadlineNanos);
+        }
+        if (!busy && first != null) {
+            // The first call has no timer yet, because a call that runs alone relies on the timeout of its NodeUpdate.
+            arm(first.deadlineNanos);
         }
         startNext();
         return pending.result;
@@ -152,68 +135,103 @@ public final class BatchedNodeUpdater {
      * Sets the timer for a deadline, unless an earlier one is set. One timer is enough, because most calls have the
      * same timeout.
      */
-    private synchronized void arm(long atNanos) {
-        if (timer != null && timerAtNanos - atNanos <= 0) {
+    private void arm(long atNanos) {
+        if (timer != Timer.NONE && timerAtNanos - atNanos <= 0) {
             return;
         }
-        RecipeUtils.cancel(timer);
+        timer.cancel();
         timerAtNanos = atNanos;
-        timer = RecipeTimer.afterNanos(atNanos - System.nanoTime(), this::endLate);
+        timer = context.scheduleNanos(atNanos - System.nanoTime(), this::endLate);
     }
 
     /**
-     * Ends the calls whose deadline has passed. If all calls of a write have the same deadline, their update ends them,
-     * because it knows more about the outcome.
+     * Fails the calls whose deadline has passed. If all calls in a write have the same deadline, they are left to time
+     * out in their {@link NodeUpdate}, which knows whether the write may have been applied.
      */
     private void endLate() {
         List<Pending> unbegun = new ArrayList<>();
         List<Pending> begun = new ArrayList<>();
-        synchronized (this) {
-            long now = System.nanoTime();
-            timer = null;
-            waiting.removeIf(pending -> pending.deadlineNanos - now <= 0 && unbegun.add(pending));
-            waiting.forEach(pending -> arm(pending.deadlineNanos));
-            for (Pending pending : running) {
-                if (pending.isOver || pending.deadlineNanos - runningUntilNanos >= 0) {
-                    continue;
-                }
-                if (pending.deadlineNanos - now <= 0) {
-                    pending.isOver = true;
-                    (pending.begun ? begun : unbegun).add(pending);
-                } else {
-                    arm(pending.deadlineNanos);
-                }
+        long now = System.nanoTime();
+        timer = Timer.NONE;
+        waiting.removeIf(pending -> pending.deadlineNanos - now <= 0 && unbegun.add(pending));
+        waiting.forEach(pending -> arm(pending.deadlineNanos));
+        for (Pending pending : running) {
+            if (pending.isOver || pending.deadlineNanos - runningUntilNanos >= 0) {
+                continue;
+            }
+            if (pending.deadlineNanos - now <= 0) {
+                pending.isOver = true;
+                (pending.begun ? begun : unbegun).add(pending);
+            } else {
+                arm(pending.deadlineNanos);
             }
         }
         unbegun.forEach(pending -> pending.result.completeExceptionally(
-                RecipeUtils.deadlineExceeded(RecipeUtils.context(pending.verb, path, client), client)));
+                Failures.deadlineExceeded(Failures.context(pending.verb, path, client), client)));
         begun.forEach(pending -> pending.result.completeExceptionally(new OutcomeUnknownException(
-                RecipeUtils.context(pending.verb, path, client), "there was no time to find out")));
+                Failures.context(pending.verb, path, client), "timed out while waiting for the result of the write")));
     }
 
     private void startNext() {
-        List<Pending> batch;
-        NodeSnapshot cached;
-        long limitNanos;
-        synchronized (this) {
-            if (busy || waiting.isEmpty()) {
-                return;
-            }
-            busy = true;
-            batch = takeBatch();
-            running = batch;
-            runningUntilNanos = latest(batch);
-            limitNanos = Math.max(1, runningUntilNanos - System.nanoTime());
-            cached = last;
+        if (busy || waiting.isEmpty()) {
+            return;
         }
+        busy = true;
+        List<Pending> batch = takeBatch();
+        running = batch;
+        runningUntilNanos = latest(batch);
+        Duration limit = Duration.ofNanos(Math.max(1, runningUntilNanos - System.nanoTime()));
         Pending first = batch.get(0);
-        SerialExecutor serial = first.byUser ? new SerialExecutor(RecipeTimer::background) : new SerialExecutor();
-        new NodeUpdate(client, first.verb, path, snapshot -> applyAll(batch, snapshot), first.identity, cached, serial)
-                .runAsync(Duration.ofNanos(limitNanos))
-                .whenComplete((result, error) -> ended(batch, result, error));
+        BatonClient view = context.clientUntil(() -> batch.stream().allMatch(one -> one.result.isDone()));
+        BatchChange all = new BatchChange(batch);
+        NodeUpdate.runAsync(view, first.verb, path, all, first.identity, limit).whenComplete((result, error) -> {
+            all.over.complete(true);
+            ended(batch, result, error);
+        });
     }
 
-    /** Takes the next calls that can share a write: after a lost reply, the same must be true of all of them. */
+    /** The changes of all calls that share a write. */
+    private final class BatchChange implements NodeUpdate.Change {
+        private final List<Pending> batch;
+        private final CompletableFuture<Boolean> over = new CompletableFuture<>();
+
+        BatchChange(List<Pending> batch) {
+            this.batch = batch;
+        }
+
+        @Override
+        public byte @Nullable [] apply(NodeSnapshot present) {
+            return applyAll(begin(batch), present);
+        }
+
+        @Override
+        public CompletableFuture<byte @Nullable []> applyAsync(NodeSnapshot present) {
+            if (!batch.get(0).byUser) {
+                return CompletableFuture.completedFuture(apply(present));
+            }
+            // The worker thread stores each call's result in the batch, so the event loop must not touch those results
+            // until the future completes.
+            List<Pending> begun = begin(batch);
+            return context.<byte @Nullable []>offload(() -> applyAll(begun, present), over);
+        }
+
+        @Override
+        public boolean noOpHoldsForLaterStates() {
+            return batch.stream().allMatch(pending -> pending.edit.noOpHoldsForLaterStates());
+        }
+
+        @Override
+        public @Nullable Duration timeToLive() {
+            return batch.get(0).edit.timeToLive();
+        }
+
+        @Override
+        public boolean keepsContainer() {
+            return true; // a counter or limiter that restarted from zero would repeat ids or over-grant
+        }
+    }
+
+    /** Takes the next calls that can share a write, which are those that resolve a lost reply in the same way. */
     private List<Pending> takeBatch() {
         List<Pending> batch = new ArrayList<>();
         Pending first = waiting.element();
@@ -237,10 +255,10 @@ public final class BatchedNodeUpdater {
     }
 
     /** Marks the calls that have not ended as part of the next write, and returns them. */
-    private synchronized List<Pending> begin(List<Pending> batch) {
+    private List<Pending> begin(List<Pending> batch) {
         List<Pending> present = new ArrayList<>(batch.size());
         for (Pending pending : batch) {
-            if (!pending.isOver) {
+            if (!pending.isOver && !pending.result.isDone()) {
                 pending.begun = true;
                 present.add(pending);
             }
@@ -248,10 +266,10 @@ public final class BatchedNodeUpdater {
         return present;
     }
 
-    private byte @Nullable [] applyAll(List<Pending> batch, NodeSnapshot present) {
+    private static byte @Nullable [] applyAll(List<Pending> batch, NodeSnapshot present) {
         NodeSnapshot now = present;
         boolean changed = false;
-        for (Pending pending : begin(batch)) {
+        for (Pending pending : batch) {
             pending.before = now;
             pending.failure = null;
             pending.after = null;
@@ -261,7 +279,8 @@ public final class BatchedNodeUpdater {
                 pending.failure = e;
             }
             byte[] after = pending.after;
-            if (after != null) {
+            // The caller may have given up while its function ran.
+            if (after != null && !pending.result.isDone()) {
                 changed = true;
                 now = new NodeSnapshot(
                         true,
@@ -278,12 +297,8 @@ public final class BatchedNodeUpdater {
     }
 
     private void ended(List<Pending> batch, NodeUpdate.@Nullable Result result, @Nullable Throwable error) {
-        synchronized (this) {
-            busy = false;
-            running = List.of();
-            // Only the state after a write is certain to be current.
-            last = result != null && result.after().exists() ? result.after() : null;
-        }
+        busy = false;
+        running = List.of();
         for (Pending pending : batch) {
             if (result == null) {
                 pending.result.completeExceptionally(error);

@@ -2,17 +2,22 @@ package dev.baton.recipes.internal.node;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
+import dev.baton.client.event.ConnectionState;
+import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.mirror.TreeMirrorDriver;
 import dev.baton.client.stream.Freshness;
 import dev.baton.client.stream.StreamItem;
 import dev.baton.data.Stat;
 import dev.baton.wire.path.ZnodePath;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -22,31 +27,41 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines the changes of the client's copy of children into immutable snapshots. The parent need not exist.
+ * Mirrors the children of a znode and combines the changes into immutable snapshots. The parent need not exist.
  *
- * <p>A snapshot waits until no read is in flight, so it usually contains all changes that happened together. A child
- * that one transaction replaces is never missing. Without a connection, the last snapshot is marked as not current.
+ * <p>A snapshot is delayed until no read is in flight, so it usually contains all changes that happened together. A
+ * child that is replaced in one transaction is never missing. While disconnected, the last snapshot is marked as not
+ * current, as are snapshots from a read-only server.
  */
 public final class ChildrenSnapshots implements AutoCloseable {
-    /** After so many changes, a snapshot no longer waits for the reads. */
+    /** After this many changes, a snapshot no longer waits for the reads in flight. */
     private static final int CHANGES_MAX = 256;
+
+    /** Snapshots with at least this many children are built on a worker thread, so that they do not delay pings. */
+    private static final int LARGE = 1_000;
 
     private static final byte[] NO_DATA = {};
 
+    private final RecipeContext context;
     private final BatonClient client;
     private final String path;
     private final TreeMirrorDriver mirror;
     private final Consumer<Snapshot> listener;
-    private final SerialExecutor serial = new SerialExecutor();
     private final CompletableFuture<Snapshot> ready = new CompletableFuture<>();
 
-    // The lock of the mirror guards these. The map has the paths that have changed since their last snapshot, and says
-    // whether the data have changed.
+    /** The paths that have changed since their last snapshot, and whether their data has changed. */
     private final Map<String, Boolean> changed = new HashMap<>();
+
     private int changes;
+
+    /** Whether a worker is building the next snapshot. Changes accumulate meanwhile. */
+    private boolean building;
+    /** Whether the last snapshot had all children of the connected server. */
+    private boolean complete;
+
     private Snapshot snapshot = new Snapshot(Collections.emptyNavigableMap(), false, Set.of());
 
-    private volatile boolean closed;
+    private boolean closed;
 
     /** One child. */
     public record Entry(String name, byte[] data, Stat stat) {
@@ -65,58 +80,86 @@ public final class ChildrenSnapshots implements AutoCloseable {
     }
 
     /**
-     * All children at one moment.
+     * A snapshot of all children.
      *
-     * @param entries by name, in the order of names; immutable
-     * @param current whether the client is connected and has read everything since then
-     * @param departed names of the children that were deleted since the previous snapshot, after a change that no
-     *     snapshot has reported
+     * @param entries the children, sorted by name; immutable
+     * @param current whether the client is connected to a server with a quorum, and has read everything since
+     *     connecting
+     * @param departed the names of the children that were changed and then deleted since the previous snapshot, so that
+     *     no snapshot showed the change
      */
     public record Snapshot(NavigableMap<String, Entry> entries, boolean current, Set<String> departed) {}
 
     private ChildrenSnapshots(BatonClient client, String path, boolean withData, Consumer<Snapshot> listener) {
-        this.client = client;
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
         this.path = path;
         this.listener = listener;
         this.mirror = TreeMirrorDriver.ofChildren(client, path, withData, new Collector());
     }
 
     /**
-     * Starts to follow the children of a znode.
+     * Starts tracking the children of a znode.
      *
-     * @param withData false for entries without data, and with a stat of zeros
-     * @param listener receives each snapshot, one at a time, in order; it must not run code of the user
+     * @param withData false for entries with no data and an all-zero stat
+     * @param listener receives each snapshot, in order, on the event loop
      */
     public static ChildrenSnapshots start(
             BatonClient client, String path, boolean withData, Consumer<Snapshot> listener) {
         ChildrenSnapshots children = new ChildrenSnapshots(client, path, withData, listener);
-        children.mirror.start();
+        children.context.runOnLoop(children.mirror::start);
         return children;
     }
 
     /**
-     * Returns a future that completes with the first current snapshot. It fails when the client is closed or a server
+     * Returns a future that completes with the first complete snapshot. It fails when the client is closed or a server
      * rejects its credentials.
      */
     public CompletableFuture<Snapshot> ready() {
-        return ready.copy();
+        return Futures.copyOf(ready);
     }
 
-    /** Stops following the znode. The listener receives no further snapshots. */
+    /** Returns the paths that the client was not permitted to read: children, or the znode itself. */
+    public List<String> denied() {
+        return mirror.denied();
+    }
+
+    /** Stops tracking the children. The listener receives no further snapshots. */
     @Override
     public void close() {
-        closed = true;
-        ready.cancel(false);
-        mirror.close();
+        context.runOnLoop(() -> {
+            closed = true;
+            ready.cancel(false);
+            mirror.close();
+        });
     }
 
-    private void tell(Snapshot next) {
+    private void tell(Snapshot next, boolean isComplete) {
         if (!closed) {
             listener.accept(next);
-            if (next.current()) {
+            if (isComplete) {
                 ready.complete(next);
             }
         }
+    }
+
+    /** The new state of a child, which is null if it was deleted. */
+    private record Change(String path, @Nullable NodeData node, boolean ofData) {}
+
+    private static Snapshot withChanges(Snapshot before, List<Change> changes, boolean current) {
+        NavigableMap<String, Entry> entries = new TreeMap<>(before.entries());
+        Set<String> departed = new HashSet<>();
+        for (Change change : changes) {
+            String name = ZnodePath.name(change.path());
+            NodeData node = change.node();
+            if (node != null) {
+                byte[] data = node.data();
+                entries.put(name, new Entry(name, data == null ? NO_DATA : data, node.stat()));
+            } else if (entries.remove(name) != null && change.ofData()) {
+                departed.add(name);
+            }
+        }
+        return new Snapshot(Collections.unmodifiableNavigableMap(entries), current, Set.copyOf(departed));
     }
 
     private final class Collector implements TreeMirrorDriver.Observer {
@@ -132,52 +175,51 @@ public final class ChildrenSnapshots implements AutoCloseable {
 
         @Override
         public void stepped() {
+            if (building) {
+                return;
+            }
             Freshness.Level level = mirror.freshness().level();
             if (level == Freshness.Level.LIVE) {
-                if (mirror.isSettled() ? !changed.isEmpty() || !snapshot.current() : changes >= CHANGES_MAX) {
-                    publish(withChanges());
+                if (mirror.isSettled() ? !changed.isEmpty() || !complete : changes >= CHANGES_MAX) {
+                    complete = mirror.isSettled();
+                    publishChanges();
                 }
-            } else if (snapshot.current()) {
+            } else if (complete) {
+                complete = false;
                 changed.replaceAll((child, ofData) -> false);
                 publish(new Snapshot(snapshot.entries(), false, Set.of()));
             }
             if (level == Freshness.Level.ENDED) {
-                serial.enqueue(() -> ready.completeExceptionally(
-                        new ClientClosedException(RecipeUtils.context("follow", path, client), Applied.NO)));
+                context.execute(() -> ready.completeExceptionally(
+                        new ClientClosedException(Failures.context("follow", path, client), Applied.NO)));
             }
         }
 
-        /** Returns the last snapshot with the changes of all children that the mirror does not read now. */
-        private Snapshot withChanges() {
-            NavigableMap<String, Entry> entries = new TreeMap<>(snapshot.entries());
-            Set<String> departed = new HashSet<>();
-            changed.forEach((child, ofData) -> {
-                if (mirror.isReading(child)) {
-                    return;
-                }
-                String name = ZnodePath.name(child);
-                NodeData node = mirror.node(child);
-                if (node != null) {
-                    byte[] data = node.data();
-                    entries.put(name, new Entry(name, data == null ? NO_DATA : data, node.stat()));
-                } else if (entries.remove(name) != null && ofData) {
-                    departed.add(name);
-                }
-            });
-            changed.keySet().removeIf(child -> !mirror.isReading(child));
+        /** Publishes a new snapshot with the changes to all children that the mirror is not currently reading. */
+        private void publishChanges() {
+            List<Change> settled = new ArrayList<>();
+            changed.entrySet()
+                    .removeIf(child -> !mirror.isReading(child.getKey())
+                            && settled.add(new Change(child.getKey(), mirror.node(child.getKey()), child.getValue())));
             changes = 0;
-            return new Snapshot(
-                    Collections.unmodifiableNavigableMap(entries), mirror.isSettled(), Set.copyOf(departed));
+            Snapshot before = snapshot;
+            boolean current = complete && client.state() != ConnectionState.READ_ONLY;
+            if (before.entries().size() + settled.size() < LARGE) {
+                publish(withChanges(before, settled, current));
+                return;
+            }
+            building = true;
+            context.offload(() -> withChanges(before, settled, current)).thenAccept(next -> {
+                building = false;
+                publish(next);
+                stepped();
+            });
         }
 
         private void publish(Snapshot next) {
             snapshot = next;
-            serial.enqueue(() -> tell(next));
-        }
-
-        @Override
-        public void deliver() {
-            serial.drain();
+            boolean isComplete = complete;
+            context.execute(() -> tell(next, isComplete));
         }
     }
 }

@@ -4,12 +4,14 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.CreateResult;
 import dev.baton.client.DeleteOptions;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.AddWatchMode;
 import dev.baton.data.CreateMode;
@@ -26,7 +28,6 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -34,31 +35,31 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps an ephemeral znode and its data across sessions, by an {@link EphemeralNodeMachine}.
+ * Maintains an ephemeral znode and its data across sessions by driving an {@link EphemeralNodeMachine}.
  *
- * <p>This class drives the machine: it sends the commands as requests, and passes on replies, watch events and session
- * changes. It handles one event at a time, on the thread that delivers it: mostly the event loop.
+ * <p>It sends the machine's commands as requests, and feeds it replies, watch events and session changes. Confined to
+ * the event loop, except for {@link #start} and the getters.
  */
 public final class EphemeralNode implements MaintainedNode {
     private static final Logger LOG = SafeLogger.of(EphemeralNode.class);
     private static final CreateOptions EPHEMERAL = CreateOptions.of(CreateMode.EPHEMERAL);
     private static final CreateOptions SEQUENTIAL = CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL);
 
+    private final RecipeContext context;
     private final BatonClient client;
     private final Listener listener;
-    private final SerialExecutor serial = new SerialExecutor();
+    private final FailureLog failures;
     private final CompletableFuture<Void> established = new CompletableFuture<>();
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
-    private final List<Pending> pending = new ArrayList<>(); // guarded by itself
-    private byte[] desired; // guarded by pending
+    private final List<Pending> pending = new ArrayList<>();
+    private byte[] desired;
 
-    // only tasks of serial use these
     private final EphemeralNodeMachine machine;
-    private final Map<Integer, ScheduledFuture<?>> pauses = new HashMap<>(4);
+    private final Map<Integer, Timer> pauses = new HashMap<>(4);
     private @Nullable ListenerRegistration states;
     private @Nullable ListenerRegistration watch;
 
-    // only tasks of serial write these
+    // published to other threads
     private volatile String path;
     private volatile boolean present;
     private volatile long czxid;
@@ -73,15 +74,17 @@ public final class EphemeralNode implements MaintainedNode {
             byte[] data,
             Listener listener,
             Function<NodeCommands, EphemeralNodeMachine> machine) {
-        this.client = ClientHooks.onEventLoop(client);
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
         this.path = path;
         this.desired = data;
         this.listener = listener;
+        this.failures = new FailureLog(LOG, path);
         this.machine = machine.apply(new Commands());
     }
 
     /**
-     * Returns an ephemeral znode, which the client keeps after {@link #start}.
+     * Returns an ephemeral znode, which the client maintains once {@link #start} is called.
      *
      * @param takesOver as in {@link EphemeralNodeMachine}
      */
@@ -90,13 +93,13 @@ public final class EphemeralNode implements MaintainedNode {
                 client, path, data, listener, out -> new EphemeralNodeMachine(out, path, data, takesOver, false));
     }
 
-    /** Does the same for a znode that probably exists for a short time only, and that no other client creates. */
+    /** Returns an ephemeral znode that is expected to be short-lived, and that no other client creates. */
     public static EphemeralNode brief(BatonClient client, String path, byte[] data, Listener listener) {
         return new EphemeralNode(
                 client, path, data, listener, out -> new EphemeralNodeMachine(out, path, data, false, true));
     }
 
-    /** Does the same for a znode whose name ends in a number from the server. */
+    /** Returns an ephemeral sequential znode. */
     public static EphemeralNode sequential(BatonClient client, String path, byte[] data, Listener listener) {
         UUID id = UUID.randomUUID();
         return new EphemeralNode(
@@ -107,8 +110,8 @@ public final class EphemeralNode implements MaintainedNode {
     public EphemeralNode start() {
         tell(events -> {
             if (states == null) {
-                states = ClientHooks.addListener(client, change -> tell(RecipeUtils.eventOf(change)));
-                RecipeUtils.firstEventOf(client).accept(events);
+                states = context.addStateListener(change -> tell(Sessions.eventOf(change)));
+                Sessions.firstEventOf(client).accept(events);
             }
         });
         return this;
@@ -121,7 +124,7 @@ public final class EphemeralNode implements MaintainedNode {
 
     @Override
     public CompletableFuture<Void> established() {
-        return established.copy();
+        return established;
     }
 
     @Override
@@ -134,51 +137,27 @@ public final class EphemeralNode implements MaintainedNode {
         return czxid;
     }
 
-    /** Returns why the server refuses the znode; null if it does not. */
+    /** Returns the error with which the server is rejecting the znode; null if it is not. */
     public @Nullable Throwable refused() {
         return !present && absence == Absence.REFUSED ? refusal() : null;
     }
 
     @Override
     public CompletableFuture<Void> updateAsync(byte[] data) {
-        CompletableFuture<Void> done = prepareAsync(data);
-        writePrepared();
-        return done;
-    }
-
-    /**
-     * Does the same as {@link #updateAsync}, but only {@link #writePrepared()} begins to write. So the caller may hold
-     * a lock, which {@code writePrepared} does not allow.
-     */
-    public CompletableFuture<Void> prepareAsync(byte[] data) {
+        context.checkOnLoop();
         CompletableFuture<Void> done = new CompletableFuture<>();
-        synchronized (pending) {
-            desired = data;
-            pending.add(new Pending(data, done));
-        }
-        return done;
-    }
-
-    /** Begins to write prepared data. */
-    public void writePrepared() {
-        tell(events -> events.setData(desired()));
+        desired = data;
+        pending.add(new Pending(data, done));
+        tell(events -> events.setData(desired));
         if (finished.isDone()) {
             failPending();
         }
-    }
-
-    /** Returns the newest data, which can be newer than the update that the event was made for. */
-    private byte[] desired() {
-        synchronized (pending) {
-            return desired;
-        }
+        return done;
     }
 
     private void adoptEdit(byte[] data) {
-        synchronized (pending) {
-            desired = data;
-            pending.replaceAll(one -> new Pending(data, one.done()));
-        }
+        desired = data;
+        pending.replaceAll(one -> new Pending(data, one.done()));
     }
 
     @Override
@@ -186,43 +165,50 @@ public final class EphemeralNode implements MaintainedNode {
         return closeAsync(null);
     }
 
-    /** Does the same as {@link #closeAsync()}, and writes final data right before the deletion. Watchers see them, unless connections break. */
+    /**
+     * Like {@link #closeAsync()}, but writes final data just before the deletion. Watchers see it unless a connection
+     * is lost.
+     */
     public CompletableFuture<Void> closeAsync(byte @Nullable [] finalData) {
         tell(events -> events.stop(finalData));
         return finished.copy();
     }
 
-    private Throwable refusal() {
-        Throwable last = refusal;
-        return last == null ? new IllegalStateException("refused: " + path) : last;
+    /** Returns a future that completes when the znode is no longer maintained, including when the client is closed. */
+    public CompletableFuture<Void> finished() {
+        return finished.copy();
     }
 
-    /** Removes and returns the updates up to these data: later data have replaced those of earlier ones. */
+    private Throwable refusal() {
+        Throwable last = refusal;
+        return last == null ? new IllegalStateException("the server rejected a request for " + path) : last;
+    }
+
+    /** Removes and returns the pending updates up to the one with this data, which supersedes the earlier ones. */
     private List<Pending> takeUpTo(byte[] data) {
         List<Pending> reached = new ArrayList<>();
-        synchronized (pending) {
-            for (int i = pending.size() - 1; i >= 0; i--) {
-                if (Arrays.equals(pending.get(i).data(), data)) {
-                    List<Pending> head = pending.subList(0, i + 1);
-                    reached.addAll(head);
-                    head.clear();
-                    break;
-                }
+        for (int i = pending.size() - 1; i >= 0; i--) {
+            if (Arrays.equals(pending.get(i).data(), data)) {
+                List<Pending> head = pending.subList(0, i + 1);
+                reached.addAll(head);
+                head.clear();
+                break;
             }
         }
         return reached;
     }
 
-    /** Passes an event to the machine, after all earlier ones. */
+    /** Queues an event for the machine, behind any pending events. */
     private void tell(Consumer<? super EphemeralNodeMachine> event) {
-        serial.execute(() -> {
+        context.execute(() -> {
             try {
                 if (!finished.isDone()) {
                     event.accept(machine);
                 }
             } catch (Throwable e) {
-                // Code of the user threw, for example for a request. No reply to that request will come.
-                LOG.warn("the client no longer keeps a znode path={}", path, e);
+                // User code threw an exception, for example while a request was being sent. That request will never get
+                // a reply.
+                LOG.warn("stopped maintaining a znode after an error path={}", path, e);
                 refusal = e;
                 end();
             }
@@ -233,7 +219,7 @@ public final class EphemeralNode implements MaintainedNode {
         present = false;
         close(states);
         close(watch);
-        pauses.values().forEach(RecipeUtils::cancel);
+        pauses.values().forEach(Timer::cancel);
         finished.complete(null);
         failPending();
     }
@@ -245,33 +231,29 @@ public final class EphemeralNode implements MaintainedNode {
     }
 
     private void failPending() {
-        List<Pending> left;
-        synchronized (pending) {
-            left = List.copyOf(pending);
-            pending.clear();
-        }
+        List<Pending> left = List.copyOf(pending);
+        pending.clear();
         Throwable end = client.state().isFinal()
-                ? new ClientClosedException(RecipeUtils.context("announce", path, client), Applied.NO)
-                : new CancellationException("no longer announced: " + path);
-        left.forEach(one -> one.done().completeExceptionally(end));
+                ? new ClientClosedException(Failures.context("announce", path, client), Applied.NO)
+                : new CancellationException("the znode " + path + " is no longer maintained");
+        // An update may have been sent before the client was closed.
+        left.forEach(one -> one.done().completeExceptionally(Failures.afterUnknownWrite(end)));
         established.completeExceptionally(end);
     }
 
-    /** Executes the commands of the machine, which calls it in tasks of {@link #serial}. */
+    /** Executes the commands of the machine, which calls it on the event loop. */
     private final class Commands implements NodeCommands {
         @Override
         public void watch(int ticket, String target) {
-            // The event enters the queue twice. So it cannot overtake a reply that arrived while the request was sent.
-            var added = client.addWatchAsync(
-                    target,
-                    AddWatchMode.PERSISTENT,
-                    event -> serial.execute(() -> tell(EphemeralNodeMachine::changed)));
+
+            var added =
+                    client.addWatchAsync(target, AddWatchMode.PERSISTENT, event -> tell(EphemeralNodeMachine::changed));
             onReply(ticket, added, (events, registration) -> {
                 close(watch);
                 watch = registration;
                 events.watching(ticket);
             });
-            added.thenAccept(registration -> serial.execute(() -> {
+            added.thenAccept(registration -> context.execute(() -> {
                 if (finished.isDone()) {
                     registration.close();
                 }
@@ -280,7 +262,10 @@ public final class EphemeralNode implements MaintainedNode {
 
         @Override
         public void read(int ticket, String target, boolean sync) {
-            onReply(ticket, NodeWatch.readDataAsync(client, target, sync), (events, node) -> events.seen(ticket, node));
+            onReply(
+                    ticket,
+                    NodeWatch.readConfirmedAsync(client, target, sync),
+                    (events, node) -> events.seen(ticket, node));
         }
 
         @Override
@@ -313,7 +298,25 @@ public final class EphemeralNode implements MaintainedNode {
         @Override
         public void delete(int ticket, String target, int version) {
             var deleted = client.deleteAsync(target, DeleteOptions.DEFAULT.withVersion(version));
+            long session = client.sessionId();
+            deleted.whenComplete((nothing, error) -> {
+                // The machine deletes only when stopping and gives up after a rejection, so keep retrying in the
+                // background.
+                if (error != null && Failures.failureOf(error) == NodeFailure.REFUSED && !Failures.isFinal(error)) {
+                    RejectedDeletion.retry(
+                            client, session, "an ephemeral znode", target, error, () -> deleteIfOwned(target, session));
+                }
+            });
             onReply(ticket, deleted, (events, nothing) -> events.done(ticket, NodeSnapshot.MISSING));
+        }
+
+        /** Deletes the znode, unless it has been replaced since this object last saw it. */
+        private CompletableFuture<Void> deleteIfOwned(String target, long session) {
+            return client.existsAsync(target)
+                    .thenCompose(found -> found.filter(
+                                    stat -> stat.ephemeralOwner() == session && (czxid == 0 || stat.czxid() == czxid))
+                            .map(stat -> client.deleteAsync(target, DeleteOptions.DEFAULT.withVersion(stat.version())))
+                            .orElseGet(() -> CompletableFuture.completedFuture(null)));
         }
 
         @Override
@@ -334,10 +337,11 @@ public final class EphemeralNode implements MaintainedNode {
                     return;
                 }
                 Throwable cause = CallbackFuture.unwrapped(error);
-                NodeFailure failure = RecipeUtils.failureOf(cause);
-                if (RecipeUtils.isFinal(cause)) {
+                NodeFailure failure = Failures.failureOf(cause);
+                if (Failures.isFinal(cause)) {
                     events.clientClosed();
                 } else {
+                    failures.failed("cannot create, update or delete an ephemeral znode", cause);
                     refusal = failure == NodeFailure.REFUSED ? cause : refusal;
                     events.failed(ticket, failure);
                 }
@@ -348,9 +352,9 @@ public final class EphemeralNode implements MaintainedNode {
         public void pause(int ticket, int attempt) {
             Runnable over = () -> tell(events -> {
                 pauses.remove(ticket);
-                events.pauseOver(ticket);
+                events.backoffElapsed(ticket);
             });
-            pauses.put(ticket, RecipeTimer.afterNanos(RecipeTimer.pauseNanos(attempt), over));
+            pauses.put(ticket, context.scheduleNanos(Requests.backoffNanos(attempt), over));
         }
 
         @Override
@@ -390,12 +394,12 @@ public final class EphemeralNode implements MaintainedNode {
             takeUpTo(data).forEach(one -> one.done().completeExceptionally(refusal()));
         }
 
-        /** Calls the listener. Its exception does not end the machine. */
+        /** Calls the listener, so that an exception from it does not stop the machine. */
         private void report(Runnable call) {
             try {
                 call.run();
             } catch (Throwable e) {
-                LOG.warn("a recipe threw an exception path={}", path, e);
+                LOG.warn("a recipe failed to handle a change of its znode path={}", path, e);
             }
         }
 

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 
-/** Writes JSON to memory, for the data of znodes. Each recipe defines its own format. */
+/** Writes JSON in memory, for use as znode data. Each recipe defines its own format. */
 public final class Json {
     /** The factory for parsers with the default limits. */
     public static final JsonFactory FACTORY = new JsonFactory();

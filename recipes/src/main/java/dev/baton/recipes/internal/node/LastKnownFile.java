@@ -15,15 +15,16 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A file with the last known state of a view, as a list of byte arrays with a checksum. The client writes a new file
- * and renames it, so that readers see all or nothing. It ignores a damaged file. It writes in the background, and only
- * the newest state counts.
+ * A file that caches the last known state of a view, as a list of byte arrays with a checksum. It is replaced
+ * atomically by writing a new file and renaming it, and a corrupt file is ignored. Writes happen in the background, and
+ * only the latest state is written.
  */
 public final class LastKnownFile {
     private static final Logger LOG = SafeLogger.of(LastKnownFile.class);
@@ -32,13 +33,14 @@ public final class LastKnownFile {
 
     private final Path file;
     private final AtomicReference<@Nullable List<byte[]>> unsaved = new AtomicReference<>();
-    private final SerialExecutor serial = new SerialExecutor();
+    private final Executor worker;
 
-    public LastKnownFile(Path file) {
+    public LastKnownFile(Path file, Executor worker) {
+        this.worker = worker;
         this.file = file;
     }
 
-    /** Returns the saved state, or null if there is none or the file is damaged. */
+    /** Returns the saved state, or null if there is none or the file is corrupt. */
     public @Nullable List<byte[]> load() {
         byte[] bytes;
         try {
@@ -52,10 +54,7 @@ public final class LastKnownFile {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             return read(in, bytes);
         } catch (IOException e) {
-            LOG.warn(
-                    "the file with the last known state is damaged; the client ignores it file={} reason={}",
-                    file,
-                    e.toString());
+            LOG.warn("ignoring a corrupt file with the last known state file={} reason={}", file, e.toString());
             return null;
         }
     }
@@ -66,26 +65,26 @@ public final class LastKnownFile {
         int magic = in.readInt();
         int count = in.readInt();
         if (magic != MAGIC || count < 0 || count > COUNT_MAX) {
-            throw new IOException("the file has another format");
+            throw new IOException("unknown file format");
         }
         List<byte[]> items = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             int length = in.readInt();
             if (length < 0 || length > bytes.length) {
-                throw new IOException("wrong length");
+                throw new IOException("invalid length");
             }
             items.add(in.readNBytes(length));
         }
         if (in.readLong() != checksum.getValue()) {
-            throw new IOException("wrong checksum");
+            throw new IOException("checksum mismatch");
         }
         return items;
     }
 
-    /** Saves a state soon, in the background. */
+    /** Saves a state asynchronously. */
     public void save(List<byte[]> items) {
         if (unsaved.getAndSet(List.copyOf(items)) == null) {
-            RecipeTimer.background(() -> serial.execute(this::saveNow));
+            worker.execute(this::saveNow);
         }
     }
 
@@ -106,8 +105,8 @@ public final class LastKnownFile {
                 while (bytes.hasRemaining()) {
                     out.write(bytes);
                 }
-                // Without this, a crash of the machine can keep the new name and lose the content, and the former
-                // state would be lost as well.
+                // Without the sync, a machine crash could keep the new name but lose its content, and the previous
+                // state with it.
                 out.force(true);
             }
             Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

@@ -5,32 +5,41 @@ import dev.baton.client.CreateOptions;
 import dev.baton.client.CreateResult;
 import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.OutcomeUnknownException;
+import dev.baton.client.error.ServerErrorException;
+import dev.baton.client.error.UnimplementedException;
+import dev.baton.client.internal.CallbackFuture;
+import dev.baton.data.CreateMode;
 import dev.baton.data.Stat;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
+import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One compare-and-set of a znode. The update reads the znode, computes new data, and writes them if no other client was
- * faster. It repeats this until it succeeds, with one request at a time.
+ * An optimistic update of one znode. It reads the znode, computes the new data, and writes it if the version is
+ * unchanged, retrying until it succeeds. Only one request is in flight at a time.
  *
  * <pre>
  *   read --> compute --keep--> done
  *              \--write at version v--> done
- *                    |--conflict: another client was faster --> pause from the second time on, read after a sync
+ *                    |--conflict: another client was faster --> back off from the second time on, read after a sync
  *                    \--outcome unknown --> read after a sync
  *                          still v            --> the same write again; only one of the two can succeed
  *                          v+1, other data    --> another client's write: compute again
- *                          v+1, own data      --> own write if no other client writes the same data, otherwise unknown
- *                          anything else      --> unknown, or compute again if the change may be made twice
+ *                          v+1, our data      --> our write if no other client writes the same data, otherwise unknown
+ *                          anything else      --> unknown, or compute again if the change may be applied twice
  * </pre>
  *
- * <p>A server makes even a failed write durable before it replies, and delays other writes meanwhile. So a write that
- * must fail costs all clients time. After a conflict, another client's write is usually under way. A plain read would
- * show the state before it. So the update pauses first and then reads after a sync.
+ * <p>Each read follows a sync, and no state is carried over from earlier updates, because a version does not identify a
+ * state: it restarts at 0 when another client deletes and recreates the znode, and a lagging server can still show the
+ * old one. The protocol cannot make a write conditional on the czxid, so a znode that is replaced between the read and
+ * the write can still be overwritten. The update then sees a different czxid in the reply, and does not report success.
+ *
+ * <p>A server makes even a failed write durable before replying, which delays other writes. Failed writes therefore
+ * slow down all clients, and the update backs off after repeated conflicts.
  */
 public final class NodeUpdate extends SessionTask {
     /** Computes the new data of a znode. The update can call it several times, so it must have no side effects. */
@@ -39,35 +48,66 @@ public final class NodeUpdate extends SessionTask {
         /** Returns the data to write, or null to leave the znode as it is. The znode may be missing. */
         byte @Nullable [] apply(NodeSnapshot present);
 
-        /** Returns whether a later state shows that the ensemble has made the change; null if it does not show that. */
-        default @Nullable Boolean isMadeIn(NodeSnapshot later) {
+        /** Computes the data. A change that runs user code overrides this method to do that off the event loop. */
+        default CompletableFuture<byte @Nullable []> applyAsync(NodeSnapshot present) {
+            return CompletableFuture.completedFuture(apply(present));
+        }
+
+        /**
+         * Returns whether the change has been applied, judging by a later state; null if that state does not show it.
+         */
+        default @Nullable Boolean isAppliedIn(NodeSnapshot later) {
             return null;
+        }
+
+        /**
+         * Returns whether a decision to leave the znode unchanged would also hold for every later state. If not, the
+         * update spends a write to confirm that the state is current.
+         */
+        default boolean noOpHoldsForLaterStates() {
+            return false;
+        }
+
+        /** Returns the TTL to use if the update creates the znode and the server supports TTLs; null for none. */
+        default @Nullable Duration timeToLive() {
+            return null;
+        }
+
+        /**
+         * Returns whether the update may add a child to an existing znode, to keep it from being removed if it is a
+         * container.
+         */
+        default boolean keepsContainer() {
+            return false;
         }
     }
 
-    /** Says what a lost reply means for a change. */
+    /** Determines how a change is resolved after a lost reply. */
     public enum WriteIdentity {
-        /** Other clients can write the same data, and to make the change twice would be wrong. */
+        /** Other clients can write the same data, and applying the change twice would be wrong. */
         AMBIGUOUS,
-        /** No other client ever writes the data of this change. */
+        /** No other client ever writes the data of this change, or it does not matter who wrote it. */
         DISTINCT,
-        /** To make the change twice has the same effect as once. */
+        /** The change may be applied twice, even with other clients' changes in between. */
         REPEATABLE
     }
 
     /**
-     * The end of an update.
+     * The result of an update.
      *
      * @param after the znode after the change
      * @param written whether a write was necessary
      */
     public record Result(NodeSnapshot after, boolean written) {}
 
-    /** A write of these data over this state of the znode. */
+    /** A write of the given data, conditional on the given state of the znode. */
     @SuppressWarnings("ArrayRecordComponent")
     private record Write(NodeSnapshot over, byte[] data) {}
 
     private static final CreateOptions WITH_PARENTS = CreateOptions.DEFAULT.withParents();
+
+    /** Starts with a letter, so that it sorts after all participants if Curator has a lock at the same path. */
+    private static final String KEEP = "baton-keep";
 
     private final Change change;
     private final WriteIdentity identity;
@@ -76,63 +116,52 @@ public final class NodeUpdate extends SessionTask {
     /** The state for the next attempt; null if the update must read first. */
     private @Nullable NodeSnapshot known;
 
-    /** Whether {@link #known} includes all earlier commits. Only then can the update leave the znode as it is. */
-    private boolean synced;
-
-    /** The write whose reply was lost, and which the ensemble can have made or still make. */
+    /** The write whose reply was lost, and which the ensemble may have applied or may still apply. */
     private @Nullable Write unresolved;
 
-    /** Whether the last write has lost its reply, and no read has succeeded since. */
-    private boolean replyLost;
+    /**
+     * Whether reads must follow a quorum sync. Set when the change needs no write, since there is then no version check
+     * to reveal a stale read.
+     */
+    private boolean confirming;
+
+    /** Whether a {@link WriteIdentity#REPEATABLE} change is being repeated although it may have been applied. */
+    private boolean repeating;
 
     private boolean reading;
+    private boolean computing;
     private boolean writing;
     private int conflicts;
 
-    /**
-     * Creates an update that has not started.
-     *
-     * @param cached the last known state of the znode, which saves the first read; null if there is none
-     * @param serial runs the change
-     */
-    NodeUpdate(
-            BatonClient client,
-            String verb,
-            String path,
-            Change change,
-            WriteIdentity identity,
-            @Nullable NodeSnapshot cached,
-            SerialExecutor serial) {
-        super(client, verb, path, serial);
+    private NodeUpdate(BatonClient client, String verb, String path, Change change, WriteIdentity identity) {
+        super(client, verb, path);
         this.change = change;
         this.identity = identity;
-        this.known = cached;
     }
 
     /**
-     * Makes a change. Creates the znode and its parents if they do not exist.
+     * Applies a change, creating the znode and its parents if they do not exist.
      *
-     * @param change must not run code of the user
-     * @param timeout the time for all attempts
-     * @return completes when it is certain that the ensemble has made the change, or that it is not necessary. Fails
-     *     with {@link OutcomeUnknownException} if a reply was lost, and another client has changed the znode since or
-     *     the time was over. Fails with {@link DeadlineExceededException} if the change was not made in time. Otherwise
-     *     fails with the error of the server. A cancellation ends the attempts, but a request that is under way can
-     *     still succeed. If parents are missing, it can even do so after a later read, because the creation takes
-     *     several requests
+     * @param change runs on the event loop
+     * @param timeout the total time for all attempts
+     * @return a future that completes when the change is known to be applied or unnecessary. It fails with
+     *     {@link OutcomeUnknownException} if a reply was lost and either another client has since changed the znode or
+     *     the timeout has expired, with {@link DeadlineExceededException} if the change was not applied in time, and
+     *     otherwise with the server's error. Cancelling it stops the retries, but a request in flight can still
+     *     succeed. If parents are missing, it can even succeed after a later read, because creating them takes several
+     *     requests
      */
     public static CompletableFuture<Result> runAsync(
             BatonClient client, String verb, String path, Change change, WriteIdentity identity, Duration timeout) {
-        return new NodeUpdate(client, verb, path, change, identity, null, new SerialExecutor()).runAsync(timeout);
+        return new NodeUpdate(client, verb, path, change, identity).runAsync(timeout);
     }
 
-    /** Starts this update. Call it once. */
-    CompletableFuture<Result> runAsync(Duration timeout) {
+    private CompletableFuture<Result> runAsync(Duration timeout) {
         begin();
-        RecipeUtils.onTimeout(
+        context.onTimeout(
                 result,
                 timeout,
-                () -> tell(() -> fail(RecipeUtils.deadlineExceeded(RecipeUtils.context(verb, path, client), client))));
+                () -> tell(() -> fail(Failures.deadlineExceeded(Failures.context(verb, path, client), client))));
         result.whenComplete((value, error) -> {
             if (error instanceof CancellationException) {
                 tell(this::end);
@@ -142,41 +171,69 @@ public final class NodeUpdate extends SessionTask {
     }
 
     @Override
+    public void sessionDown() {
+        super.sessionDown();
+        // Read the znode again after reconnecting, because this state will be outdated by then.
+        known = null;
+    }
+
+    @Override
     void proceed() {
-        if (reading || writing) {
+        if (reading || computing || writing) {
             return;
         }
         NodeSnapshot present = known;
         if (present == null) {
-            read(replyLost || conflicts > 0);
+            read();
             return;
         }
-        byte[] data = unresolved != null ? unresolved.data() : change.apply(present);
+        if (unresolved != null) {
+            // Resend the same data at the same version, so that at most one of the two writes can succeed.
+            write(new Write(present, unresolved.data()));
+            return;
+        }
+        computing = true;
+        change.applyAsync(present)
+                .whenComplete((data, error) -> tell(() -> {
+                    computing = false;
+                    if (error != null) {
+                        fail(CallbackFuture.unwrapped(error));
+                    } else if (known != null) { // otherwise the connection was lost, and we read again
+                        computed(present, data);
+                    }
+                }));
+    }
+
+    private void computed(NodeSnapshot present, byte @Nullable [] data) {
         if (data != null) {
             write(new Write(present, data));
-        } else if (synced) {
-            succeed(present, false);
+        } else if (!confirming && !change.noOpHoldsForLaterStates()) {
+            // A write would fail if the state were stale, but without one, nothing reveals that a deposed leader
+            // answered the read. Read again behind a quorum sync.
+            confirming = true;
+            known = null;
         } else {
-            read(true);
+            succeed(present, false);
         }
     }
 
-    private void read(boolean sync) {
+    private void read() {
         reading = true;
         onReply(
-                NodeWatch.readDataAsync(client, path, sync),
+                confirming
+                        ? NodeWatch.readConfirmedAsync(client, path, true)
+                        : NodeWatch.readDataAsync(client, path, true),
                 snapshot -> {
                     reading = false;
                     known = snapshot;
-                    synced = sync;
-                    replyLost = false;
+
                     if (unresolved != null) {
                         resolve(unresolved, snapshot);
                     }
                 },
                 error -> {
                     reading = false;
-                    if (RecipeUtils.failureOf(error) == NodeFailure.REFUSED) {
+                    if (Failures.failureOf(error) == NodeFailure.REFUSED) {
                         fail(error);
                     } else {
                         backOff();
@@ -184,18 +241,20 @@ public final class NodeUpdate extends SessionTask {
                 });
     }
 
-    /** Finds out whether the ensemble made the write whose reply was lost. */
+    /** Determines whether the write whose reply was lost has been applied. */
     private void resolve(Write lost, NodeSnapshot now) {
         NodeSnapshot before = lost.over();
         boolean sameNode = now.exists() && before.exists() && now.czxid() == before.czxid();
-        if (sameNode ? now.version() == before.version() : !now.exists() && !before.exists()) {
-            return; // not made yet; the same write again excludes the first one
+        if (now.equals(before)) {
+            return; // not applied yet; if we resend it, only one of the two can succeed
         }
         if (identity == WriteIdentity.REPEATABLE) {
             unresolved = null;
+            repeating = true;
             return;
         }
-        Boolean made = change.isMadeIn(now);
+        Boolean made = change.isAppliedIn(now);
+        // If there has been exactly one write since, its data can show whether it was ours.
         boolean next = before.exists() ? sameNode && now.version() == before.version() + 1 : now.version() == 0;
         if (made == null && next && !now.holds(lost.data())) {
             made = false;
@@ -203,7 +262,7 @@ public final class NodeUpdate extends SessionTask {
             made = true;
         }
         if (made == null) {
-            failWithUnknownOutcome();
+            failWithUnknownOutcome("the reply was lost, and another client has since changed the znode");
         } else if (made) {
             succeed(now, true);
         } else {
@@ -214,20 +273,17 @@ public final class NodeUpdate extends SessionTask {
     private void write(Write write) {
         long sentNanos = System.nanoTime();
         CompletableFuture<Stat> request = write.over().exists()
-                ? client.setDataAsync(path, write.data(), write.over().version())
-                : client.createAsync(path, write.data(), WITH_PARENTS).thenApply(CreateResult::stat);
+                ? overwrite(write.over(), write.data())
+                : create(write.data()).thenApply(CreateResult::stat);
         writing = true;
-        onReply(request, stat -> succeed(NodeSnapshot.of(stat).withData(write.data()), true), error -> {
+        onReply(request, stat -> written(write, stat), error -> {
             writing = false;
             known = null;
-            switch (RecipeUtils.failureOf(error)) {
-                case OUTCOME_UNKNOWN -> {
-                    unresolved = write;
-                    replyLost = true;
-                }
+            switch (Failures.failureOf(error)) {
+                case OUTCOME_UNKNOWN -> unresolved = write;
                 case CONFLICT -> {
                     if (++conflicts > 1) {
-                        pause(RecipeTimer.contentionNanos(System.nanoTime() - sentNanos));
+                        pause(Requests.contentionNanos(System.nanoTime() - sentNanos));
                     }
                 }
                 case TRANSIENT -> backOff();
@@ -236,25 +292,70 @@ public final class NodeUpdate extends SessionTask {
         });
     }
 
+    /**
+     * Writes to an existing znode. One that has never had data may be a container that was created for a nested lock or
+     * limiter, and the server would remove it with its last child. A stat does not show whether a znode is a container,
+     * so the first write adds a persistent child to any such znode.
+     */
+    private CompletableFuture<Stat> overwrite(NodeSnapshot over, byte[] data) {
+        if (!change.keepsContainer() || over.version() != 0 || over.bytes().length > 0) {
+            return client.setDataAsync(path, data, over.version());
+        }
+        return client.transaction()
+                .setData(path, data, 0)
+                .create(ZnodePath.child(path, KEEP), null)
+                .commitAsync()
+                .thenApply(done -> done.stat(0))
+                // An operator's ACL or quota may forbid the child, which must not make the znode unusable.
+                .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof ServerErrorException refusal
+                                && refusal.opIndex() == 1
+                        ? client.setDataAsync(path, data, 0)
+                        : CompletableFuture.failedFuture(error));
+    }
+
+    private CompletableFuture<CreateResult> create(byte[] data) {
+        Duration ttl = change.timeToLive();
+        if (ttl == null) {
+            return client.createAsync(path, data, WITH_PARENTS);
+        }
+        CreateOptions expiring =
+                CreateOptions.of(CreateMode.PERSISTENT_WITH_TTL).withTtl(ttl).withParents();
+        return client.createAsync(path, data, expiring)
+                .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof UnimplementedException
+                        ? client.createAsync(path, data, WITH_PARENTS)
+                        : CompletableFuture.failedFuture(error));
+    }
+
+    private void written(Write write, Stat stat) {
+        if (write.over().exists() && write.over().czxid() != stat.czxid() && identity != WriteIdentity.REPEATABLE) {
+            end();
+            result.completeExceptionally(new OutcomeUnknownException(
+                    Failures.context(verb, path, client),
+                    "another client deleted and recreated the znode between the read and the write, and the write"
+                            + " has replaced its data"));
+        } else {
+            succeed(NodeSnapshot.of(stat).withData(write.data()), true);
+        }
+    }
+
     private void succeed(NodeSnapshot after, boolean written) {
         end();
         result.complete(new Result(after, written));
     }
 
-    /** Ends the update with this error, unless the ensemble can have made a write. */
+    /** Fails the update with this error, or with an unknown outcome if a write may have been applied. */
     @Override
     void fail(Throwable error) {
         if (writing || unresolved != null) {
-            failWithUnknownOutcome();
+            failWithUnknownOutcome("the update timed out or was aborted while its write was pending");
         } else {
             end();
-            result.completeExceptionally(error);
+            result.completeExceptionally(repeating ? Failures.afterUnknownWrite(error) : error);
         }
     }
 
-    private void failWithUnknownOutcome() {
+    private void failWithUnknownOutcome(String reason) {
         end();
-        result.completeExceptionally(new OutcomeUnknownException(
-                RecipeUtils.context(verb, path, client), "another client has changed the znode since"));
+        result.completeExceptionally(new OutcomeUnknownException(Failures.context(verb, path, client), reason));
     }
 }

@@ -2,10 +2,11 @@ package dev.baton.recipes.internal.node;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.ClientHooks;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.AddWatchMode;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
@@ -13,8 +14,6 @@ import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -23,16 +22,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Follows one znode: sets a persistent watch, reads, and reads again after each change and each new connection. The
- * znode need not exist.
+ * Watches one znode, which need not exist: sets a persistent watch, reads, and re-reads after each change and each
+ * reconnection.
  *
- * <p>The caller sees only the results of reads, never an event. So duplicate and late events do no harm. The server
- * sets the watch before it replies to the read, so the caller misses no change. In a new session the client sets the
- * watch and reads again, after a sync. A local session can begin on a member that lags, and a listener must not see an
- * older state.
+ * <p>The caller sees only the results of reads, never events, so duplicate and late events are harmless. The server
+ * sets the watch before it replies to the read, so no change is missed. In a new session, the client sets the watch and
+ * reads again. Each read supersedes the previous one regardless of its zxids, because the ensemble may have been
+ * restored from a backup. A read-only server is good enough for listeners, but not for waiting on a condition.
  *
- * <p>If the server refuses the watch or a read, a wait for a condition fails. Otherwise the client logs this once and
- * tries again from time to time. Conditions and listeners run on the event loop, so they must not run code of the user.
+ * <p>If the server rejects the watch or a read, a wait on a condition fails, whereas for a listener the client logs the
+ * rejection once and retries periodically. Conditions and listeners run on the event loop, so they must not run user
+ * code. Any thread may start and close a watch with a listener; waits are confined to the loop.
  *
  * @param <T> the result of a read
  */
@@ -42,15 +42,15 @@ public final class NodeWatch<T> extends SessionTask {
     private enum Mode {
         /** Ends when a read meets the condition or the server refuses it. */
         AWAIT,
-        /** Ends only with the client or the registration. */
+        /** Ends only when the client or the registration is closed. */
         FOLLOW,
-        /** Does the same with a read of several requests, which can miss a change that happens between them. */
+        /** Like {@code FOLLOW}, but for a read that takes several requests and can miss a change between them. */
         FOLLOW_SEVERAL
     }
 
     private final Mode mode;
 
-    /** Sends a read. The argument says whether it is the first one of a session. */
+    /** Sends a read. The argument is true for the first read in a session. */
     private final Function<Boolean, CompletableFuture<T>> read;
 
     private final Predicate<T> condition;
@@ -58,13 +58,13 @@ public final class NodeWatch<T> extends SessionTask {
 
     private @Nullable ListenerRegistration registration;
 
-    /** The requests of the present session; late replies to those of earlier sessions do not count. */
-    private Requests requests = new Requests();
+    /** The requests of the current session. Late replies from earlier sessions are ignored. */
+    private InFlight requests = new InFlight();
 
     private boolean readDue;
     private boolean refusalLogged;
 
-    private static final class Requests {
+    private static final class InFlight {
         boolean watchSent;
         boolean watching;
         boolean reading;
@@ -77,7 +77,7 @@ public final class NodeWatch<T> extends SessionTask {
             Mode mode,
             Function<Boolean, CompletableFuture<T>> read,
             Predicate<T> condition) {
-        super(client, "await", path, new SerialExecutor());
+        super(client, "await", path);
         this.mode = mode;
         this.read = read;
         this.condition = condition;
@@ -91,28 +91,32 @@ public final class NodeWatch<T> extends SessionTask {
     }
 
     /**
-     * Does the same as {@link #start(BatonClient, String, Consumer)}.
+     * Like {@link #start(BatonClient, String, Consumer)}, with a callback for when the client is closed.
      *
-     * @param clientClosed runs after all other calls, if the client is closed before the registration
+     * @param clientClosed runs after all other calls, if the client is closed before the registration is
      */
     public static ListenerRegistration start(
             BatonClient client, String path, Consumer<NodeSnapshot> listener, Runnable clientClosed) {
-        BatonClient onLoop = ClientHooks.onEventLoop(client);
-        AtomicLong lastZxid = new AtomicLong(Long.MIN_VALUE);
-        Consumer<NodeSnapshot> ifChanged = snapshot -> {
-            long zxid = snapshot.exists() ? snapshot.mzxid() : -1;
-            if (lastZxid.getAndSet(zxid) != zxid) {
-                listener.accept(snapshot);
+        BatonClient onLoop = RecipeContext.of(client).client();
+
+        Consumer<NodeSnapshot> ifChanged = new Consumer<>() {
+            private @Nullable NodeSnapshot last;
+
+            @Override
+            public void accept(NodeSnapshot snapshot) {
+                if (!snapshot.equals(last)) {
+                    last = snapshot;
+                    listener.accept(snapshot);
+                }
             }
         };
         return follow(client, path, Mode.FOLLOW, () -> readDataAsync(onLoop, path, false), ifChanged, clientClosed);
     }
 
     /**
-     * Calls a listener with the result of a read, at the start and after each change of a znode or of its list of
-     * children.
+     * Calls a listener with the result of a read, initially and after each change to a znode or its list of children.
      *
-     * @param read can send several requests, with the view of the client for the library
+     * @param read may send several requests, using the recipes' internal view of the client
      */
     public static <T> ListenerRegistration follow(
             BatonClient client, String path, Supplier<CompletableFuture<T>> read, Consumer<T> listener) {
@@ -126,9 +130,8 @@ public final class NodeWatch<T> extends SessionTask {
             Supplier<CompletableFuture<T>> read,
             Consumer<T> listener,
             Runnable clientClosed) {
-        AtomicBoolean called = new AtomicBoolean();
+
         Predicate<T> never = value -> {
-            called.set(true);
             try {
                 listener.accept(value);
             } catch (Throwable e) {
@@ -136,58 +139,83 @@ public final class NodeWatch<T> extends SessionTask {
             }
             return false;
         };
-        BatonClient onLoop = ClientHooks.onEventLoop(client);
-        Function<Boolean, CompletableFuture<T>> forwards =
-                first -> RecipeUtils.afterSync(first && called.get(), onLoop, path, read);
-        CompletableFuture<T> end = new NodeWatch<>(client, path, mode, forwards, never).run();
-        end.whenComplete((value, error) -> {
-            if (RecipeUtils.isFinal(error)) {
+        NodeWatch<T> watch = new NodeWatch<>(client, path, mode, first -> read.get(), never);
+        watch.context.runOnLoop(() -> watch.run().whenComplete((value, error) -> {
+            if (Failures.isFinal(error)) {
                 clientClosed.run();
             }
-        });
-        return () -> end.cancel(false);
+        }));
+        return () -> watch.context.runOnLoop(() -> watch.result.cancel(false));
     }
 
     /**
      * Waits until a znode meets a condition.
      *
-     * @param sync whether the first read of a session must include all earlier commits
-     * @return completes with the state that met the condition. Fails if the client is closed or the server refuses the
-     *     read. If the caller completes or cancels the future, the wait ends
+     * @param sync whether the first read in a session must reflect all earlier commits
+     * @return a future that completes with the state that met the condition, or fails if the client is closed or the
+     *     server rejects the read. Completing or cancelling it ends the wait
      */
     public static CompletableFuture<NodeSnapshot> awaitAsync(
             BatonClient client, String path, Predicate<NodeSnapshot> condition, boolean sync) {
-        BatonClient onLoop = ClientHooks.onEventLoop(client);
-        return new NodeWatch<>(client, path, Mode.AWAIT, first -> readDataAsync(onLoop, path, sync && first), condition)
+        BatonClient onLoop = RecipeContext.of(client).client();
+        return new NodeWatch<>(
+                        client, path, Mode.AWAIT, first -> readConfirmedAsync(onLoop, path, sync && first), condition)
                 .run();
     }
 
-    /** Does the same for the children of a znode, without a sync. The condition gets each state, one at a time. */
+    /** Returns whether a znode meets a condition before a timeout. Waits like {@link #awaitAsync}, with a sync. */
+    public static CompletableFuture<Boolean> awaitCondition(
+            BatonClient client, String path, Predicate<NodeSnapshot> condition, Duration timeout) {
+        Arguments.positive(timeout);
+        CompletableFuture<Boolean> blocked = new CompletableFuture<>();
+        Predicate<NodeSnapshot> noting = snapshot -> {
+            boolean met = condition.test(snapshot);
+            if (!met) {
+                blocked.complete(true);
+            }
+            return met;
+        };
+        return Waits.completesWithin(client, awaitAsync(client, path, noting, true), blocked, timeout);
+    }
+
+    /** Waits until the children of a znode meet a condition, without a sync. The condition gets each state, one at a time. */
     public static CompletableFuture<NodeSnapshot> awaitChildrenAsync(
             BatonClient client, String path, Predicate<NodeSnapshot> condition) {
-        BatonClient onLoop = ClientHooks.onEventLoop(client);
+        BatonClient onLoop = RecipeContext.of(client).client();
         return new NodeWatch<>(client, path, Mode.AWAIT, first -> readChildrenAsync(onLoop, path, false), condition)
                 .run();
     }
 
     private CompletableFuture<T> run() {
+        context.checkOnLoop();
         begin();
-        result.whenComplete((value, error) -> tell(this::close));
+        // Re-read when credentials are added, because the server withholds events for a znode that the client may not
+        // read.
+        ListenerRegistration credentials = RecipeContext.of(client).addAuthListener(() -> tell(() -> readDue = true));
+        result.whenComplete((value, error) -> {
+            credentials.close();
+            close();
+        });
         return result;
     }
 
     @Override
     public void sessionUp(long sessionId) {
         if (session != sessionId) {
-            requests = new Requests();
+            requests = new InFlight();
         }
         readDue = true; // a persistent watch does not report the changes during a disconnection
         super.sessionUp(sessionId);
     }
 
     @Override
+    boolean acceptsReadOnlyServer() {
+        return mode != Mode.AWAIT;
+    }
+
+    @Override
     void proceed() {
-        Requests sent = requests;
+        InFlight sent = requests;
         if (!sent.watchSent) {
             watch(sent);
         }
@@ -195,7 +223,6 @@ public final class NodeWatch<T> extends SessionTask {
             readDue = false;
             sent.reading = true;
             CompletableFuture<T> reply = read.apply(sent.firstRead);
-            sent.firstRead = false;
             onReply(reply, value -> seen(sent, value), error -> {
                 sent.reading = false;
                 failed(sent, error);
@@ -203,17 +230,16 @@ public final class NodeWatch<T> extends SessionTask {
         }
     }
 
-    private void watch(Requests sent) {
+    private void watch(InFlight sent) {
         sent.watchSent = true;
-        // The event enters the queue twice. So it cannot overtake a reply that arrived while the read was sent.
-        var added =
-                client.addWatchAsync(path, AddWatchMode.PERSISTENT, event -> serial.execute(() -> tell(this::changed)));
+
+        var added = client.addWatchAsync(path, AddWatchMode.PERSISTENT, event -> tell(this::changed));
         onReply(added, watch -> sent.watching = true, error -> {
             sent.watchSent = false;
             failed(sent, error);
         });
-        added.thenAccept(watch -> serial.execute(() -> {
-            closeWatch(); // that of an earlier session
+        added.thenAccept(watch -> context.execute(() -> {
+            closeWatch(); // the watch from an earlier session
             registration = watch;
             if (isEnded()) {
                 closeWatch();
@@ -221,13 +247,16 @@ public final class NodeWatch<T> extends SessionTask {
         }));
     }
 
-    /** Handles an event. The reply to a single request comes after the event, so it shows the change. */
+    /**
+     * Handles a watch event. If a single read is in flight, its reply comes after the event and so reflects the change.
+     */
     private void changed() {
         readDue |= !requests.reading || mode == Mode.FOLLOW_SEVERAL;
     }
 
-    private void seen(Requests sent, T value) {
+    private void seen(InFlight sent, T value) {
         sent.reading = false;
+        sent.firstRead = false; // only on success: a failed read may not have synced, so its retry must
         if (!isCurrent(sent)) {
             return;
         }
@@ -240,11 +269,11 @@ public final class NodeWatch<T> extends SessionTask {
         }
     }
 
-    private void failed(Requests sent, Throwable error) {
+    private void failed(InFlight sent, Throwable error) {
         if (!isCurrent(sent)) {
             return;
         }
-        if (RecipeUtils.failureOf(error) == NodeFailure.REFUSED) {
+        if (Failures.failureOf(error) == NodeFailure.REFUSED) {
             if (mode == Mode.AWAIT) {
                 fail(error);
                 return;
@@ -252,7 +281,7 @@ public final class NodeWatch<T> extends SessionTask {
             if (!refusalLogged) {
                 refusalLogged = true;
                 LOG.warn(
-                        "the server refuses to show an observed znode; the client tries again from time to time path={} reason={}",
+                        "the server rejected a read of a watched znode; will retry periodically path={} reason={}",
                         path,
                         error.toString());
             }
@@ -261,7 +290,7 @@ public final class NodeWatch<T> extends SessionTask {
         backOff();
     }
 
-    private boolean isCurrent(Requests sent) {
+    private boolean isCurrent(InFlight sent) {
         return sent == requests && session != 0;
     }
 
@@ -283,14 +312,28 @@ public final class NodeWatch<T> extends SessionTask {
         }
     }
 
-    /** Reads a znode after a sync, so that the result includes all earlier commits. */
+    /**
+     * Reads a znode after a sync, so that the result reflects all earlier commits, unless a deposed Apache ZooKeeper
+     * leader answers.
+     */
     public static CompletableFuture<NodeSnapshot> readAsync(BatonClient client, String path) {
         return readAsync(client, path, client.operationTimeout());
     }
 
-    /** Does the same as {@link #readAsync(BatonClient, String)} within a time. */
+    /**
+     * Reads a znode for information only. A read-only server cannot sync, so the result is then only as recent as that
+     * server's data. Never use this method to determine the outcome of a write.
+     */
+    public static CompletableFuture<NodeSnapshot> readEvenIfReadOnlyAsync(BatonClient client, String path) {
+        BatonClient onLoop = RecipeContext.of(client).client();
+        CompletableFuture<Void> synced = Requests.syncUnlessReadOnly(onLoop, path);
+        CompletableFuture<NodeData> read = onLoop.getDataAsync(path);
+        return snapshot(synced.thenCompose(done -> read), NodeWatch::of);
+    }
+
+    /** Like {@link #readAsync(BatonClient, String)}, with a timeout. */
     public static CompletableFuture<NodeSnapshot> readAsync(BatonClient client, String path, Duration timeout) {
-        BatonClient onLoop = ClientHooks.onEventLoop(client).withTimeout(timeout);
+        BatonClient onLoop = RecipeContext.of(client).client().withTimeout(timeout);
         CompletableFuture<Void> synced = onLoop.syncAsync(path);
         CompletableFuture<NodeData> read = onLoop.getDataAsync(path);
         return snapshot(synced.thenCompose(done -> read), NodeWatch::of);
@@ -298,13 +341,22 @@ public final class NodeWatch<T> extends SessionTask {
 
     /** Reads the data of a znode, which need not exist; with {@code sync}, the result includes all earlier commits. */
     static CompletableFuture<NodeSnapshot> readDataAsync(BatonClient client, String path, boolean sync) {
-        return snapshot(RecipeUtils.afterSync(sync, client, path, () -> client.getDataAsync(path)), NodeWatch::of);
+        return snapshot(Requests.afterSync(sync, client, path, () -> client.getDataAsync(path)), NodeWatch::of);
     }
 
-    /** Does the same for the children of a znode. */
-    static CompletableFuture<NodeSnapshot> readChildrenAsync(BatonClient client, String path, boolean sync) {
+    /**
+     * Reads the data of a znode, which need not exist. With {@code confirm}, a quorum confirms that the result includes
+     * all earlier commits, see {@link InFlight#afterQuorumSync}.
+     */
+    public static CompletableFuture<NodeSnapshot> readConfirmedAsync(BatonClient client, String path, boolean confirm) {
         return snapshot(
-                RecipeUtils.afterSync(sync, client, path, () -> client.getChildrenAsync(path)),
+                Requests.afterQuorumSync(confirm, client, path, () -> client.getDataAsync(path)), NodeWatch::of);
+    }
+
+    /** Reads the children of a znode, optionally confirmed by a quorum. */
+    static CompletableFuture<NodeSnapshot> readChildrenAsync(BatonClient client, String path, boolean confirm) {
+        return snapshot(
+                Requests.afterQuorumSync(confirm, client, path, () -> client.getChildrenAsync(path)),
                 list -> NodeSnapshot.of(list.stat(), null, list.names()));
     }
 

@@ -1,46 +1,47 @@
 package dev.baton.recipes.internal.node;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
+import dev.baton.client.event.ConnectionState;
+import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.CallbackFuture;
-import dev.baton.client.internal.ClientHooks;
 import dev.baton.recipes.internal.statemachine.SessionEvents;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work on one znode that continues across connections and sessions. The task handles one event at a time. After each
- * event it calls {@link #proceed}, unless the client is not connected or the task pauses. A new connection ends a
- * pause.
+ * A task on one znode that continues across connections and sessions. It handles one event at a time, and calls
+ * {@link #proceed} after each, unless the client is disconnected or the task is backing off. A new connection cuts a
+ * backoff short. Confined to the event loop.
  */
 abstract class SessionTask implements SessionEvents {
+    final RecipeContext context;
     final BatonClient client;
     final String verb;
     final String path;
-    final SerialExecutor serial;
 
-    // only tasks of serial use these and the fields of subclasses
     private @Nullable ListenerRegistration states;
-    private @Nullable ScheduledFuture<?> pause;
-    private int pauses;
+    private Timer pause = Timer.NONE;
+
     private boolean up;
     private boolean ended;
 
-    /** The present session; 0 if there is none. */
+    /** The current session; 0 if there is none. */
     long session;
 
-    /** The failures in a row; each makes the next pause longer. */
+    /** The number of consecutive failures, each of which lengthens the next backoff. */
     int failures;
 
-    SessionTask(BatonClient client, String verb, String path, SerialExecutor serial) {
-        this.client = ClientHooks.onEventLoop(client);
+    SessionTask(BatonClient client, String verb, String path) {
+        this.context = RecipeContext.of(client);
+        this.client = context.client();
         this.verb = verb;
         this.path = path;
-        this.serial = serial;
     }
 
     /** Sends the requests that are due. */
@@ -49,27 +50,43 @@ abstract class SessionTask implements SessionEvents {
     /** Reports an error that ends the task. The method must call {@link #end}. */
     abstract void fail(Throwable error);
 
+    /** Returns whether the task only reads, and may show data from a server that is cut off from its ensemble. */
+    boolean acceptsReadOnlyServer() {
+        return false;
+    }
+
     final void begin() {
         tell(() -> {
-            states = ClientHooks.addListener(
-                    client, change -> tell(() -> RecipeUtils.eventOf(change).accept(this)));
-            RecipeUtils.firstEventOf(client).accept(this);
+            states = context.addStateListener(change -> tell(() -> stateChanged(change)));
+            if (client.state() == ConnectionState.READ_ONLY && acceptsReadOnlyServer()) {
+                sessionUp(client.sessionId());
+            } else {
+                Sessions.firstEventOf(client).accept(this);
+            }
         });
+    }
+
+    private void stateChanged(ConnectionStateChange change) {
+        if (change.state() == ConnectionState.READ_ONLY && acceptsReadOnlyServer()) {
+            sessionUp(change.newSessionId());
+        } else {
+            Sessions.eventOf(change).accept(this);
+        }
     }
 
     /** Handles an event after all earlier ones, unless the task has ended. */
     final void tell(Runnable event) {
-        serial.execute(() -> {
+        context.execute(() -> {
             if (ended) {
                 return;
             }
             try {
                 event.run();
-                if (!ended && up && pause == null) {
+                if (!ended && up && pause == Timer.NONE) {
                     proceed();
                 }
             } catch (Throwable e) {
-                fail(e); // a function of the caller threw, also for a request
+                fail(e); // a function supplied by the caller threw, possibly while sending a request
             }
         });
     }
@@ -79,7 +96,7 @@ abstract class SessionTask implements SessionEvents {
         request.whenComplete((value, error) -> tell(() -> {
             if (error == null) {
                 success.accept(value);
-            } else if (RecipeUtils.isFinal(CallbackFuture.unwrapped(error))) {
+            } else if (Failures.isFinal(CallbackFuture.unwrapped(error))) {
                 fail(CallbackFuture.unwrapped(error));
             } else {
                 failure.accept(CallbackFuture.unwrapped(error));
@@ -87,19 +104,19 @@ abstract class SessionTask implements SessionEvents {
         }));
     }
 
-    /** Pauses after a failure, unless the task waits for a connection or pauses already. */
+    /** Backs off after a failure, unless the task is already backing off or waiting for a connection. */
     final void backOff() {
-        if (up && pause == null) {
-            pause(RecipeTimer.pauseNanos(++failures));
+        if (up && pause == Timer.NONE) {
+            pause(Requests.backoffNanos(++failures));
         }
     }
 
     final void pause(long nanos) {
-        int number = ++pauses;
-        pause = RecipeTimer.afterNanos(nanos, () -> tell(() -> pause = number == pauses ? null : pause));
+        pause.cancel();
+        pause = context.scheduleNanos(nanos, () -> tell(() -> pause = Timer.NONE));
     }
 
-    /** Returns whether the client is connected to a server that accepts writes. */
+    /** Returns whether the client is connected to a server that this task can use. */
     final boolean isUp() {
         return up;
     }
@@ -108,10 +125,10 @@ abstract class SessionTask implements SessionEvents {
         return ended;
     }
 
-    /** Stops the events. */
+    /** Ends the task, so that further events are ignored. */
     final void end() {
         ended = true;
-        RecipeUtils.cancel(pause);
+        pause.cancel();
         if (states != null) {
             states.close();
         }
@@ -122,8 +139,8 @@ abstract class SessionTask implements SessionEvents {
         session = sessionId;
         up = true;
         failures = 0;
-        RecipeUtils.cancel(pause);
-        pause = null;
+        pause.cancel();
+        pause = Timer.NONE;
     }
 
     @Override
@@ -141,6 +158,6 @@ abstract class SessionTask implements SessionEvents {
 
     @Override
     public final void clientClosed() {
-        fail(new ClientClosedException(RecipeUtils.context(verb, path, client), Applied.NO));
+        fail(new ClientClosedException(Failures.context(verb, path, client), Applied.NO));
     }
 }

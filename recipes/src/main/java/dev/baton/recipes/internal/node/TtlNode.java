@@ -3,9 +3,13 @@ package dev.baton.recipes.internal.node;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.CreateResult;
+import dev.baton.client.RecipeContext.Timer;
+import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.FailureLog;
+import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.AddWatchMode;
 import dev.baton.data.CreateMode;
@@ -20,18 +24,16 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps a znode with a time to live. No session owns it, so it exists for that time after the client has stopped.
+ * Maintains a TTL znode. No session owns it, so it survives for its TTL after the client has stopped.
  *
- * <p>In each round, the client reads the znode, and creates or writes it if necessary. Then it writes a child, which
- * renews the time to live of the child and so keeps the znode. Watchers of the znode get no event. A round begins after
- * each connection and each change, for new data, and after half of the time to live. The client can repeat all steps,
- * so it begins another round after a lost reply.
+ * <p>In each round, the client reads the znode and creates or writes it if necessary. It then writes a child, which
+ * renews the child's TTL and so keeps the parent alive without notifying the parent's watchers. A round starts after
+ * each connection, after each change, when there is new data, and after half the TTL. All steps are safe to repeat, so
+ * a lost reply simply starts another round.
  */
 public final class TtlNode extends SessionTask implements MaintainedNode {
     private static final Logger LOG = SafeLogger.of(TtlNode.class);
@@ -42,17 +44,18 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
     private final Duration refreshInterval;
     private final CreateOptions options;
     private final Listener listener;
-    private final AtomicBoolean started = new AtomicBoolean();
+    private final FailureLog failureLog;
+
     private final CompletableFuture<Void> established = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    // only tasks of serial use these
     private final Deque<Update> pending = new ArrayDeque<>();
     private Update wanted;
     private @Nullable Update stored;
     private @Nullable ListenerRegistration watch;
-    private @Nullable ScheduledFuture<?> refresh;
+    private Timer refresh = Timer.NONE;
     private long watchedSession;
+    private boolean started;
     private boolean roundDue;
     private boolean inRound;
     private boolean reading;
@@ -60,12 +63,14 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
     private int conflicts;
 
     /**
-     * The czxid of the znode that got the stored data. Later data of other clients stay there. Otherwise two clients
-     * that keep the same znode would overwrite each other for ever.
+     * The czxid of the znode to which our data was written. If another client later writes to that znode, its data is
+     * kept, because otherwise two clients that maintain the same znode would overwrite each other forever.
      */
     private long storedIn;
+    /** The mzxid of the stored data. Other data with a zxid up to this one comes from a restore, not another client. */
+    private long storedAt;
 
-    // only tasks of serial write these
+    // published to other threads
     private volatile boolean present;
     private volatile long czxid;
 
@@ -73,26 +78,30 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
 
     /** @param ttl the time to live of the znode and its child */
     public TtlNode(BatonClient client, String path, byte[] data, Duration ttl, Listener listener) {
-        super(client, "announce", path, new SerialExecutor());
+        super(client, "announce", path);
         this.child = ZnodePath.child(path, "touch"); // the name that Curator uses
         this.refreshInterval = ttl.dividedBy(2);
         this.options = CreateOptions.of(CreateMode.PERSISTENT_WITH_TTL).withTtl(ttl);
         this.listener = listener;
+        this.failureLog = new FailureLog(LOG, path);
         this.wanted = new Update(data, CompletableFuture.completedFuture(null));
     }
 
     @Override
     public TtlNode start() {
-        if (!started.getAndSet(true)) {
-            tell(this::refresh);
-            begin();
-        }
+        context.runOnLoop(() -> {
+            if (!started) {
+                started = true;
+                tell(this::refresh);
+                begin();
+            }
+        });
         return this;
     }
 
     private void refresh() {
         roundDue = true;
-        refresh = RecipeTimer.after(refreshInterval, () -> tell(this::refresh));
+        refresh = context.schedule(refreshInterval, () -> tell(this::refresh));
     }
 
     @Override
@@ -102,7 +111,7 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
 
     @Override
     public CompletableFuture<Void> established() {
-        return established.copy();
+        return established;
     }
 
     @Override
@@ -123,17 +132,17 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
             wanted = update;
             roundDue = true;
         });
-        serial.execute(() -> {
+        context.execute(() -> {
             if (isEnded()) {
-                RecipeUtils.forward(ended, update.done());
+                Futures.forward(ended, update.done());
             }
         });
-        return RecipeUtils.unwrapFailures(update.done());
+        return Futures.unwrapFailures(update.done());
     }
 
     @Override
     public CompletableFuture<Void> closeAsync() {
-        tell(() -> stop(new CancellationException("no longer announced: " + path)));
+        tell(() -> stop(new CancellationException("the znode " + path + " is no longer maintained")));
         return ended.exceptionally(cause -> null);
     }
 
@@ -153,7 +162,8 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
     public void sessionLost(long sessionId) {
         super.sessionLost(sessionId);
         if (!isUp()) {
-            absent(Absence.SUSPENDED); // no session owns the znode
+            // Report a suspension rather than a loss, because a TTL znode outlives the session.
+            absent(Absence.SUSPENDED);
         }
     }
 
@@ -172,14 +182,13 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
 
     private void watch() {
         watchedSession = session;
-        // The event enters the queue twice. So it cannot overtake a reply that arrived while the read was sent.
-        var added = client.addWatchAsync(
-                path, AddWatchMode.PERSISTENT, event -> serial.execute(() -> tell(() -> roundDue |= !reading)));
-        added.whenComplete((registration, error) -> serial.execute(() -> {
+
+        var added = client.addWatchAsync(path, AddWatchMode.PERSISTENT, event -> tell(() -> roundDue |= !reading));
+        added.whenComplete((registration, error) -> context.execute(() -> {
             if (error != null) {
-                watchedSession = 0; // the next round tries again
+                watchedSession = 0; // the next round retries
             } else {
-                closeWatch(); // that of an earlier session
+                closeWatch(); // the watch from an earlier session
                 watch = registration;
             }
             if (isEnded()) {
@@ -194,8 +203,9 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
         if (!node.exists()) {
             absent(Absence.DELETED);
             onReply(create(update.data()), created -> created(update, created.stat()), error -> failed(update, error));
-        } else if (node.holds(update.data()) || (update.equals(stored) && storedIn == node.czxid())) {
-            stored(update, node.czxid());
+        } else if (node.holds(update.data())
+                || (update.equals(stored) && storedIn == node.czxid() && node.mzxid() > storedAt)) {
+            stored(update, node.czxid(), node.holds(update.data()) ? node.mzxid() : storedAt);
             touch();
         } else {
             CompletableFuture<Stat> write = client.setDataAsync(path, update.data(), node.version());
@@ -218,27 +228,31 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
     }
 
     private void created(Update update, Stat stat) {
-        stored(update, stat.czxid());
+        stored(update, stat.czxid(), stat.mzxid());
         roundDone();
     }
 
     private void written(Update update, Stat stat) {
-        stored(update, stat.czxid());
+        stored(update, stat.czxid(), stat.mzxid());
         touch();
     }
 
-    /** Completes an update before the round ends, because other clients can write the znode meanwhile. */
-    private void stored(Update update, long in) {
+    /**
+     * Completes an update without waiting for the end of the round, because other clients can overwrite the znode by
+     * then.
+     */
+    private void stored(Update update, long in, long at) {
         stored = update;
         storedIn = in;
+        storedAt = at;
         while (!update.done().isDone() && !pending.isEmpty()) {
-            pending.remove().done().complete(null); // later data replace those of earlier updates
+            pending.remove().done().complete(null); // newer data supersedes earlier updates
         }
     }
 
     private void touch() {
         onReply(client.setDataAsync(child, NOTHING, BatonClient.ANY_VERSION), stat -> roundDone(), error -> {
-            if (RecipeUtils.failureOf(error) == NodeFailure.CONFLICT) {
+            if (Failures.failureOf(error) == NodeFailure.CONFLICT) {
                 onReply(client.createAsync(child, NOTHING, options), made -> roundDone(), next -> failed(null, next));
             } else {
                 failed(null, error);
@@ -251,7 +265,7 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
         refused = false;
         failures = 0;
         conflicts = 0;
-        // another client can have created another znode at this path
+        // Report the znode as present if it was absent, or if it has been replaced by another znode at the same path.
         if (isUp() && (!present || czxid != storedIn)) {
             czxid = storedIn;
             present = true;
@@ -265,7 +279,8 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
         inRound = false;
         reading = false;
         roundDue = true;
-        NodeFailure failure = RecipeUtils.failureOf(error);
+        failureLog.failed("cannot create, update or renew a TTL znode", error);
+        NodeFailure failure = Failures.failureOf(error);
         if (failure == NodeFailure.REFUSED && (update == null || update.equals(wanted))) {
             refused(update != null, error);
         }
@@ -275,7 +290,9 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
         }
     }
 
-    /** Continues with the former data if the server refuses only new ones. Otherwise reports the znode as absent. */
+    /**
+     * Falls back to the previous data if the server rejects only the new data. Otherwise reports the znode as absent.
+     */
     private void refused(boolean ofData, Throwable error) {
         failPending(error);
         Update former = stored;
@@ -299,10 +316,10 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
     @Override
     void fail(Throwable error) {
         stop(error);
-        if (RecipeUtils.isFinal(error)) {
+        if (Failures.isFinal(error)) {
             listener.absent(Absence.CLIENT_CLOSED);
         } else {
-            LOG.warn("the client no longer keeps a znode path={}", path, error);
+            LOG.warn("stopped maintaining a znode after an error path={}", path, error);
         }
     }
 
@@ -310,15 +327,17 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
         end();
         present = false;
         closeWatch();
-        RecipeUtils.cancel(refresh);
+        refresh.cancel();
         failPending(cause);
         established.completeExceptionally(cause);
         ended.completeExceptionally(cause);
     }
 
     private void failPending(Throwable cause) {
+        // An update may have been sent before the client was closed.
+        Throwable error = cause instanceof ClientClosedException ? Failures.afterUnknownWrite(cause) : cause;
         while (!pending.isEmpty()) {
-            pending.remove().done().completeExceptionally(cause);
+            pending.remove().done().completeExceptionally(error);
         }
     }
 

@@ -1,10 +1,9 @@
 /**
- * Shared code of the recipes for single znodes and their children. {@link dev.baton.recipes.internal.node.NodeUpdate}
- * changes a znode, {@link dev.baton.recipes.internal.node.NodeWatch} follows one, and
- * {@link dev.baton.recipes.internal.node.MaintainedNode} keeps one.
- * {@link dev.baton.recipes.internal.node.ChildrenSnapshots} keeps the children of a znode current.
- * {@link dev.baton.recipes.internal.node.SerialExecutor} and {@link dev.baton.recipes.internal.node.RecipeTimer} order
- * and delay actions.
+ * Code shared by the recipes for single znodes and their children. {@link dev.baton.recipes.internal.node.NodeUpdate}
+ * updates a znode, {@link dev.baton.recipes.internal.node.NodeWatch} watches one, and
+ * {@link dev.baton.recipes.internal.node.MaintainedNode} keeps one in existence.
+ * {@link dev.baton.recipes.internal.node.ChildrenSnapshots} tracks the children of a znode. All of them follow the
+ * threading rule of {@link dev.baton.client.RecipeContext}.
  *
  * <p>This package is not part of the API and can change at any time.
  */

@@ -6,11 +6,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a participant is admitted, from the participants before it. All participants of one kind below one node
- * have the same rule. A rule has no state.
+ * Decides whether a participant is admitted, based on the participants ahead of it. All participants of the same kind
+ * under one znode use the same rule. Rules are stateless.
  *
- * <p>A rule considers only the participants before the own node. Their number can only fall, so a rule never withdraws
- * an admission.
+ * <p>A rule considers only the participants ahead. Their number can only decrease, so a rule never has to withdraw an
+ * admission.
  */
 @FunctionalInterface
 public interface AdmissionRule {
@@ -20,10 +20,10 @@ public interface AdmissionRule {
     /** The label of a writer's node, as in Curator's layout. */
     String WRITER_LABEL = "__WRIT__";
 
-    /** The label of the node of kazoo's writer and of its mutex. */
+    /** The label that kazoo uses for writers and mutexes. */
     String FOREIGN_WRITER_LABEL = "__lock__";
 
-    /** The label of the node of kazoo's reader. */
+    /** The label that kazoo uses for readers. */
     String FOREIGN_READER_LABEL = "__rlock__";
 
     /**
@@ -32,7 +32,7 @@ public interface AdmissionRule {
     Pattern OF_LOCK = Pattern.compile("((.*-)?lock-|.*(" + READER_LABEL + "|" + WRITER_LABEL + "|"
             + FOREIGN_READER_LABEL + "|" + FOREIGN_WRITER_LABEL + "))-?[0-9]{9,10}");
 
-    /** How the names of participants end before their number, for all known clients. */
+    /** The labels that precede the sequence number in participants' names, for all known client libraries. */
     List<String> LABELS = List.of(
             "lock-", "latch-", "lease-", READER_LABEL, WRITER_LABEL, FOREIGN_READER_LABEL, FOREIGN_WRITER_LABEL);
 
@@ -40,29 +40,29 @@ public interface AdmissionRule {
     AdmissionRule MUTEX = position -> awaitNearest(position, name -> true, true);
 
     /**
-     * Admits a writer when no participant is before it. It lists the participants again when the one directly before it
-     * has left. The reason is that a writer that changes to the read lock leaves a reader's node in its place.
+     * Admits a writer when no participant is ahead of it. It always lists the participants again when its predecessor
+     * leaves, because a writer that downgrades leaves a reader's znode in its place.
      */
     AdmissionRule WRITER = position -> awaitNearest(position, name -> true, false);
 
     /** Admits a reader when no writer is before it. It waits for the nearest writer. */
     AdmissionRule READER = position -> awaitNearest(position, AdmissionRule::isWriter, true);
 
-    /** Admits a reader that replaces a writer of the same owner, and ignores that writer. */
+    /** Admits a reader that replaces its owner's writer in a downgrade, ignoring that writer. */
     static AdmissionRule readerBehind(String writer) {
         if (QueuePosition.sequenceOf(writer) == QueuePosition.NO_SEQUENCE) {
-            throw new IllegalArgumentException("the name of a sequential znode ends in a number: " + writer);
+            throw new IllegalArgumentException("the name of a sequential znode must end in a number: " + writer);
         }
         return position -> awaitNearest(position, name -> isWriter(name) && !name.equals(writer), true);
     }
 
     /**
-     * Admits several holders at a time, in the order of creation.
+     * Admits a limited number of concurrent holders, in creation order.
      *
-     * <p>The end of any holder can admit a participant, so participants watch the children and not the one directly
-     * before them. If only one waits at a time, no participant wakes up without need.
+     * <p>Any holder's departure can admit a participant, so participants watch the list of children instead of their
+     * predecessor. As long as only one waits at a time, there is no herd effect.
      *
-     * @param limit read at each decision; call {@link ContentionMachine#ruleChanged} when it changes
+     * @param limit read for each decision; call {@link ContentionMachine#ruleChanged} when it changes
      */
     static AdmissionRule limited(Limit limit) {
         return position -> position.aheadCount(name -> true) < limit.holdersMax()
@@ -70,15 +70,15 @@ public interface AdmissionRule {
                 : new Decision.AwaitChange();
     }
 
-    /** Returns how many holders there can be now. */
+    /** Supplies the current maximum number of holders. */
     @FunctionalInterface
     interface Limit {
-        /** Returns a number that is not negative. */
+        /** Returns the limit, which is never negative. */
         int holdersMax();
     }
 
     /**
-     * Returns the names that belong to participants. Other sequential znodes can be below the same parent, and they may
+     * Returns the names that belong to participants. The same parent can have unrelated sequential children, which may
      * never go away.
      */
     static List<String> participants(List<String> names) {
@@ -91,7 +91,7 @@ public interface AdmissionRule {
                 && LABELS.stream().anyMatch(label -> hasLabel(name, label, start) || hasLabel(name, label, start - 1));
     }
 
-    /** Returns whether a label ends at an index. A label that begins with a letter must be a word. */
+    /** Returns whether a label ends at the given index. A label that begins with a letter must be a whole word. */
     private static boolean hasLabel(String name, String label, int end) {
         int start = end - label.length();
         return name.startsWith(label, start) && (start == 0 || label.charAt(0) == '_' || name.charAt(start - 1) == '-');
@@ -103,10 +103,10 @@ public interface AdmissionRule {
     }
 
     /**
-     * Returns how many of a lock's participants hold it: the first one, or all readers at the head of the queue. A
-     * writer that changes to the read lock has two nodes with one number for a moment, and holds the lock with both.
+     * Returns how many of a lock's participants hold it: either the first one, or all readers at the head of the queue.
+     * A writer that is downgrading briefly has two znodes with the same number, and both count.
      *
-     * @param inOrder all participants of one lock, see {@link QueuePosition#inOrder}
+     * @param inOrder all participants of one lock, as returned by {@link QueuePosition#inOrder}
      */
     static int holderCount(List<String> inOrder) {
         int count = 0;
@@ -137,8 +137,8 @@ public interface AdmissionRule {
     }
 
     /**
-     * Returns what a participant at this position must do. The own node is
-     * {@linkplain QueuePosition#present() present}.
+     * Returns what a participant at this position must do. Its znode must be {@linkplain QueuePosition#present()
+     * present}.
      */
     Decision decide(QueuePosition position);
 
@@ -148,12 +148,12 @@ public interface AdmissionRule {
         record Admit() implements Decision {}
 
         /**
-         * Decide again when the node of another participant is deleted.
+         * Decide again when another participant's znode is deleted.
          *
-         * @param name the node to watch
-         * @param last whether the end of this node admits the participant without another list. That is so if no other
-         *     participant is in the way
-         * @param secondPredecessor the participant before that node; null if its end does not matter. When it is
+         * @param name the znode to watch
+         * @param last whether its deletion admits the participant without another listing, which is the case if nobody
+         *     else is in the way
+         * @param secondPredecessor the participant ahead of that znode, or null if it does not matter. When it is
          *     deleted, the participant lists the children in advance
          */
         record Await(String name, boolean last, @Nullable String secondPredecessor) implements Decision {}

@@ -4,42 +4,43 @@ import dev.baton.recipes.LostReason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests and reports of a {@link ContentionMachine}. Names are those of children of one parent.
+ * The requests and reports that a {@link ContentionMachine} issues. All names refer to children of one parent.
  *
- * <p>The driver sends the requests in order, over one session. It answers each request once, with the same ticket, by
- * the method that the request names or by {@link ContentionMachine#failed}. It calls the machine only after the present
- * call of the machine has returned.
+ * <p>The driver sends the requests in order, over one session. It answers each request once, with the same ticket,
+ * through either the method named in its description or {@link ContentionMachine#failed}. It never calls the machine
+ * while another call to the machine is in progress.
  */
 public interface ContentionCommands {
     /** The reason why a participation ended without an admission. */
     enum NotAdmittedReason {
         /** Another participant was there first, and this one does not wait. */
         BUSY,
-        /** The timeout has passed. */
+        /** The timeout has expired. */
         TIMEOUT,
         /** The recipe no longer needs the admission. */
         CANCELLED,
         /** The client was closed. */
         CLOSED,
-        /** The server rejects a request. */
+        /** The server rejected a request. */
         REFUSED,
-        /** The node that the own one should replace does not exist. */
-        REPLACED_NODE_GONE,
-        /** The session does not own the existing node. */
-        NOT_OURS
+        /** The znode that this participant's znode was to replace does not exist. */
+        REPLACED_NODE_GONE
     }
 
     /**
-     * Creates an ephemeral child; the reply is {@link ContentionMachine#created}. The driver must not repeat the
-     * request by itself.
+     * Creates an ephemeral child; the reply is {@link ContentionMachine#created}. The driver must not retry the request
+     * on its own.
      *
-     * @param prefix the beginning of the name, which the server completes with a number; the whole name if
-     *     {@code replaced} is given
-     * @param replaced the child that must exist at the creation, in one transaction; null for a new place
+     * @param prefix the name prefix, to which the server appends a sequence number; the full name if {@code replaced}
+     *     is given
+     * @param replaced a child that must exist, checked in the same transaction; null to join at the back
      */
     void create(int ticket, String prefix, @Nullable String replaced);
 
-    /** Creates the parent and its missing parents; the reply is {@link ContentionMachine#done}. */
+    /**
+     * Creates the parent and its missing parents, or arranges for the next {@link #create} to do so; the reply is
+     * {@link ContentionMachine#done}.
+     */
     void createParents(int ticket);
 
     /**
@@ -49,7 +50,7 @@ public interface ContentionCommands {
      */
     void list(int ticket, boolean sync);
 
-    /** Lists the children without the server, if the driver knows all participants before the own node. */
+    /** Lists the children, without asking the server if the driver knows all participants ahead of this one. */
     void listLocally(int ticket);
 
     /**
@@ -60,22 +61,25 @@ public interface ContentionCommands {
      */
     void watchNode(int ticket, String name, boolean sync);
 
-    /** Does the same as {@link #list} without a sync, and watches the children. The event has the same ticket. */
+    /** Lists the children like {@link #list} without a sync, and watches them. The watch event has the same ticket. */
     void watchChildren(int ticket);
 
-    /** Deletes a child, in any version; the reply is {@link ContentionMachine#done}. */
+    /** Deletes a child regardless of its version; the reply is {@link ContentionMachine#done}. */
     void delete(int ticket, String name);
 
-    /** Asks for {@link ContentionMachine#pauseOver} after a pause that grows with each attempt, counted from 1. */
+    /**
+     * Schedules {@link ContentionMachine#backoffElapsed} after a backoff that grows with the attempt number,
+     * counted from 1.
+     */
     void pause(int ticket, int attempt);
 
-    /** Reports the admission, at most once, with the own node, its creation zxid and its session. */
+    /** Reports the admission, at most once, with the name, creation zxid and session of the participant's znode. */
     void admitted(String name, long czxid, long owner);
 
-    /** Reports that the participant cannot prove that it holds its node, and checks it. */
+    /** Reports that the participant cannot prove that it holds its znode, and is about to verify it. */
     void suspended();
 
-    /** Reports that the participant has read its node again, which is unchanged. */
+    /** Reports that the participant has re-read its znode and found it unchanged. */
     void resumed();
 
     /** Reports that the participant has lost its node: at most once, and only after {@link #admitted}. */
@@ -85,14 +89,14 @@ public interface ContentionCommands {
     void revocationRequested();
 
     /**
-     * Reports the end without an admission: at most once, and never after {@link #admitted}. The deletion of the node
-     * can follow.
+     * Reports that the participant gave up: at most once, and never after {@link #admitted}. Its znode may be deleted
+     * afterwards.
      */
     void gaveUp(NotAdmittedReason reason);
 
     /**
-     * Reports that the node is deleted or ends with its session, or that the server rejects its deletion. No call
-     * follows.
+     * Reports that the znode is deleted or will disappear with its session, or that the server rejects its deletion.
+     * This is the last call.
      */
     void finished();
 }

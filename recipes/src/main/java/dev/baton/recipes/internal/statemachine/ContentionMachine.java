@@ -7,9 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One participation among the children of a node. The machine creates an own node, lists the children, and waits for
- * the participant before it. Then it holds, and at the end deletes the own node. The machine always knows whether its
- * node can exist. It does not finish before that node is deleted or certain to end with its session.
+ * The protocol of one participant in a lock, semaphore or election. The machine creates an ephemeral sequential znode,
+ * lists its siblings, and waits for its predecessor. Once admitted, it holds the znode, and finally deletes it. It
+ * always knows whether its znode may exist, and does not finish until the znode is deleted or is certain to disappear
+ * with its session.
  *
  * <pre>
  *   CREATING --created--> RANKING --first--> HOLDING --down, lease ends--> SUSPENDED --seen again--> HOLDING
@@ -23,32 +24,30 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <ul>
- *   <li><b>Creation with an unknown outcome.</b> The name begins with an id that is used once. After a sync the machine
- *       lists the children. The leader answers the sync after all earlier requests of the session, so a node that the
- *       list does not contain will not appear later.
- *   <li><b>Session.</b> A node counts only if the current session owns it. If a waiting participant loses its session
- *       or its node, it creates a new node with a new id, at the end of the queue. A holder loses its admission.
- *   <li><b>Reconnection.</b> The machine ignores earlier watches, and reads its own node and the one before it again. A
- *       holder stays suspended until it has read its node after a sync, with the same creation zxid and owner.
- *   <li><b>Admission without a list.</b> The machine also watches the second predecessor. When that one is deleted,
- *       the machine lists the children in advance. So it knows that it is next when its predecessor ends.
- *   <li><b>The watch on the own node.</b> The machine watches its own node only from
- *       {@link #ownWatchDue} on, so that short participations need no such watch. Before that, the node
- *       can disappear with its session, or because another client deletes it. The machine notices the latter when it
- *       sets the watch.
- *   <li><b>Servers that are behind.</b> Such a server shows participants that have left. But if it shows the own node,
- *       it also shows all participants before it. So it can delay an admission, but not cause a wrong one.
- *   <li><b>An existing node</b> of the session begins in VERIFYING_NODE. If it does not exist or has another zxid, the
- *       participation ends without a new node.
- *   <li><b>Abandonment.</b> The machine reports it at once, and then ensures that no node stays behind. If a creation
- *       has no reply yet, it first waits for its outcome.
+ *   <li><b>Create with an unknown outcome.</b> The name begins with an id that is never reused, so the machine can sync
+ *       and look for it among the children. The leader answers the sync after all earlier requests of the session, so a
+ *       znode that is not in the listing will not appear later.
+ *   <li><b>Session.</b> A znode counts only if the current session owns it. A waiter that loses its session or its
+ *       znode creates a new znode, with a new id, at the back of the queue. A holder loses its admission.
+ *   <li><b>Reconnection.</b> The machine ignores its earlier watches, and re-reads its znode and its predecessor. A
+ *       holder stays suspended until a read after a sync shows its znode with the same creation zxid and owner.
+ *   <li><b>Admission without a listing.</b> The machine also watches its second predecessor. When that is deleted, it
+ *       lists the children in advance, so it already knows that it is next when its predecessor leaves.
+ *   <li><b>Watching its own znode.</b> The machine sets this watch only after {@link #ownWatchDue}, so short
+ *       acquisitions need none. If another client deletes the znode before then, the machine notices when it sets the
+ *       watch.
+ *   <li><b>Lagging servers.</b> Such a server can show participants that have already left. But if it shows this
+ *       participant's znode, it also shows all those ahead of it, so it can delay an admission but never cause a wrong
+ *       one.
+ *   <li><b>Giving up.</b> The machine reports this immediately, and then makes sure that no znode is left behind. If a
+ *       create is still in flight, it first waits for the outcome.
  * </ul>
  *
- * <p>Replies and watch events carry the ticket of their request. The machine ignores tickets that it has given up, so
- * late and repeated events do no harm. Not thread-safe; the driver calls one method at a time.
+ * <p>Replies and watch events carry the ticket of their request. The machine ignores tickets that it is no longer
+ * waiting for, so late and duplicate events are harmless. Not thread-safe; the driver calls one method at a time.
  */
 public final class ContentionMachine implements SessionEvents {
-    /** The ticket of a request that does not exist. */
+    /** The ticket value that means that no request is pending. */
     private static final int NONE = 0;
 
     private enum Phase {
@@ -70,52 +69,55 @@ public final class ContentionMachine implements SessionEvents {
     private final boolean waits;
 
     private Phase phase = Phase.IDLE;
-    private boolean up;
+    private boolean connected;
     private long session;
     private int failures;
     private OwnNode own;
 
-    /** The request of the current phase waits for the session or for the end of a pause. */
+    /** Whether the current phase's request is held back until the session is connected or a backoff has elapsed. */
     private boolean stalled;
 
-    /** The recipe no longer needs the node, but the outcome of its creation is not known yet. */
+    /** Whether the recipe has given up while the outcome of the create is still unknown. */
     private boolean abandoned;
 
-    /** The participation lasts long or has lost its connection, so the machine watches its own node. */
+    /** Whether the timeout has expired, so that the participant is admitted only if it need not wait. */
+    private boolean timedOut;
+
+    /** Whether to watch our own znode, because the participation has lasted long or has lost its connection. */
     private boolean watchesOwnNode;
 
-    /** The server has confirmed the watch of {@link #ownTicket}. */
+    /** Whether the server has confirmed the watch requested with {@link #ownTicket}. */
     private boolean ownWatchConfirmed;
 
-    /** The list that has arrived before the reply of the creation. */
-    private @Nullable List<String> earlyNames;
+    /** A listing that arrived before the reply to the create. */
+    private @Nullable List<String> earlyListing;
 
     /** The decision that makes the participant wait. */
     private @Nullable Decision awaited;
 
     /**
-     * The predecessor has the same session. The end of the session deletes both nodes at once, and the events can come
-     * in any order.
+     * Whether the predecessor belongs to our session. If so, its deletion may mean that the session has expired, which
+     * deletes both znodes at once, and the events can arrive in either order.
      */
     private boolean predecessorInSameSession;
 
     private boolean revocationRequested;
     private boolean revocationReported;
 
-    // The requests whose reply or event the machine waits for. It ignores all other tickets.
+    // The requests whose reply or watch event is pending. All other tickets are ignored.
     private int createTicket;
     private int listTicket;
     private int ownTicket;
     private int predecessorTicket;
     private int secondPredecessorTicket;
     private int parentsOrDeleteTicket;
-    private int pauseTicket;
+    private int backoffTicket;
     private int lastTicket;
 
     /**
      * Creates a participation.
      *
-     * @param own the node to create, or an existing node of the session
+     * @param own the node to create
      * @param rule decides when the participant is admitted
      * @param waits false to end with {@link NotAdmittedReason#BUSY} instead of waiting
      */
@@ -128,16 +130,16 @@ public final class ContentionMachine implements SessionEvents {
 
     // ---- events of the recipe and of the clock
 
-    /** Begins the participation. Events of the session can come before or after this call. */
+    /** Starts the participation. Session events can arrive before or after this call. */
     public void start() {
         if (phase == Phase.IDLE) {
-            enter(own.isTakenOver() ? Phase.VERIFYING_NODE : Phase.CREATING);
+            enter(Phase.CREATING);
         }
     }
 
     /**
-     * Ends the participation, because the recipe no longer needs the admission. If the participant holds its node, it
-     * releases it, and the reason has no meaning.
+     * Ends the participation because the recipe no longer needs it. If the participant has been admitted, this releases
+     * its znode, and the reason is ignored.
      */
     public void abandon(NotAdmittedReason reason) {
         if (abandoned) {
@@ -146,6 +148,8 @@ public final class ContentionMachine implements SessionEvents {
         switch (phase) {
             case IDLE, CREATING_PARENTS -> giveUpAndFinish(reason);
             case CREATING, RESOLVING_CREATE -> {
+                // Without a create in flight there can be no znode. Otherwise we must wait for the outcome, because we
+                // cannot delete a znode whose name we do not know.
                 if (phase == Phase.CREATING && createTicket == NONE) {
                     giveUpAndFinish(reason);
                 } else {
@@ -156,8 +160,16 @@ public final class ContentionMachine implements SessionEvents {
             case VERIFYING_NODE, RANKING, WAITING -> giveUpAndRemove(reason);
             case HOLDING, SUSPENDED -> enter(Phase.REMOVING);
             case REMOVING, DONE -> {
-                // the participation ends already
+                // already ending
             }
+        }
+    }
+
+    /** Reports that the timeout for waiting has expired. Requests that are in flight can still lead to an admission. */
+    public void stopWaiting() {
+        timedOut = true;
+        if (phase == Phase.WAITING) {
+            giveUpAndRemove(NotAdmittedReason.TIMEOUT);
         }
     }
 
@@ -169,7 +181,7 @@ public final class ContentionMachine implements SessionEvents {
         }
     }
 
-    /** Reports that the session lease is about to end, so that a holder must confirm its node. */
+    /** Reports that the session lease is about to expire, so that a holder must confirm its znode. */
     public void leaseExpiring() {
         if (phase == Phase.HOLDING) {
             suspend();
@@ -177,7 +189,7 @@ public final class ContentionMachine implements SessionEvents {
         }
     }
 
-    /** Reports that the participation lasts longer than most. The driver calls this for each such participant. */
+    /** Reports that the participation has lasted long enough for the machine to start watching its own znode. */
     public void ownWatchDue() {
         watchesOwnNode = true;
         if ((phase == Phase.WAITING || phase == Phase.HOLDING) && !stalled) {
@@ -185,9 +197,9 @@ public final class ContentionMachine implements SessionEvents {
         }
     }
 
-    /** Reports the end of a pause. */
-    public void pauseOver(int ticket) {
-        if (ticket == pauseTicket && stalled) {
+    /** Reports that a backoff has elapsed. */
+    public void backoffElapsed(int ticket) {
+        if (ticket == backoffTicket && stalled) {
             proceed();
         }
     }
@@ -196,11 +208,12 @@ public final class ContentionMachine implements SessionEvents {
 
     @Override
     public void sessionUp(long sessionId) {
+        // A different id means that the previous session has expired, even though we have not been told yet.
         if (session != 0 && session != sessionId) {
             sessionLost(session);
         }
         session = sessionId;
-        up = true;
+        connected = true;
         failures = 0;
         if (stalled) {
             proceed();
@@ -209,16 +222,16 @@ public final class ContentionMachine implements SessionEvents {
 
     @Override
     public void sessionDown() {
-        up = false;
+        connected = false;
         switch (phase) {
             case IDLE, CREATING, CREATING_PARENTS, RESOLVING_CREATE, VERIFYING_NODE, REMOVING, DONE -> {
-                // the reply still arrives, and contains the outcome of the request
+                // the pending request still completes, and tells us its outcome
             }
             case RANKING -> ownTicket = NONE;
             case WAITING, SUSPENDED -> {
                 dropWatches();
                 stalled = true;
-                watchesOwnNode = true; // the own node may have been deleted meanwhile
+                watchesOwnNode = true; // our znode may be deleted while we are disconnected
             }
             case HOLDING -> suspend();
         }
@@ -226,17 +239,18 @@ public final class ContentionMachine implements SessionEvents {
 
     @Override
     public void sessionLost(long sessionId) {
+        // Ignore a late report about an earlier session.
         if (session != 0 && session != sessionId) {
             return;
         }
         session = 0;
-        up = false;
+        connected = false;
         switch (phase) {
             case IDLE, CREATING_PARENTS, DONE -> {
-                // there is no own node
+                // we have no znode
             }
             case CREATING -> {
-                // wait for the reply of the creation, which can belong to the next session
+                // wait for the reply to the create, which may be executed in the next session
             }
             case RESOLVING_CREATE, VERIFYING_NODE, RANKING, WAITING -> restart();
             case HOLDING, SUSPENDED -> lose(LostReason.SESSION_LOST);
@@ -257,7 +271,7 @@ public final class ContentionMachine implements SessionEvents {
 
     // ---- replies and watch events
 
-    /** Reports that the server has created the own node, with this name and creation zxid, for this session. */
+    /** Reports that the server has created our znode, with the given name, creation zxid and owning session. */
     public void created(int ticket, String name, long czxid, long owner) {
         if (ticket != createTicket) {
             return;
@@ -265,7 +279,7 @@ public final class ContentionMachine implements SessionEvents {
         createTicket = NONE;
         failures = 0;
         if (session == 0 || owner != session) {
-            // the reply arrives after the end of its session, which deletes the node
+            // The session that owns the znode has expired since, which deletes the znode.
             restart();
             return;
         }
@@ -274,20 +288,21 @@ public final class ContentionMachine implements SessionEvents {
             enter(Phase.REMOVING);
             return;
         }
-        List<String> names = earlyNames;
-        earlyNames = null;
+        List<String> names = earlyListing;
+        earlyListing = null;
+        // The listing was pipelined behind the create, so it has either arrived already or is still in flight.
         if (names != null && names.contains(name)) {
             phase = Phase.RANKING;
             rank(names);
         } else if (listTicket != NONE) {
             phase = Phase.RANKING;
         } else {
-            // there is no list, or it is older than a repeated creation
+            // The listing failed, or was executed before the create and so does not include our znode.
             enter(Phase.RANKING);
         }
     }
 
-    /** Reports that the client has created the parent, or deleted the own node. */
+    /** Reports that the client has created the parent, or deleted our znode. */
     public void done(int ticket) {
         if (ticket == parentsOrDeleteTicket && phase == Phase.CREATING_PARENTS) {
             parentsOrDeleteTicket = NONE;
@@ -300,14 +315,14 @@ public final class ContentionMachine implements SessionEvents {
     /** Reports the participants among the children of the parent. */
     public void listed(int ticket, List<String> names) {
         if (ticket == predecessorTicket) {
-            // the server watches the children from now on
+            // This is the reply to watchChildren. Keep the ticket, because the watch event will carry it too.
             failures = 0;
             rank(names);
         } else if (ticket == listTicket) {
             listTicket = NONE;
             failures = 0;
             switch (phase) {
-                case CREATING -> earlyNames = names;
+                case CREATING -> earlyListing = names;
                 case RESOLVING_CREATE -> resolveCreate(names);
                 default -> rank(names);
             }
@@ -320,12 +335,19 @@ public final class ContentionMachine implements SessionEvents {
             restart();
         } else {
             own = own.found(name);
+            // The znode exists, but a listing does not show its owner or czxid, so read it before relying on it.
             enter(abandoned ? Phase.REMOVING : Phase.VERIFYING_NODE);
         }
     }
 
     private void rank(List<String> names) {
+        // Exhausted sequence numbers are not unique, so they define no order and could admit two holders.
+        if (isSequenceExhausted()) {
+            giveUpAndRemove(NotAdmittedReason.REFUSED);
+            return;
+        }
         QueuePosition position = QueuePosition.of(own.knownName(), names);
+        // Our znode is gone, for example because another client deleted it. Rejoin at the back.
         if (!position.present()) {
             restart();
             return;
@@ -334,7 +356,8 @@ public final class ContentionMachine implements SessionEvents {
         if (decision instanceof Decision.Admit) {
             dropPredecessors();
             hold();
-        } else if (waits) {
+        } else if (waits && !timedOut) {
+            // The predecessor has changed, so the existing watches are on the wrong znodes.
             if (awaited instanceof Decision.Await before
                     && decision instanceof Decision.Await now
                     && !before.name().equals(now.name())) {
@@ -343,14 +366,14 @@ public final class ContentionMachine implements SessionEvents {
             awaited = decision;
             enter(Phase.WAITING);
         } else {
-            giveUpAndRemove(NotAdmittedReason.BUSY);
+            giveUpAndRemove(waits ? NotAdmittedReason.TIMEOUT : NotAdmittedReason.BUSY);
         }
     }
 
     /**
-     * Reports that a node exists, and that the server watches it.
+     * Reports that a znode exists and is now being watched.
      *
-     * @param revoked whether its data ask its owner to release it
+     * @param revoked whether its data contains a revocation request
      */
     public void nodeSeen(int ticket, long czxid, long owner, boolean revoked) {
         failures = 0;
@@ -362,10 +385,11 @@ public final class ContentionMachine implements SessionEvents {
         }
         ownWatchConfirmed = true;
         if (phase == Phase.VERIFYING_NODE) {
-            if (own.canBe(czxid, owner, session)) {
+            if (owner == session) {
                 own = own.seen(czxid, owner);
                 enter(Phase.RANKING);
             } else {
+                // The znode belongs to an earlier session and will disappear with it.
                 restart();
             }
         } else if (czxid != own.czxid() || owner != own.owner()) {
@@ -380,23 +404,26 @@ public final class ContentionMachine implements SessionEvents {
         }
     }
 
-    /** Reports that a node does not exist, or that the watched node was deleted. There is no watch any more. */
+    /** Reports that a znode does not exist, or that a watched znode was deleted. The watch is no longer set. */
     public void nodeGone(int ticket) {
         if (ticket == ownTicket) {
             ownTicket = NONE;
             ownGone(LostReason.NODE_DELETED);
         } else if (ticket == predecessorTicket) {
             dropPredecessors();
-            if (up && isAdmittedWithoutList()) {
+            if (connected && isAdmittedWithoutList()) {
                 hold();
             } else if (phase == Phase.WAITING && !stalled && listTicket != NONE) {
-                // the list was requested before this event, and its reply comes after it
+                // A listing is in flight. Its reply comes after this event and so reflects the deletion, which saves
+                // another request.
                 phase = Phase.RANKING;
             } else {
                 enter(Phase.RANKING);
             }
         } else if (ticket == secondPredecessorTicket) {
             secondPredecessorTicket = NONE;
+            // We may be next now. List in advance, so that the predecessor's deletion can admit us without a round
+            // trip.
             if (phase == Phase.WAITING && !stalled) {
                 listTicket = ++lastTicket;
                 commands.listLocally(listTicket);
@@ -405,8 +432,9 @@ public final class ContentionMachine implements SessionEvents {
     }
 
     /**
-     * Returns whether the end of the predecessor admits the participant without another list. A participant that has
-     * waited long must know by a watch that its own node exists.
+     * Returns whether the predecessor's deletion admits this participant without another listing. That requires that
+     * nobody else is ahead, and that our own znode still exists. The latter is in doubt if the predecessor shared our
+     * session, which may have expired, or if we have waited long and no watch confirms it.
      */
     private boolean isAdmittedWithoutList() {
         boolean isNext = awaited instanceof Decision.Await await && await.last();
@@ -414,7 +442,7 @@ public final class ContentionMachine implements SessionEvents {
         return isNext && !predecessorInSameSession && (!watchesOwnNode || ownWatched);
     }
 
-    /** Reports that the watched node or the watched children have changed. The watch has ended. */
+    /** Reports that a watched znode or list of children has changed. The watch is no longer set. */
     public void changed(int ticket) {
         if (ticket == ownTicket) {
             ownTicket = NONE;
@@ -424,14 +452,15 @@ public final class ContentionMachine implements SessionEvents {
             secondPredecessorTicket = ticket == secondPredecessorTicket ? NONE : secondPredecessorTicket;
             return;
         }
+        // Watches fire only once, so set this one again. While ranking, that happens when the pending listing arrives.
         if (phase != Phase.RANKING) {
             proceed();
         }
     }
 
     /**
-     * Reports that a request has failed. A conflict means that the node is missing; for a creation or a list, its
-     * parent.
+     * Reports that a request has failed. A conflict means that the znode is missing or, for a create or a listing, that
+     * its parent is.
      */
     public void failed(int ticket, NodeFailure failure) {
         if (ticket == createTicket) {
@@ -439,8 +468,9 @@ public final class ContentionMachine implements SessionEvents {
             createFailed(failure);
         } else if (ticket == listTicket) {
             listTicket = NONE;
-            if (phase != Phase.CREATING) { // otherwise the reply of the creation decides
-                readFailed(failure, this::restart); // the own node was deleted with its parent
+            // Ignore a failed listing while the create is in flight. The reply to the create determines the next step.
+            if (phase != Phase.CREATING) {
+                readFailed(failure, this::restart); // a missing parent means our znode is gone too
             }
         } else if (ticket == ownTicket) {
             ownTicket = NONE;
@@ -452,20 +482,24 @@ public final class ContentionMachine implements SessionEvents {
             secondPredecessorTicket = NONE; // this watch is optional
         } else if (ticket == parentsOrDeleteTicket) {
             parentsOrDeleteTicket = NONE;
+            // The znode is already gone, or the server rejects the delete, which the driver then retries in the
+            // background.
             if (phase == Phase.REMOVING && (failure == NodeFailure.CONFLICT || failure == NodeFailure.REFUSED)) {
                 finish();
             } else if (failure == NodeFailure.REFUSED) {
                 giveUpAndFinish(NotAdmittedReason.REFUSED);
             } else {
-                retryLater(); // also if other clients delete the parents as fast as this one creates them
+                // Back off, which also avoids a busy loop if other clients keep deleting the parents that we create.
+                retryLater();
             }
         }
     }
 
     private void createFailed(NodeFailure failure) {
         listTicket = NONE;
-        earlyNames = null;
+        earlyListing = null;
         if (failure == NodeFailure.OUTCOME_UNKNOWN) {
+            // Never simply retry the create. If it did succeed, its znode would block the queue, including us.
             enter(Phase.RESOLVING_CREATE);
         } else if (abandoned) {
             finish();
@@ -474,6 +508,7 @@ public final class ContentionMachine implements SessionEvents {
         } else if (failure == NodeFailure.REFUSED) {
             giveUpAndFinish(NotAdmittedReason.REFUSED);
         } else if (own.replaced() != null) {
+            // A znode is missing. For a downgrade, that is the writer's znode, so the write lock is lost.
             giveUpAndFinish(NotAdmittedReason.REPLACED_NODE_GONE);
         } else {
             enter(Phase.CREATING_PARENTS);
@@ -486,9 +521,11 @@ public final class ContentionMachine implements SessionEvents {
         } else if (failure != NodeFailure.REFUSED) {
             retryLater();
         } else if (isAdmitted()) {
+            // A holder that may not read its znode cannot prove that it holds it.
             commands.lost(LostReason.UNVERIFIABLE);
             enter(Phase.REMOVING);
         } else if (own.name() == null) {
+            // We could not find out the name of our znode, so we cannot delete it.
             giveUpAndFinish(NotAdmittedReason.REFUSED);
         } else {
             if (!abandoned) {
@@ -502,10 +539,6 @@ public final class ContentionMachine implements SessionEvents {
 
     private void enter(Phase next) {
         phase = next;
-        if (next == Phase.REMOVING && own.isUnproven()) {
-            finish();
-            return;
-        }
         if (next == Phase.REMOVING) {
             dropWatches();
             listTicket = NONE;
@@ -513,10 +546,10 @@ public final class ContentionMachine implements SessionEvents {
         proceed();
     }
 
-    /** Sends the requests of the current phase, now or when the session is connected. */
+    /** Sends the requests of the current phase, or stalls until the session is connected. */
     private void proceed() {
-        pauseTicket = NONE;
-        stalled = !up;
+        backoffTicket = NONE;
+        stalled = !connected;
         if (stalled) {
             return;
         }
@@ -524,25 +557,26 @@ public final class ContentionMachine implements SessionEvents {
             case CREATING -> {
                 createTicket = ++lastTicket;
                 commands.create(createTicket, own.prefix(), own.replaced());
-                list(false); // the server answers in order, so the list contains the new node
+                list(); // the server replies in order, so the listing includes the new znode
             }
             case CREATING_PARENTS -> {
                 parentsOrDeleteTicket = ++lastTicket;
                 commands.createParents(parentsOrDeleteTicket);
             }
-            case RESOLVING_CREATE -> list(true);
-            case VERIFYING_NODE -> watchOwn(false);
-            case RANKING -> list(false);
+            case RESOLVING_CREATE -> listAfterSync();
+            case VERIFYING_NODE -> watchOwn();
+            case RANKING -> list();
             case WAITING, HOLDING -> {
-                // the own node first: the event of its end must come before that of the predecessor
+                // Watch our own znode first. If both are deleted, we must hear of ours before we hear of the
+                // predecessor's.
                 if (watchesOwnNode) {
-                    watchOwn(false);
+                    watchOwn();
                 }
                 if (phase == Phase.WAITING) {
                     watchPredecessors();
                 }
             }
-            case SUSPENDED -> watchOwn(true);
+            case SUSPENDED -> watchOwnAfterSync();
             case REMOVING -> {
                 parentsOrDeleteTicket = ++lastTicket;
                 commands.delete(parentsOrDeleteTicket, own.knownName());
@@ -551,21 +585,38 @@ public final class ContentionMachine implements SessionEvents {
         }
     }
 
-    private void list(boolean sync) {
+    private void list() {
         listTicket = ++lastTicket;
-        commands.list(listTicket, sync);
+        commands.list(listTicket, /* sync= */ false);
     }
 
-    /** Watches the own node, unless the machine has asked for that. */
-    private void watchOwn(boolean sync) {
+    /** Lists the children once the server has caught up with the leader, so that no earlier create is missing. */
+    private void listAfterSync() {
+        listTicket = ++lastTicket;
+        commands.list(listTicket, /* sync= */ true);
+    }
+
+    /** Watches our own znode, unless that watch is already set or requested. */
+    private void watchOwn() {
         if (ownTicket == NONE) {
-            ownTicket = ++lastTicket;
-            ownWatchConfirmed = false;
-            commands.watchNode(ownTicket, own.knownName(), sync);
+            commands.watchNode(newOwnTicket(), own.knownName(), /* sync= */ false);
         }
     }
 
-    /** Sets the missing watches for what the participant waits for. */
+    /** Like {@link #watchOwn}, but syncs first, because a lagging server could still show a deleted znode. */
+    private void watchOwnAfterSync() {
+        if (ownTicket == NONE) {
+            commands.watchNode(newOwnTicket(), own.knownName(), /* sync= */ true);
+        }
+    }
+
+    private int newOwnTicket() {
+        ownTicket = ++lastTicket;
+        ownWatchConfirmed = false;
+        return ownTicket;
+    }
+
+    /** Sets any missing watches on what the participant is waiting for. */
     private void watchPredecessors() {
         Decision.Await await = awaited instanceof Decision.Await one ? one : null;
         if (predecessorTicket == NONE) {
@@ -574,21 +625,22 @@ public final class ContentionMachine implements SessionEvents {
             if (await == null) {
                 commands.watchChildren(predecessorTicket);
             } else {
-                commands.watchNode(predecessorTicket, await.name(), false);
+                commands.watchNode(predecessorTicket, await.name(), /* sync= */ false);
             }
         }
         String second = await == null ? null : await.secondPredecessor();
         if (second != null && secondPredecessorTicket == NONE) {
             secondPredecessorTicket = ++lastTicket;
-            commands.watchNode(secondPredecessorTicket, second, false);
+            commands.watchNode(secondPredecessorTicket, second, /* sync= */ false);
         }
     }
 
     private void retryLater() {
         stalled = true;
-        if (up) {
-            pauseTicket = ++lastTicket;
-            commands.pause(pauseTicket, ++failures);
+        // While disconnected, no timer is needed, because sessionUp resumes a stalled machine.
+        if (connected) {
+            backoffTicket = ++lastTicket;
+            commands.pause(backoffTicket, ++failures);
         }
     }
 
@@ -602,7 +654,7 @@ public final class ContentionMachine implements SessionEvents {
         secondPredecessorTicket = NONE;
     }
 
-    // ---- changes of the phase
+    // ---- phase transitions
 
     private boolean isAdmitted() {
         return phase == Phase.HOLDING || phase == Phase.SUSPENDED;
@@ -612,15 +664,16 @@ public final class ContentionMachine implements SessionEvents {
         phase = Phase.HOLDING;
         listTicket = NONE;
         commands.admitted(own.knownName(), own.czxid(), own.owner());
-        if (up) {
+        if (connected) {
             proceed();
             reportRevocation();
         } else {
+            // We were admitted by a reply that was processed after the connection was lost.
             suspend();
         }
     }
 
-    /** Reports a request for revocation once, while the participant holds its node. */
+    /** Reports a revocation request once, and only while the participant holds its znode. */
     private void reportRevocation() {
         if (revocationRequested && !revocationReported && phase == Phase.HOLDING) {
             revocationReported = true;
@@ -648,14 +701,14 @@ public final class ContentionMachine implements SessionEvents {
         finish();
     }
 
-    /** Starts again with a new id, so that the machine never takes a remaining old node for the new one. */
+    /** Starts over with a new id, so that a leftover znode from this attempt is never mistaken for the new one. */
     private void restart() {
-        if (abandoned || own.isTakenOver()) {
-            giveUpAndFinish(NotAdmittedReason.NOT_OURS);
+        if (abandoned) {
+            finish();
             return;
         }
         own = own.next();
-        earlyNames = null;
+        earlyListing = null;
         awaited = null;
         revocationRequested = false;
         listTicket = NONE;
@@ -663,12 +716,11 @@ public final class ContentionMachine implements SessionEvents {
         enter(Phase.CREATING);
     }
 
-    /** Sends the removal first. Otherwise the next attempt of the caller could meet this node. */
+    /**
+     * Gives up, sending the delete before reporting it. Otherwise the caller's next attempt could be blocked by this
+     * znode.
+     */
     private void giveUpAndRemove(NotAdmittedReason reason) {
-        if (own.isUnproven()) {
-            giveUpAndFinish(reason);
-            return;
-        }
         enter(Phase.REMOVING);
         commands.gaveUp(reason);
     }
@@ -680,7 +732,7 @@ public final class ContentionMachine implements SessionEvents {
         finish();
     }
 
-    /** Drops all tickets, so that later events do nothing. */
+    /** Finishes, dropping all tickets so that later events are ignored. */
     private void finish() {
         phase = Phase.DONE;
         stalled = false;
@@ -691,12 +743,19 @@ public final class ContentionMachine implements SessionEvents {
         commands.finished();
     }
 
+    /** Returns whether the parent has run out of sequence numbers, so that this participant can never be admitted. */
+    public boolean isSequenceExhausted() {
+        String name = own.name();
+        return name != null && QueuePosition.isExhausted(name);
+    }
+
     /** Returns the state in one line, for traces. */
     @Override
     public String toString() {
         String flags = (stalled ? " stalled" : "")
-                + (up ? " up" : " down")
+                + (connected ? " up" : " down")
                 + (abandoned ? " abandoned" : "")
+                + (timedOut ? " overdue" : "")
                 + (watchesOwnNode ? " watchesOwnNode" : "")
                 + (revocationRequested ? " revoked" : "");
         List<Integer> tickets = List.of(
@@ -706,8 +765,8 @@ public final class ContentionMachine implements SessionEvents {
                 predecessorTicket,
                 secondPredecessorTicket,
                 parentsOrDeleteTicket,
-                pauseTicket);
+                backoffTicket);
         return phase + flags + " session=0x" + Long.toHexString(session) + " own=" + own + " awaited=" + awaited
-                + " early=" + earlyNames + " tickets=" + tickets + " failures=" + failures;
+                + " early=" + earlyListing + " tickets=" + tickets + " failures=" + failures;
     }
 }

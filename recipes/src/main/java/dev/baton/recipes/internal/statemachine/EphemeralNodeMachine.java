@@ -2,6 +2,7 @@ package dev.baton.recipes.internal.statemachine;
 
 import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
 import dev.baton.wire.path.ZnodePath;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -9,49 +10,60 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps an ephemeral znode with the wanted data, across sessions. When the caller stops the machine, it deletes the
- * znode.
+ * Maintains an ephemeral znode with the desired data, across sessions, and deletes it when the caller stops the
+ * machine.
  *
- * <p>The last known state of the znode, the present session and the wanted data decide the next command. One command at
- * a time is under way.
+ * <p>The next command is determined by the znode's last known state, the current session and the desired data. Only one
+ * such command is in flight at a time.
  *
  * <pre>
  *   missing                          --> create
- *   of this session, other data      --> write at its version; the driver decides about edits of others
- *   of this session, wanted data     --> present
- *   of an earlier own session         --> delete and create in one transaction, at its version
- *   of another client                --> at the start, the same if takesOver is set; otherwise wait
+ *   our session, other data          --> write at its version; the driver decides about edits by others
+ *   our session, desired data        --> present
+ *   an earlier session of ours       --> delete and create in one transaction, at its version
+ *   another client's                 --> the same at startup if takesOver is set; otherwise wait
  * </pre>
  *
  * <ul>
- *   <li><b>A reply is lost:</b> the machine reads after a sync. The owner shows whose znode it is.
- *   <li><b>A znode of an earlier session</b> never counts as present, because it ends with that session.
- *   <li><b>Another client's znode</b> is replaced once at most, at the start. The other client does not replace it
- *       back, so that two processes with the same name do not take turns for ever.
- *   <li><b>Data of another client</b> are overwritten, unless {@link NodeCommands#edited} accepts them. Accepted data
- *       are the wanted ones from then on, also in later sessions.
- *   <li><b>Data that the server refuses</b> are reported by {@link NodeCommands#declined}, and the znode keeps the old
- *       ones. If there are none, the machine tries again, less and less often.
- *   <li><b>A sequential znode</b> has no name before its creation. After a lost reply, the machine finds it among the
- *       children by its unique prefix. After a loss or a deletion, it creates the znode again with the same name. A
- *       late creation of a lost session can produce another znode, which ends with that session.
- *   <li><b>Brief machines</b> set their watch late. A znode that exists for less than a quarter of a second needs no
- *       watch. So it causes no events for its own creation and deletion. The first read after the watch finds earlier
+ *   <li><b>If a reply is lost</b>, the machine syncs and reads the znode. Its owner shows whose it is.
+ *   <li><b>A znode from an earlier session</b> never counts as present, because it will disappear with that session.
+ *   <li><b>Another client's znode</b> is replaced at most once, at startup. The other client does not take it back, so
+ *       two processes with the same name do not fight over it forever.
+ *   <li><b>Data written by another client</b> is overwritten, unless {@link NodeCommands#edited} accepts it. Accepted
+ *       data becomes the desired data, also in later sessions.
+ *   <li><b>Data that the server rejects</b> is reported through {@link NodeCommands#declined}, and the znode keeps its
+ *       old data. If there is none, the machine retries with increasing backoff.
+ *   <li><b>A sequential znode</b> has no name until it is created. After a lost reply, the machine finds it among the
+ *       children by its unique prefix. If it is lost or deleted, it is recreated with the same name. A late create from
+ *       a lost session can produce a second znode, which disappears with that session.
+ *   <li><b>A brief machine</b> delays its watch, so a znode that exists for less than about 250 ms needs none and
+ *       causes no events for its own creation and deletion. The first read after setting the watch detects any earlier
  *       changes.
- *   <li><b>Final data</b> are written right before the deletion, for watchers. The driver sends both together, so this
- *       takes no extra time. Watchers can miss the data if connections break.
- *   <li><b>Stop</b> waits for the command under way, so that a late creation leaves no znode.
+ *   <li><b>Final data</b> is written just before the deletion, for watchers to see. The driver pipelines both requests,
+ *       so this takes no extra time. Watchers can miss the data if a connection is lost.
+ *   <li><b>Stopping</b> waits for the command in flight, so that a late create leaves no znode behind.
  * </ul>
  *
  * <p>The driver calls one method at a time, and none after {@link NodeCommands#finished}. Each command gets exactly one
- * reply, with the ticket of the command. A reply after {@link #changed} includes at least that change.
+ * reply, which carries its ticket. A reply that follows {@link #changed} reflects at least that change.
  */
 public final class EphemeralNodeMachine implements SessionEvents {
     private static final int NONE = 0;
     private static final int FORMER_SESSIONS_MAX = 64;
-    private static final int CONFLICTS_AT_ONCE_MAX = 3;
+    private static final int IMMEDIATE_RETRIES_MAX = 3;
 
-    /** The number of attempts that corresponds to a pause of 160 to 320 ms. */
+    private static final int UNANSWERED_WRITES_MAX = 8;
+
+    /** A write that is conditional on a version of the znode. */
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Write(byte[] data, int version) {
+        /** Checks the version too, because an operator may later write the same data on purpose. */
+        boolean resultedIn(NodeSnapshot state) {
+            return state.holds(data) && (state.version() == version + 1 || state.version() == 0);
+        }
+    }
+
+    /** The delay before a short-lived znode is watched, given as a backoff attempt number: 160 to 320 ms. */
     private static final int OWN_WATCH_DELAY_ATTEMPT = 5;
 
     private final NodeCommands commands;
@@ -66,10 +78,10 @@ public final class EphemeralNodeMachine implements SessionEvents {
     private @Nullable OwnNode unnamed;
 
     private byte[] desired;
-    private boolean up;
+    private boolean connected;
     private boolean stopping;
 
-    /** The final data for watchers; null if there are none or the machine has sent them. */
+    /** The final data for watchers; null if there is none or the machine has sent it. */
     private byte @Nullable [] finalData;
 
     private boolean done;
@@ -79,52 +91,65 @@ public final class EphemeralNodeMachine implements SessionEvents {
     private boolean watching;
     private int lastTicket;
     private int watchTicket;
-    private int workTicket;
-    private int pauseTicket;
+    private int commandTicket;
+    private int backoffTicket;
     private int ownWatchDelayTicket;
     private boolean watchesOwnNode;
     private int failures;
     private int conflicts;
     private int watchFailures;
-    private int watchPauseTicket;
+    private int watchBackoffTicket;
 
-    /** The session at the time of the present command. */
-    private long workSession;
+    /** The session in which the current command was issued. */
+    private long commandSession;
 
-    private byte[] workData = {};
+    private byte[] commandData = {};
 
-    /** Whether the present command writes the wanted data. */
-    private boolean workWrites;
+    /** Whether the current command writes the desired data. */
+    private boolean commandWrites;
 
-    /** Whether the machine gave the present command after the stop. */
-    private boolean workIsLast;
+    /**
+     * The latest writes without a reply. Such a write can still arrive after the client has replaced its session and sent other
+     * data, and must not be mistaken for another client's edit.
+     */
+    private final ArrayDeque<Write> unansweredWrites = new ArrayDeque<>();
+
+    /** Whether the current command was issued after the machine was stopped. */
+    private boolean commandIsFinal;
 
     /** The data that this machine, or an accepted edit, last left in the znode. */
-    private byte @Nullable [] own;
+    private byte @Nullable [] lastWritten;
+
+    /** The state of the znode when it held {@link #lastWritten}. */
+    private NodeSnapshot lastWrittenState = NodeSnapshot.MISSING;
 
     private NodeSnapshot known = NodeSnapshot.MISSING;
-    private boolean fresh = true;
-    private boolean doubtful;
+    // Whether the last known state is recent enough to act on. Initially the znode is assumed to be missing, which
+    // saves a read.
+    private boolean knownIsCurrent = true;
+    // Whether a command had an unknown outcome, so that the next read must sync first.
+    private boolean needsSync;
     private boolean everPresent;
 
     /** Whether the last report said that the znode is present. */
-    private boolean toldPresent;
+    private boolean reportedPresent;
 
-    /** Whether the last report was about a disconnection, so that the state of the znode is still to report. */
-    private boolean toldSuspended;
+    /** Whether the last report was a disconnection, so that the znode's actual state has yet to be reported. */
+    private boolean reportedSuspended;
 
-    /** Whether to report the znode after the next read, although it was reported as present. */
-    private boolean tellsAgain;
+    /** Whether to report the znode as present again after the next read, even if it already was. */
+    private boolean reportAgain;
 
-    private boolean toldTaken;
-    private boolean toldRefused;
-    private boolean toldDeclined;
+    private boolean reportedTaken;
+    private boolean reportedRefused;
+    private boolean reportedDeclined;
 
     /**
-     * Creates a machine, which begins when the session is up.
+     * Creates a machine, which starts once the session is connected.
      *
-     * @param takesOver whether to replace a znode that exists at the start, as one of a former session of this process
-     * @param brief whether the znode probably exists for a short time only
+     * @param takesOver whether to replace a znode that exists at startup, assuming that it is left over from an earlier
+     *     session of this process
+     * @param brief whether the znode is expected to be short-lived
      */
     public EphemeralNodeMachine(NodeCommands commands, String path, byte[] desired, boolean takesOver, boolean brief) {
         this.commands = commands;
@@ -135,7 +160,9 @@ public final class EphemeralNodeMachine implements SessionEvents {
         this.watchesOwnNode = !brief;
     }
 
-    /** Returns a machine for a znode whose name has a unique id, the last segment of the path, and a number. */
+    /**
+     * Returns a machine for a znode whose name consists of a unique id, the last path segment and a sequence number.
+     */
     public static EphemeralNodeMachine sequential(NodeCommands commands, String path, byte[] desired, UUID id) {
         var machine = new EphemeralNodeMachine(commands, ZnodePath.parent(path), desired, false, false);
         machine.sequential = true;
@@ -155,18 +182,20 @@ public final class EphemeralNodeMachine implements SessionEvents {
             watchTicket = NONE;
         }
         session = sessionId;
-        up = true;
-        fresh = fresh && !known.exists() && workTicket == NONE;
+        connected = true;
+        // Events may have been missed while disconnected, so read again. Only the assumption that the znode is missing
+        // is kept, since a create checks it anyway.
+        knownIsCurrent = knownIsCurrent && !known.exists() && commandTicket == NONE;
         failures = 0;
         watchFailures = 0;
-        watchPauseTicket = NONE;
-        pauseTicket = NONE;
+        watchBackoffTicket = NONE;
+        backoffTicket = NONE;
         reconcile();
     }
 
     @Override
     public void sessionDown() {
-        up = false;
+        connected = false;
         absent(Absence.SUSPENDED);
     }
 
@@ -175,10 +204,10 @@ public final class EphemeralNodeMachine implements SessionEvents {
         remember(sessionId);
         if (session == 0 || session == sessionId) {
             session = 0;
-            up = false;
+            connected = false;
             watching = false;
             watchTicket = NONE;
-            fresh = false;
+            knownIsCurrent = false;
             absent(Absence.SESSION_LOST);
         }
         reconcile();
@@ -195,31 +224,31 @@ public final class EphemeralNodeMachine implements SessionEvents {
 
     @Override
     public void clientClosed() {
-        tellAbsent(Absence.CLIENT_CLOSED);
+        reportAbsent(Absence.CLIENT_CLOSED);
         finish();
     }
 
-    /** Sets the data that the caller wants the znode to have. */
+    /** Sets the desired data. */
     public void setData(byte[] data) {
         desired = data;
-        tellsAgain = true;
-        toldDeclined = false;
+        reportAgain = true;
+        reportedDeclined = false;
         reconcile();
     }
 
     /**
-     * Stops to keep the znode.
+     * Stops maintaining the znode.
      *
-     * @param lastData the data that watchers should see right before a deletion; null for none
+     * @param lastData the data that watchers should see just before the deletion; null for none
      */
     public void stop(byte @Nullable [] lastData) {
         finalData = stopping ? finalData : lastData;
         stopping = true;
-        pauseTicket = NONE;
+        backoffTicket = NONE;
         reconcile();
     }
 
-    /** Learns that the watch is set, for as long as the session lives. */
+    /** Reports that the watch is set. It lasts as long as the session. */
     public void watching(int ticket) {
         if (ticket == watchTicket) {
             watchTicket = NONE;
@@ -229,159 +258,174 @@ public final class EphemeralNodeMachine implements SessionEvents {
         reconcile();
     }
 
-    /** Learns that the znode may have changed. The driver can call this method any number of times. */
+    /** Reports that the znode may have changed. The driver can call this any number of times. */
     public void changed() {
-        if (workTicket == NONE) {
-            fresh = false;
+        // If a command is in flight, its reply will reflect this change.
+        if (commandTicket == NONE) {
+            knownIsCurrent = false;
         }
         reconcile();
     }
 
-    /** Receives the end of a pause. */
-    public void pauseOver(int ticket) {
+    /** Reports that a backoff has elapsed. */
+    public void backoffElapsed(int ticket) {
         watchesOwnNode |= ticket == ownWatchDelayTicket;
-        if (ticket == pauseTicket) {
-            pauseTicket = NONE;
-        } else if (ticket == watchPauseTicket) {
-            watchPauseTicket = NONE;
+        if (ticket == backoffTicket) {
+            backoffTicket = NONE;
+        } else if (ticket == watchBackoffTicket) {
+            watchBackoffTicket = NONE;
         }
         reconcile();
     }
 
-    /** Receives the reply to a read or a list. */
+    /** Reports the reply to a read or a listing. */
     public void seen(int ticket, NodeSnapshot snapshot) {
-        if (ticket != workTicket) {
+        if (ticket != commandTicket) {
             return;
         }
         String found = unnamed == null ? null : unnamed.among(snapshot.children());
+        // The listing revealed the name of our sequential znode. Read it under the same ticket to learn its owner.
         if (found != null) {
             named(ZnodePath.child(path, found));
-            commands.read(ticket, path, doubtful || workIsLast);
+            commands.read(ticket, path, needsSync || commandIsFinal);
             return;
         }
         answered(unnamed == null ? snapshot : NodeSnapshot.MISSING);
-        doubtful = false;
+        needsSync = false;
         if (!known.exists() && everPresent && !stopping) {
             absent(Absence.DELETED);
         }
         reconcile();
     }
 
-    private void named(String wholePath) {
-        path = wholePath;
+    private void named(String fullPath) {
+        path = fullPath;
         unnamed = null;
         commands.named(path);
     }
 
-    /** Receives the znode after a command has changed it, without its data. */
+    /** Reports the state of the znode, without its data, after a command has changed it. */
     public void done(int ticket, NodeSnapshot snapshot) {
-        if (ticket == workTicket) {
-            answered(snapshot.exists() ? snapshot.withData(workData) : snapshot);
+        if (ticket == commandTicket) {
+            forgetAnsweredWrite();
+            answered(snapshot.exists() ? snapshot.withData(commandData) : snapshot);
         }
         reconcile();
     }
 
-    /** Handles a reply. If the session has changed since the command, the reply can be out of date. */
-    private void answered(NodeSnapshot snapshot) {
-        workTicket = NONE;
-        known = snapshot;
-        fresh = workSession == session;
-        if (snapshot.owner() == session && snapshot.holds(workData)) {
-            own = workData;
+    private void forgetAnsweredWrite() {
+        if (commandWrites) {
+            unansweredWrites.removeLast();
         }
     }
 
-    /** Learns that a command has failed. */
+    /** Handles a reply, which may be stale if the session has changed since the command was issued. */
+    private void answered(NodeSnapshot snapshot) {
+        commandTicket = NONE;
+        known = snapshot;
+        knownIsCurrent = commandSession == session;
+        if (snapshot.owner() == session && snapshot.holds(commandData)) {
+            lastWritten = commandData;
+            lastWrittenState = snapshot;
+        }
+    }
+
+    /** Reports that a command has failed. */
     public void failed(int ticket, NodeFailure failure) {
         if (ticket == watchTicket) {
             watchTicket = NONE;
-            watchPauseTicket = ++lastTicket;
-            commands.pause(watchPauseTicket, ++watchFailures);
-        } else if (ticket == workTicket) {
-            workFailed(failure);
+            watchBackoffTicket = ++lastTicket;
+            commands.pause(watchBackoffTicket, ++watchFailures);
+        } else if (ticket == commandTicket) {
+            commandFailed(failure);
         }
         reconcile();
     }
 
-    private void workFailed(NodeFailure failure) {
-        workTicket = NONE;
-        fresh = false;
-        doubtful |= failure == NodeFailure.OUTCOME_UNKNOWN;
+    private void commandFailed(NodeFailure failure) {
+        commandTicket = NONE;
+        knownIsCurrent = false;
+        if (failure == NodeFailure.OUTCOME_UNKNOWN) {
+            needsSync = true;
+        } else {
+            forgetAnsweredWrite();
+        }
         switch (failure) {
             case CONFLICT, OUTCOME_UNKNOWN -> {
-                // The next read shows the state. The pause prevents a fast loop if this fails again and again.
-                if (++conflicts > CONFLICTS_AT_ONCE_MAX) {
-                    pause();
+                // The next read will show the actual state. Back off if this keeps failing, to avoid a busy loop.
+                if (++conflicts > IMMEDIATE_RETRIES_MAX) {
+                    backOff();
                 }
             }
-            case TRANSIENT -> pause();
+            case TRANSIENT -> backOff();
             case REFUSED -> refused();
         }
     }
 
     private void refused() {
-        if (workIsLast) {
+        if (commandIsFinal) {
             finish();
-        } else if (!stopping && !(workWrites && isDeclined())) {
-            if (!toldRefused) {
-                toldRefused = true;
-                toldTaken = false;
-                tellAbsent(Absence.REFUSED);
+        } else if (!stopping && !(commandWrites && declineData())) {
+            if (!reportedRefused) {
+                reportedRefused = true;
+                reportedTaken = false;
+                reportAbsent(Absence.REFUSED);
             }
-            pause();
+            backOff();
         }
     }
 
     /**
-     * Reports refused data, unless the caller wants other data now. Returns whether the machine can continue with other
-     * data.
+     * Reports that the data was rejected, unless the caller has since asked for different data. Returns whether the
+     * machine has other data to continue with.
      */
-    private boolean isDeclined() {
-        if (!Arrays.equals(workData, desired)) {
+    private boolean declineData() {
+        if (!Arrays.equals(commandData, desired)) {
             return true;
         }
-        byte[] before = own;
+        byte[] before = lastWritten;
         byte[] kept = before == null || Arrays.equals(before, desired) ? null : before;
-        if (!toldDeclined) {
-            toldDeclined = true;
+        if (!reportedDeclined) {
+            reportedDeclined = true;
             commands.declined(desired, kept);
         }
         if (kept != null) {
             desired = kept;
-            workData = kept;
+            commandData = kept;
         }
         return kept != null;
     }
 
-    private void pause() {
-        if (pauseTicket == NONE && up) {
-            pauseTicket = ++lastTicket;
-            commands.pause(pauseTicket, ++failures);
+    private void backOff() {
+        if (backoffTicket == NONE && connected) {
+            backoffTicket = ++lastTicket;
+            commands.pause(backoffTicket, ++failures);
         }
     }
 
-    /** Sends the next command, if one is necessary and none is under way. */
+    /** Sends the next command, if one is needed and none is in flight. */
     private void reconcile() {
-        if (done || workTicket != NONE) {
+        if (done || commandTicket != NONE) {
             return;
         }
         if (stopping && nothingLeft()) {
             finish();
             return;
         }
-        if (!up || pauseTicket != NONE) {
+        if (!connected || backoffTicket != NONE) {
             return;
         }
         boolean needsWatch = !stopping && watchesOwnNode && unnamed == null && !watching;
-        if (needsWatch && watchTicket == NONE && watchPauseTicket == NONE) {
+        if (needsWatch && watchTicket == NONE && watchBackoffTicket == NONE) {
             watchTicket = ++lastTicket;
             commands.watch(watchTicket, path);
-            fresh &= !brief && !sequential && watchFailures == 0;
+            // If the watch is set late, the znode may have changed unobserved, so read it again.
+            knownIsCurrent &= !brief && !sequential && watchFailures == 0;
         }
-        if (!fresh && unnamed != null) {
-            commands.list(work(false), path, doubtful || stopping);
-        } else if (!fresh) {
-            commands.read(work(false), path, doubtful || stopping);
+        if (!knownIsCurrent && unnamed != null) {
+            commands.list(beginCommand(), path, needsSync || stopping);
+        } else if (!knownIsCurrent) {
+            commands.read(beginCommand(), path, needsSync || stopping);
         } else if (stopping) {
             remove();
         } else {
@@ -390,19 +434,19 @@ public final class EphemeralNodeMachine implements SessionEvents {
     }
 
     /**
-     * Returns whether no znode is left: the machine has created none, or it ends with its session, or another client
-     * owns it.
+     * Returns whether there is nothing to delete: the znode does not exist, will disappear with its lost session, or
+     * belongs to another client.
      */
     private boolean nothingLeft() {
         if (session == 0) {
             return true;
         }
-        return fresh && (!known.exists() || !isOwn(known.owner()));
+        return knownIsCurrent && (!known.exists() || !isOwn(known.owner()));
     }
 
     /**
-     * Sends the final data once, right before the deletion, without waiting. If the write fails, the deletion fails
-     * too, and the machine repeats only the deletion.
+     * Deletes the znode, first sending the final data without waiting for the reply. If that write fails, the delete
+     * fails too because of its version, and only the delete is retried.
      */
     private void remove() {
         int version = known.version();
@@ -412,7 +456,7 @@ public final class EphemeralNodeMachine implements SessionEvents {
             commands.write(++lastTicket, path, last, version);
             version++;
         }
-        commands.delete(work(false), path, version);
+        commands.delete(beginCommand(), path, version);
     }
 
     private void writeDesired() {
@@ -420,34 +464,38 @@ public final class EphemeralNodeMachine implements SessionEvents {
             mergeEdit();
         }
         if (unnamed != null) {
+            // Use a new id for each attempt, so that a late create from an earlier one is never mistaken for it.
             unnamed = unnamed.next();
-            commands.createSequential(work(true), ZnodePath.child(path, unnamed.prefix()), desired, this::named);
+            commands.createSequential(beginWrite(), ZnodePath.child(path, unnamed.prefix()), desired, this::named);
         } else if (!known.exists()) {
-            commands.create(work(true), path, desired);
+            commands.create(beginWrite(), path, desired);
         } else if (known.owner() == session) {
             if (known.holds(desired)) {
                 present();
             } else {
-                commands.write(work(true), path, desired, known.version());
+                commands.write(beginWrite(), path, desired, known.version());
             }
         } else if (isOwn(known.owner()) || (takesOver && !everPresent)) {
-            commands.replace(work(true), path, desired, known.version());
-        } else if (!toldTaken) {
-            toldTaken = true;
-            toldRefused = false;
-            tellAbsent(Absence.TAKEN);
+            // Replace it in one transaction, so that other clients never see the znode missing.
+            commands.replace(beginWrite(), path, desired, known.version());
+        } else if (!reportedTaken) {
+            reportedTaken = true;
+            reportedRefused = false;
+            reportAbsent(Absence.TAKEN);
         }
     }
 
     /**
-     * Merges the data if another client has written them: they are neither the desired ones nor those that this machine
-     * has written.
+     * Merges an edit by another client, recognized as data that is neither the desired data nor what this machine
+     * wrote.
      */
     private void mergeEdit() {
-        byte[] before = own;
+        byte[] before = lastWritten;
         if (!known.exists()
+                || isRolledBack()
                 || known.holds(desired)
-                || known.holds(workData)
+                || known.holds(commandData)
+                || unansweredWrites.stream().anyMatch(write -> write.resultedIn(known))
                 || (before != null && known.holds(before))) {
             return;
         }
@@ -455,50 +503,73 @@ public final class EphemeralNodeMachine implements SessionEvents {
         byte[] merged = commands.edited(before, found);
         if (merged != null) {
             desired = merged;
-            own = found;
-            workData = found;
-            tellsAgain = true;
+            lastWritten = found;
+            lastWrittenState = known;
+            commandData = found;
+            reportAgain = true;
         }
+    }
+
+    /**
+     * Returns whether the znode is in an older state than this machine left it in, as after a restore from backup. Its
+     * data is then an old write rather than an edit, and accepting it would undo later updates. For the same znode,
+     * versions are compared, because a restored ensemble can give a real edit a lower zxid than the machine has seen.
+     */
+    private boolean isRolledBack() {
+        return lastWrittenState.exists()
+                && (known.czxid() == lastWrittenState.czxid()
+                        ? known.version() <= lastWrittenState.version()
+                        : known.czxid() < lastWrittenState.czxid());
     }
 
     private boolean isOwn(long owner) {
         return owner != 0 && (owner == session || formerSessions.contains(owner));
     }
 
-    private int work(boolean writes) {
-        workTicket = ++lastTicket;
-        workSession = session;
-        workIsLast = stopping;
-        workWrites = writes;
-        if (writes) {
-            workData = desired;
+    /** Begins a command that does not write the desired data, and returns its ticket. */
+    private int beginCommand() {
+        commandTicket = ++lastTicket;
+        commandSession = session;
+        commandIsFinal = stopping;
+        commandWrites = false;
+        return commandTicket;
+    }
+
+    /** Begins a command that writes the desired data, and returns its ticket. */
+    private int beginWrite() {
+        int ticket = beginCommand();
+        commandWrites = true;
+        commandData = desired;
+        if (unansweredWrites.size() == UNANSWERED_WRITES_MAX) {
+            unansweredWrites.remove();
         }
-        return workTicket;
+        unansweredWrites.add(new Write(desired, known.version()));
+        return ticket;
     }
 
     private void present() {
         everPresent = true;
         conflicts = 0;
         failures = 0;
-        toldTaken = false;
-        toldRefused = false;
-        if (!toldPresent || tellsAgain) {
-            toldPresent = true;
-            toldSuspended = false;
-            tellsAgain = false;
+        reportedTaken = false;
+        reportedRefused = false;
+        if (!reportedPresent || reportAgain) {
+            reportedPresent = true;
+            reportedSuspended = false;
+            reportAgain = false;
             commands.present(known);
         }
     }
 
     private void absent(Absence reason) {
-        if (toldPresent || (toldSuspended && reason != Absence.SUSPENDED)) {
-            tellAbsent(reason);
+        if (reportedPresent || (reportedSuspended && reason != Absence.SUSPENDED)) {
+            reportAbsent(reason);
         }
     }
 
-    private void tellAbsent(Absence reason) {
-        toldPresent = false;
-        toldSuspended = reason == Absence.SUSPENDED;
+    private void reportAbsent(Absence reason) {
+        reportedPresent = false;
+        reportedSuspended = reason == Absence.SUSPENDED;
         commands.absent(reason);
     }
 
@@ -509,7 +580,8 @@ public final class EphemeralNodeMachine implements SessionEvents {
 
     @Override
     public String toString() {
-        return "EphemeralNodeMachine[" + (up ? "up" : "down") + " session=0x" + Long.toHexString(session) + " known="
-                + known + (fresh ? " fresh" : " stale") + (stopping ? " stopping" : "") + " work=" + workTicket + "]";
+        return "EphemeralNodeMachine[" + (connected ? "up" : "down") + " session=0x" + Long.toHexString(session)
+                + " known=" + known + (knownIsCurrent ? " fresh" : " stale") + (stopping ? " stopping" : "") + " work="
+                + commandTicket + "]";
     }
 }

@@ -4,22 +4,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests and reports of an {@link EphemeralNodeMachine}. The driver sends the requests in their order, and never
- * repeats a write by itself. It passes each reply to {@link EphemeralNodeMachine} after the present call of the machine has
- * returned.
+ * The requests and reports that an {@link EphemeralNodeMachine} issues. The driver sends the requests in order, and
+ * never retries a write on its own. It passes each reply to the {@link EphemeralNodeMachine} only after the current
+ * call to the machine has returned.
  */
 public interface NodeCommands {
     /** The reason why a znode is absent. */
     enum Absence {
-        /** There is no connection. The znode exists while the session lives. */
+        /** The client is disconnected. The znode still exists as long as the session is alive. */
         SUSPENDED,
-        /** The session has ended. */
+        /** The session has expired. */
         SESSION_LOST,
         /** Another client has deleted the znode. */
         DELETED,
         /** Another session owns a znode at this path. The machine leaves it alone. */
         TAKEN,
-        /** The server refuses the znode. The machine tries again from time to time. */
+        /** The server rejects the znode. The machine retries periodically. */
         REFUSED,
         /** The client is closed. */
         CLIENT_CLOSED
@@ -35,16 +35,16 @@ public interface NodeCommands {
      */
     void read(int ticket, String path, boolean sync);
 
-    /** Does the same for the children of a znode. */
+    /** Lists the children of a znode, which need not exist. */
     void list(int ticket, String path, boolean sync);
 
     /** Creates an ephemeral znode and its missing parents. */
     void create(int ticket, String path, byte[] data);
 
     /**
-     * Does the same for a znode whose name ends in a number from the server.
+     * Creates an ephemeral sequential znode and its missing parents.
      *
-     * @param named receives the whole path right before {@link EphemeralNodeMachine#done}
+     * @param named receives the full path just before {@link EphemeralNodeMachine#done}
      */
     void createSequential(int ticket, String prefix, byte[] data, Consumer<String> named);
 
@@ -57,37 +57,39 @@ public interface NodeCommands {
     /** Deletes a znode if it has this version, and creates it as an ephemeral znode, in one transaction. */
     void replace(int ticket, String path, byte[] data, int version);
 
-    /** Asks for {@link EphemeralNodeMachine#pauseOver} after a pause that grows with each attempt, counted from 1. */
+    /**
+     * Schedules {@link EphemeralNodeMachine#backoffElapsed} after a backoff that grows with the attempt number,
+     * counted from 1.
+     */
     void pause(int ticket, int attempt);
 
     /**
-     * Decides about data that another client has written into an ephemeral znode. The machine asks about the edits in
-     * their order.
+     * Decides what to do with data that another client has written to the ephemeral znode. Edits are reported in order.
      *
-     * @param own the data before the edit, from this machine or from the previous edit; null if the machine found the
-     *     znode at its start
-     * @param found the present data
-     * @return the data that the znode must have from now on: {@code found} to keep the edit; null to overwrite it
+     * @param own the data before the edit, written by this machine or by the previous edit; null if the machine found
+     *     the znode at startup
+     * @param found the current data
+     * @return the data that the znode should have from now on: {@code found} to keep the edit, or null to overwrite it
      */
     byte @Nullable [] edited(byte @Nullable [] own, byte[] found);
 
     /** Reports the path of a sequential znode, once, before the znode is present. */
     void named(String path);
 
-    /** Reports that the znode exists, has the wanted data and belongs to the present session. */
+    /** Reports that the znode exists, has the desired data and belongs to the current session. */
     void present(NodeSnapshot snapshot);
 
     /** Reports that the znode does not exist, or that the machine cannot prove that it does. */
     void absent(Absence reason);
 
     /**
-     * Reports, once for each data, that the server refuses to store the wanted data.
+     * Reports, once per value, that the server refuses to store the desired data.
      *
-     * @param kept the earlier data that the machine wants again; null if there are none. Then the machine tries the
-     *     refused data again from time to time
+     * @param kept the earlier data to which the machine reverts; null if there is none, in which case it retries the
+     *     rejected data periodically
      */
     void declined(byte[] data, byte @Nullable [] kept);
 
-    /** Reports the end of the machine. No call follows. */
+    /** Reports that the machine has finished. This is the last call. */
     void finished();
 }

@@ -6,16 +6,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a znode in one reply of the ensemble.
+ * The state of a znode, as reported in one reply.
  *
- * @param exists whether the znode exists; if not, the other values have no meaning
- * @param data the data; null if there are none or the request did not ask for them
- * @param children the names of the children; empty if the request did not ask for them
+ * @param exists whether the znode exists; if not, the other values are meaningless
+ * @param data the data; null if there is none or it was not requested
+ * @param children the names of the children; empty if they were not requested
  * @param version the version of the data
  * @param czxid the zxid of the creation
  * @param mzxid the zxid of the last change
- * @param mtimeMillis the time of the last change by the leader's clock
- * @param owner the session that owns an ephemeral znode, otherwise 0
+ * @param mtimeMillis the time of the last change, by the leader's clock
+ * @param owner the owning session of an ephemeral znode, otherwise 0
  */
 public record NodeSnapshot(
         boolean exists,
@@ -35,22 +35,22 @@ public record NodeSnapshot(
                 true, data, children, stat.version(), stat.czxid(), stat.mzxid(), stat.mtime(), stat.ephemeralOwner());
     }
 
-    /** Does the same for the reply to a write, which has neither data nor children. */
+    /** Returns the state reported in the reply to a write, which has neither data nor children. */
     public static NodeSnapshot of(Stat stat) {
         return of(stat, null, List.of());
     }
 
-    /** Returns the data, or an empty array if there are none. */
+    /** Returns the data, or an empty array if there is none. */
     public byte[] bytes() {
         return data == null ? new byte[0] : data;
     }
 
-    /** Returns whether the znode exists and has exactly these data. */
+    /** Returns whether the znode exists and has exactly this data. */
     public boolean holds(byte[] bytes) {
         return exists && Arrays.equals(bytes(), bytes);
     }
 
-    /** Returns this state with other data. The reply to a write does not repeat the data. */
+    /** Returns a copy with the given data, for the reply to a write, which does not include it. */
     public NodeSnapshot withData(byte[] bytes) {
         return new NodeSnapshot(exists, bytes, children, version, czxid, mzxid, mtimeMillis, owner);
     }

@@ -5,17 +5,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The position of a participant among the children of a node, by sequence number. Children without a sequence number
- * are no participants.
+ * A participant's position among the children of a znode, ordered by sequence number. Children without a sequence
+ * number are not participants.
  *
- * <p>A server appends a signed 32-bit counter with at least ten characters. So a name ends in ten digits. After an
- * overflow it ends in a minus sign with nine or ten digits. The prefix is the client's choice and has no meaning, so
- * participants with different prefixes have one order. A prefix often ends in {@code -}. So ten digits after one minus
- * sign are a positive number if they fit in 32 bits. They are a negative one otherwise, or after two minus signs.
+ * <p>The server appends a signed 32-bit counter, padded to at least ten characters, so a name normally ends in ten
+ * digits. The prefix is chosen by the client and does not affect the order.
  *
- * <p>The order follows the distance on the circle of 32-bit numbers. It stays correct after an overflow if less than
- * 2^31 creations are between any two living participants. Clients that compare the digits as text have another order
- * after the overflow; then the parent node must be created again.
+ * <p>The counter does not wrap around. It stays at 2147483647, and participants with that number must
+ * {@linkplain #isExhausted give up}. If several creates are in flight at that point, Apache ZooKeeper also assigns
+ * negative numbers, which sort after the last valid ones. Because a prefix often ends in {@code -}, ten digits after a
+ * single minus sign are read as a positive number if they fit in 32 bits. Otherwise, or after two minus signs, the
+ * number is negative.
  *
  * @protocol client-wire.md#7-operation-semantics
  */
@@ -54,28 +54,39 @@ public final class QueuePosition {
         return position;
     }
 
-    /** Returns the participants among the children, in their order. The first one holds a mutex. */
+    /** Returns the participants among the children, in order. For a mutex, the first one is the holder. */
     public static List<String> inOrder(List<String> names) {
+        // Parses each name once, since a long queue is sorted on the event loop.
+        record Numbered(String name, long sequence) {}
         return names.stream()
-                .filter(name -> sequenceOf(name) != NO_SEQUENCE)
-                .sorted((left, right) -> left.equals(right) ? 0 : isBefore(left, right) ? -1 : 1)
+                .map(name -> new Numbered(name, sequenceOf(name)))
+                .filter(one -> one.sequence() != NO_SEQUENCE)
+                .sorted((left, right) -> {
+                    int distance = distance(left.sequence(), right.sequence());
+                    return distance == 0 ? left.name().compareTo(right.name()) : distance > 0 ? -1 : 1;
+                })
+                .map(Numbered::name)
                 .toList();
     }
 
-    /**
-     * Returns whether the number of a node shows that the counter of its parent is near its overflow, or has passed it.
-     */
+    /** Returns whether a znode's number shows that its parent's counter is close to overflowing, or has overflowed. */
     public static boolean isLateInRange(String name) {
         long number = sequenceOf(name);
         return number != NO_SEQUENCE && (number >= LATE || number < 0);
     }
 
-    /** Returns whether the own node is among the children. */
+    /** Returns whether a znode's number may also be assigned to other znodes, so that it defines no order. */
+    public static boolean isExhausted(String name) {
+        long number = sequenceOf(name);
+        return number != NO_SEQUENCE && (number == Integer.MAX_VALUE || number < 0);
+    }
+
+    /** Returns whether this participant's znode is among the children. */
     public boolean present() {
         return present;
     }
 
-    /** Returns how many participants of the given kind are before the own one. */
+    /** Returns how many participants of the given kind are ahead of this one. */
     public int aheadCount(Predicate<String> kind) {
         int count = 0;
         for (String name : names) {
@@ -86,7 +97,7 @@ public final class QueuePosition {
         return count;
     }
 
-    /** Returns the nearest participant of the given kind before the own one; null if there is none. */
+    /** Returns the nearest participant of the given kind ahead of this one; null if there is none. */
     public @Nullable String predecessor(Predicate<String> kind) {
         return nearestBefore(own, kind);
     }
@@ -106,7 +117,7 @@ public final class QueuePosition {
         return !name.equals(other) && sequenceOf(name) != NO_SEQUENCE && isBefore(name, other);
     }
 
-    /** Compares two participants. A server never assigns equal numbers; if a client creates them, the text decides. */
+    /** Compares two participants. If their numbers are equal, the names break the tie. */
     private static boolean isBefore(String left, String right) {
         int distance = distance(sequenceOf(left), sequenceOf(right));
         return distance > 0 || (distance == 0 && left.compareTo(right) < 0);
@@ -121,6 +132,7 @@ public final class QueuePosition {
         }
         int digits = end - start;
         boolean minus = start > 0 && name.charAt(start - 1) == '-';
+        // Padding is to ten characters including the sign, so a negative number can have nine digits.
         if (digits < DIGITS - 1 || (digits == DIGITS - 1 && !minus)) {
             return NO_SEQUENCE;
         }
@@ -142,8 +154,11 @@ public final class QueuePosition {
         return isDigit(name.charAt(start - 1)) ? start - 1 : start;
     }
 
-    /** Returns how many creations {@code earlier} is before {@code later}; negative if it is after. */
+    /**
+     * Returns the number of creates from {@code earlier} to {@code later}; negative if they are in the opposite order.
+     */
     static int distance(long earlier, long later) {
+        // The subtraction overflows on purpose, so that negative numbers sort after the largest positive ones.
         return (int) later - (int) earlier;
     }
 

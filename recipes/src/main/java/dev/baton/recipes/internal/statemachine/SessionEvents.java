@@ -1,6 +1,6 @@
 package dev.baton.recipes.internal.statemachine;
 
-/** The changes of the client's session, as far as a recipe needs them. A change can arrive more than once. */
+/** The session changes that recipes react to. A change can be reported more than once. */
 public interface SessionEvents {
     /** Reports that the session is connected to a server that accepts writes. It can be a new session. */
     void sessionUp(long sessionId);

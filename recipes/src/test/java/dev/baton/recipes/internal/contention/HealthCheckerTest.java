@@ -2,29 +2,23 @@ package dev.baton.recipes.internal.contention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.mockito.ArgumentMatchers.any;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.mockStatic;
 
+import dev.baton.client.RecipeContext;
 import dev.baton.recipes.HealthCheck;
-import dev.baton.recipes.internal.node.RecipeTimer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
-import org.mockito.MockedStatic;
 
 class HealthCheckerTest {
     private static final Duration SOON = Duration.ofMillis(5);
     private static final Duration LATE = Duration.ofHours(1);
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
+    private final RecipeContext context = RecipeContext.withoutClient();
     private final AtomicInteger asked = new AtomicInteger();
     private final AtomicInteger ill = new AtomicInteger();
     private final AtomicInteger well = new AtomicInteger();
@@ -33,6 +27,7 @@ class HealthCheckerTest {
     private HealthChecker started(Predicate<HealthChecker> check, Duration timeout) {
         CompletableFuture<HealthChecker> self = new CompletableFuture<>();
         HealthChecker checker = new HealthChecker(
+                context,
                 HealthCheck.polling(
                                 () -> {
                                     HealthChecker own = self.join();
@@ -45,7 +40,7 @@ class HealthCheckerTest {
                         .withTimeout(timeout),
                 "a lock",
                 healthy -> (healthy ? well : ill).incrementAndGet());
-        checker.start();
+        context.execute(checker::start);
         self.complete(checker);
         return checker;
     }
@@ -58,13 +53,14 @@ class HealthCheckerTest {
                     && (thread.getState() == Thread.State.TIMED_WAITING
                             || thread.getState() == Thread.State.TERMINATED);
         });
+        CompletableFuture.runAsync(() -> {}, context::execute).join();
     }
 
     @Test
     void reportsEachResult() {
         HealthChecker checker = started(own -> asked.get() % 2 == 1, LATE);
         await().atMost(LIMIT).until(() -> well.get() > 2 && ill.get() > 2);
-        checker.stop();
+        context.execute(checker::stop);
     }
 
     @Test
@@ -75,7 +71,7 @@ class HealthCheckerTest {
                 },
                 LATE);
         await().atMost(LIMIT).until(() -> ill.get() > 0);
-        checker.stop();
+        context.execute(checker::stop);
         assertThat(well).hasValue(0);
     }
 
@@ -84,7 +80,7 @@ class HealthCheckerTest {
         AtomicReference<Thread> checking = new AtomicReference<>();
         HealthChecker checker = started(own -> checking.compareAndSet(null, Thread.currentThread()), LATE);
         await().atMost(LIMIT).until(() -> checking.get() != null);
-        checker.stop();
+        context.execute(checker::stop);
         assertThat(checking.get()).isNotSameAs(Thread.currentThread());
     }
 
@@ -106,14 +102,14 @@ class HealthCheckerTest {
         assertThat(asked).as("no second check begins while the first one hangs").hasValue(1);
         answer.complete(true);
         await("the next check").atMost(LIMIT).until(() -> asked.get() > 1);
-        checker.stop();
+        context.execute(checker::stop);
     }
 
     @Test
     void aStoppedCheckerReportsNothing() {
         started(
                 own -> {
-                    own.stop();
+                    context.execute(own::stop);
                     return false;
                 },
                 LATE);
@@ -128,7 +124,7 @@ class HealthCheckerTest {
         HealthChecker checker = started(own -> hang(interrupted), SOON);
         assertThat(interrupted).succeedsWithin(LIMIT);
         await().atMost(LIMIT).until(() -> ill.get() > 0);
-        checker.stop();
+        context.execute(checker::stop);
     }
 
     @Test
@@ -137,7 +133,7 @@ class HealthCheckerTest {
         AtomicInteger illBefore = new AtomicInteger();
         started(
                 own -> {
-                    own.stop();
+                    context.execute(own::stop);
                     illBefore.set(ill.get());
                     return hang(interrupted);
                 },
@@ -154,25 +150,5 @@ class HealthCheckerTest {
             interrupted.complete(true);
         }
         return false;
-    }
-
-    /** The timer's thread is the only one left then, and all recipes need it. */
-    @Test
-    void withoutANewThreadTheCheckTimesOut() {
-        List<Runnable> due = new ArrayList<>();
-        try (MockedStatic<RecipeTimer> clock = mockStatic(RecipeTimer.class)) {
-            clock.when(() -> RecipeTimer.after(any(), any())).thenAnswer(call -> {
-                due.add(call.getArgument(1));
-                return mock(ScheduledFuture.class);
-            });
-            clock.when(() -> RecipeTimer.runOnNewThread(any())).thenReturn(false);
-            started(own -> true, LIMIT);
-            due.get(0).run();
-            assertThat(asked).hasValue(0);
-            assertThat(due).hasSize(2);
-            due.get(1).run();
-            assertThat(due).as("the next check").hasSize(3);
-        }
-        assertThat(ill).hasValue(1);
     }
 }

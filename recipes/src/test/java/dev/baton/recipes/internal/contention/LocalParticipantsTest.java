@@ -3,11 +3,13 @@ package dev.baton.recipes.internal.contention;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class LocalParticipantsTest {
@@ -120,7 +122,7 @@ class LocalParticipantsTest {
         assertThat(participants.exactListingFor(SECOND)).isNotNull();
     }
 
-    /** The participation has ended, but the node can exist until the session ends. */
+    /** The participant is gone, but its node may exist for as long as the session does. */
     @Test
     void doesNotKnowAQueueWithAnAbandonedNode() {
         standing(FIRST, SECOND);
@@ -144,16 +146,21 @@ class LocalParticipantsTest {
     void belongToOneClientAndOneNode() {
         try (BatonClient client = BatonClient.connect("127.0.0.1:1");
                 BatonClient other = BatonClient.connect("127.0.0.1:1")) {
-            LocalParticipants here = LocalParticipants.below(client, "/a/lock");
+            LocalParticipants here = join(client, "/a/lock");
 
-            assertThat(LocalParticipants.below(client, "/a/lock")).isSameAs(here);
-            assertThat(LocalParticipants.below(client.withTimeout(Duration.ofSeconds(1)), "/a/lock"))
+            assertThat(join(client, "/a/lock")).isSameAs(here);
+            assertThat(join(client.withTimeout(Duration.ofSeconds(1)), "/a/lock"))
                     .isSameAs(here);
-            assertThat(LocalParticipants.below(client.namespace("/a"), "/lock")).isSameAs(here);
-            assertThat(LocalParticipants.below(client.namespace("/b"), "/a/lock"))
-                    .isNotSameAs(here);
-            assertThat(LocalParticipants.below(client, "/other")).isNotSameAs(here);
-            assertThat(LocalParticipants.below(other, "/a/lock")).isNotSameAs(here);
+            assertThat(join(client.namespace("/a"), "/lock")).isSameAs(here);
+            assertThat(join(client.namespace("/b"), "/a/lock")).isNotSameAs(here);
+            assertThat(join(client, "/other")).isNotSameAs(here);
+            assertThat(join(other, "/a/lock")).isNotSameAs(here);
         }
+    }
+
+    private static LocalParticipants join(BatonClient client, String parent) {
+        RecipeContext context = RecipeContext.of(client);
+        return CompletableFuture.supplyAsync(() -> LocalParticipants.join(context, parent), context::execute)
+                .join();
     }
 }

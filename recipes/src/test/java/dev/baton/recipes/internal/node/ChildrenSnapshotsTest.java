@@ -7,6 +7,8 @@ import static org.mockito.Mockito.mockStatic;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeChildren;
 import dev.baton.client.NodeData;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.ServerErrorException;
 import dev.baton.client.event.ConnectionState;
@@ -16,7 +18,7 @@ import dev.baton.client.event.ConnectionStateReason;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.event.Watcher;
-import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.internal.LoopTasks;
 import dev.baton.data.ErrorCode;
 import dev.baton.data.Stat;
 import dev.baton.data.WatchEventType;
@@ -35,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.mockito.MockedStatic;
 import org.mockito.invocation.InvocationOnMock;
 
-/** Answers the requests of a copy of children one by one. Each test names all requests, in their order. */
+/** Answers the requests of a children snapshot one by one. Each test lists all expected requests in order. */
 class ChildrenSnapshotsTest {
     private static final ListenerRegistration REGISTRATION = () -> {};
 
@@ -46,31 +48,38 @@ class ChildrenSnapshotsTest {
     private final List<Duration> pauses = new ArrayList<>();
     private final BatonClient client = mock(BatonClient.class, this::call);
     private ConnectionState state = ConnectionState.CONNECTED;
-    private MockedStatic<ClientHooks> hooks;
+    private MockedStatic<RecipeContext> contexts;
+    private final LoopTasks loop = new LoopTasks();
     private ConnectionStateListener states;
     private Watcher watcher;
     private Runnable afterPause;
 
     @BeforeEach
-    void replaceHooks() {
-        hooks = mockStatic(ClientHooks.class, call -> {
+    void replaceContext() {
+        RecipeContext context = mock(RecipeContext.class, call -> {
             switch (call.getMethod().getName()) {
-                case "onEventLoop" -> {
+                case "client" -> {
                     return client;
                 }
-                case "addListener" -> states = call.getArgument(1);
+                case "execute", "runOnLoop" -> loop.run(call.getArgument(0));
+                case "addStateListener" -> states = call.getArgument(0);
+                case "scheduleNanos" -> {
+                    pauses.add(Duration.ofNanos(call.getArgument(0)));
+                    afterPause = () -> loop.run(call.getArgument(1));
+                    return Timer.NONE;
+                }
                 default -> {
-                    afterPause = call.getArgument(1);
-                    pauses.add(call.getArgument(2));
+                    /* these tests add no credentials */
                 }
             }
-            return REGISTRATION;
+            return call.getMethod().getReturnType() == void.class ? null : REGISTRATION;
         });
+        contexts = mockStatic(RecipeContext.class, call -> context);
     }
 
     @AfterEach
     void noRequestIsLeft() {
-        hooks.close();
+        contexts.close();
         assertThat(requests).isEmpty();
     }
 
@@ -143,7 +152,7 @@ class ChildrenSnapshotsTest {
         assertThat(names()).containsExactly(Set.of("b", "c"), Set.of("b", "c", "d"), Set.of("b", "d"));
     }
 
-    /** The request for the names succeeds each time, but that must not reset the pause. */
+    /** Listing the names succeeds every time, but that must not reset the backoff. */
     @Test
     void aThrottledCopyMakesGrowingPauses() {
         ChildrenSnapshots children = start(true, "b");
@@ -153,7 +162,7 @@ class ChildrenSnapshotsTest {
             listed("b");
         }
         assertThat(children.ready()).isNotDone();
-        // each pause has at least half of its full length, which doubles from 20 ms on
+        // each backoff lasts at least half of its nominal length, which starts at 20 ms and doubles
         assertThat(pauses.stream().reduce(Duration.ZERO, Duration::plus)).isGreaterThan(Duration.ofMillis(1_200));
         reply("getData /a/b", node(1));
         assertThat(children.ready()).isCompleted();
@@ -194,16 +203,15 @@ class ChildrenSnapshotsTest {
         assertThat(last().departed()).containsExactly("b");
     }
 
-    /** A local session can begin on a member that lacks what the copy has seen. */
     @Test
-    void aNewSessionNeitherWatchesNorReadsBeforeASync() {
+    void aNewSessionWatchesBeforeItReads() {
         start(false, "b");
         change(ConnectionState.LOST, 1, 0);
         change(ConnectionState.CONNECTED, 0, 2);
-        reply("sync /a", ErrorCode.THROTTLED_OP);
+        reply("addWatch /a", ErrorCode.THROTTLED_OP);
         afterPause.run();
         assertThat(requests).hasSize(1);
-        reply("sync /a", null);
+
         reply("addWatch /a", REGISTRATION);
         listed("b", "c");
         assertThat(last().current()).isTrue();

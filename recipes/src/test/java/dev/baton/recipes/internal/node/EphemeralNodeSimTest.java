@@ -128,7 +128,30 @@ class EphemeralNodeSimTest {
         assertThat(faults).isPositive();
     }
 
-    /** Without faults, watchers always see the final data. With faults, the znode ends with or without them. */
+    @Test
+    void aLateWriteOfAnEarlierSessionIsNotAnEdit() {
+        int late = 0;
+        for (long seed = 0; seed < SEEDS; seed++) {
+            NodeWorld world = new NodeWorld(seed);
+            NodeWorld.Side side = world.add(machine("a", true, false));
+            side.merger = (own, found) -> found;
+            world.settle();
+            side.setData("b");
+            side.breakConnection();
+            side.lose();
+            side.setData("c");
+            for (int steps = world.random().nextInt(12); steps > 0; steps--) {
+                side.progress();
+            }
+            side.serveLate();
+            world.settle();
+            world.require(NodeWorld.holds(world.node, "c"), "old data, seed " + seed);
+            late += world.lateServed;
+        }
+        assertThat(late).isPositive();
+    }
+
+    /** Without faults, watchers always see the final data. With faults, the znode may be deleted before they do. */
     @Test
     void writesTheFinalDataBeforeTheDeletion() {
         int said = 0;
@@ -154,7 +177,7 @@ class EphemeralNodeSimTest {
         assertThat(said).isGreaterThan(SEEDS / 2);
     }
 
-    /** Without pauses, many clients without permission would overload the servers. */
+    /** Without backoff, many clients that lack permission would overload the servers. */
     @Test
     void aRefusedMachineTriesLessAndLessOften() {
         for (NodeFailure objection : new NodeFailure[] {NodeFailure.REFUSED, NodeFailure.TRANSIENT}) {

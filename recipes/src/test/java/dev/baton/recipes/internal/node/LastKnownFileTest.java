@@ -3,6 +3,7 @@ package dev.baton.recipes.internal.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.baton.client.RecipeContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,8 @@ class LastKnownFileTest {
     @Test
     void keepsTheNewestState() {
         Path file = directory.resolve("deep/er/state");
-        LastKnownFile known = new LastKnownFile(file);
+        LastKnownFile known =
+                new LastKnownFile(file, RecipeContext.withoutClient().newWorker());
         assertThat(known.load()).isNull();
         for (int i = 0; i <= 100; i++) {
             known.save(List.of(new byte[] {(byte) i}, new byte[0]));
@@ -41,7 +43,8 @@ class LastKnownFileTest {
         try (Recording recording = new Recording()) {
             recording.enable("jdk.FileForce").withoutThreshold();
             recording.start();
-            LastKnownFile known = new LastKnownFile(file);
+            LastKnownFile known =
+                    new LastKnownFile(file, RecipeContext.withoutClient().newWorker());
             known.save(List.of(new byte[] {1}));
             await().atMost(Duration.ofSeconds(30)).until(() -> known.load() != null);
             recording.stop();
@@ -56,7 +59,8 @@ class LastKnownFileTest {
     @Test
     void aDamagedFileCountsAsMissing() throws IOException {
         Path file = directory.resolve("state");
-        LastKnownFile known = new LastKnownFile(file);
+        LastKnownFile known =
+                new LastKnownFile(file, RecipeContext.withoutClient().newWorker());
         known.save(List.of(new byte[] {1, 2, 3}, new byte[] {4}));
         await().atMost(Duration.ofSeconds(30)).until(() -> known.load() != null);
         byte[] good = Files.readAllBytes(file);

@@ -33,11 +33,10 @@ class NodeUpdateSimTest {
     }
 
     private Started<CompletableFuture<Result>> start(
-            NodeWorld world, NodeUpdate.Change change, WriteIdentity identity, NodeSnapshot cached) {
+            NodeWorld world, NodeUpdate.Change change, WriteIdentity identity) {
         return clients.start(
                 world,
-                client -> new NodeUpdate(client, "test", NodeWorld.PATH, change, identity, cached, new SerialExecutor())
-                        .runAsync(Duration.ofSeconds(1)));
+                client -> NodeUpdate.runAsync(client, "test", NodeWorld.PATH, change, identity, Duration.ofSeconds(1)));
     }
 
     private static byte[] increment(NodeSnapshot present) {
@@ -53,8 +52,8 @@ class NodeUpdateSimTest {
             NodeWorld world = new NodeWorld(seed);
             List<Started<CompletableFuture<Result>>> sides = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
-                NodeSnapshot cached = world.random().nextInt(3) == 0 ? world.node : null;
-                sides.add(start(world, NodeUpdateSimTest::increment, WriteIdentity.AMBIGUOUS, cached));
+
+                sides.add(start(world, NodeUpdateSimTest::increment, WriteIdentity.AMBIGUOUS));
                 world.shake(world.random().nextInt(25));
             }
             if (world.random().nextInt(4) == 0) {
@@ -91,8 +90,7 @@ class NodeUpdateSimTest {
                 sides.add(start(
                         world,
                         snapshot -> bytes(new String(snapshot.bytes(), StandardCharsets.UTF_8) + token),
-                        WriteIdentity.DISTINCT,
-                        null));
+                        WriteIdentity.DISTINCT));
                 world.shake(world.random().nextInt(25));
             }
             world.shake(world.random().nextInt(40));
@@ -115,7 +113,7 @@ class NodeUpdateSimTest {
             List<Started<CompletableFuture<Result>>> sides = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
                 String value = "value " + i;
-                sides.add(start(world, snapshot -> bytes(value), WriteIdentity.REPEATABLE, null));
+                sides.add(start(world, snapshot -> bytes(value), WriteIdentity.REPEATABLE));
                 world.shake(world.random().nextInt(25));
             }
             world.settle();
@@ -128,7 +126,7 @@ class NodeUpdateSimTest {
         NodeWorld world = new NodeWorld(1);
         world.foreignWrite(bytes("as it is"));
         NodeSnapshot before = world.node;
-        var update = start(world, snapshot -> null, WriteIdentity.AMBIGUOUS, null);
+        var update = start(world, snapshot -> null, WriteIdentity.AMBIGUOUS);
         world.settle();
         assertThat(update.result()).isCompletedWithValue(new Result(before, false));
         assertThat(world.node).isEqualTo(before);
@@ -139,10 +137,11 @@ class NodeUpdateSimTest {
     void afterAConflictItWritesOnlyAfterAConfirmedRead() {
         NodeWorld world = new NodeWorld(1);
         world.foreignWrite(bytes("1"));
-        NodeSnapshot stale = world.node;
-        world.foreignWrite(bytes("2"));
-        NodeWorld.Side side = start(world, NodeUpdateSimTest::increment, WriteIdentity.AMBIGUOUS, stale)
+        NodeWorld.Side side = start(world, NodeUpdateSimTest::increment, WriteIdentity.AMBIGUOUS)
                 .side();
+        assertThat(side.requests).extracting(NodeWorld.Request::op).containsExactly(Op.SYNC_AND_READ);
+        side.roundTrip();
+        world.foreignWrite(bytes("2"));
         assertThat(side.requests).extracting(NodeWorld.Request::op).containsExactly(Op.WRITE);
 
         side.roundTrip();
@@ -160,19 +159,45 @@ class NodeUpdateSimTest {
         assertThat(side.requests).extracting(NodeWorld.Request::op).containsExactly(Op.SYNC_AND_READ);
     }
 
-    /** The state that the caller has cached can be out of date, and so can a read without a sync. */
+    /** The rate limiter refuses many calls in an overload, which must not cause further writes. */
+    @Test
+    void paysForAQuorumOnlyIfALaterStateCouldNeedAWrite() {
+        NodeWorld world = new NodeWorld(1);
+        var writes = start(world, NodeUpdateSimTest::increment, WriteIdentity.AMBIGUOUS);
+        var keeps = start(world, snapshot -> null, WriteIdentity.AMBIGUOUS);
+        NodeUpdate.Change refusal = new NodeUpdate.Change() {
+            @Override
+            public byte[] apply(NodeSnapshot present) {
+                return null;
+            }
+
+            @Override
+            public boolean noOpHoldsForLaterStates() {
+                return true;
+            }
+        };
+        var refuses = start(world, refusal, WriteIdentity.AMBIGUOUS);
+        world.settle();
+        assertThat(writes.client().quorumSyncs).isZero();
+        assertThat(keeps.client().quorumSyncs).isOne();
+        assertThat(refuses.client().quorumSyncs).isZero();
+        assertThat(refuses.result()).isCompleted();
+    }
+
+    /** A read without a sync can be out of date. */
     @Test
     void leavesTheZnodeAsItIsOnlyAfterASync() {
         NodeWorld world = new NodeWorld(1);
-        var update = start(world, snapshot -> null, WriteIdentity.AMBIGUOUS, world.node);
+        var update = start(world, snapshot -> null, WriteIdentity.AMBIGUOUS);
         assertThat(update.side().requests).extracting(NodeWorld.Request::op).containsExactly(Op.SYNC_AND_READ);
     }
 
     @Test
     void aTimeoutHasAnUnknownOutcomeOnlyDuringAWrite() {
         NodeWorld world = new NodeWorld(1);
-        var reading = start(world, NodeUpdateSimTest::increment, WriteIdentity.AMBIGUOUS, null);
-        var writing = start(world, NodeUpdateSimTest::increment, WriteIdentity.AMBIGUOUS, world.node);
+        var reading = start(world, NodeUpdateSimTest::increment, WriteIdentity.AMBIGUOUS);
+        var writing = start(world, NodeUpdateSimTest::increment, WriteIdentity.AMBIGUOUS);
+        writing.side().roundTrip();
         reading.client().timeOut();
         writing.client().timeOut();
         assertThat(errorOf(reading)).isInstanceOf(DeadlineExceededException.class);
@@ -184,7 +209,7 @@ class NodeUpdateSimTest {
         NodeWorld world = new NodeWorld(1);
         world.declined = request -> request.op() == Op.CREATE_PERSISTENT;
         world.objection = NodeFailure.TRANSIENT;
-        var update = start(world, NodeUpdateSimTest::increment, WriteIdentity.AMBIGUOUS, null);
+        var update = start(world, NodeUpdateSimTest::increment, WriteIdentity.AMBIGUOUS);
         for (int i = 0; i < 100; i++) {
             update.side().progress();
         }

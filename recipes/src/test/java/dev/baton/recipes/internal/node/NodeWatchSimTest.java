@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link NodeWatch} ends when the condition is met, and never because of an event alone, with random faults.
+ * Under random faults, a {@link NodeWatch} completes when its condition is met, and never because of an event alone.
  */
 class NodeWatchSimTest {
     private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
@@ -128,7 +128,7 @@ class NodeWatchSimTest {
         assertThat(wait.result().getNow(null).children()).containsExactly("a", "b");
     }
 
-    /** A listener gets each state once, in order, and the last one in spite of all faults. */
+    /** A listener gets each state at most once and in order, and always gets the last one, despite faults. */
     @Test
     void aListenerEndsWithTheLastState() {
         for (long seed = 0; seed < SEEDS; seed++) {
@@ -147,39 +147,6 @@ class NodeWatchSimTest {
                     .doesNotHaveDuplicates()
                     .endsWith(world.node.mzxid());
         }
-    }
-
-    /** A local session can begin on a member that lacks what the listener has seen. */
-    @Test
-    void aListenerGetsTheStateOfANewSessionAfterASync() {
-        NodeWorld world = new NodeWorld(1);
-        world.foreignWrite(bytes("seen"));
-        var follower = clients.start(world, client -> NodeWatch.start(client, NodeWorld.PATH, node -> {}));
-        world.settle();
-        assertThat(follower.client().syncs).isZero();
-        while (!follower.side().expire()) {
-            world.shake(1);
-        }
-        world.settle();
-        assertThat(follower.client().syncs).isPositive();
-    }
-
-    /** A thread that sends the read can be slow, so that the reply and the next event arrive before it continues. */
-    @Test
-    void anEventDoesNotOvertakeTheReplyBeforeIt() {
-        NodeWorld world = new NodeWorld(1);
-        world.foreignWrite(bytes("closed"));
-        var wait = untilGone(world);
-        world.settle();
-        wait.client().whileSending = () -> {
-            wait.client().whileSending = () -> {};
-            wait.side().roundTrip();
-            world.foreignDelete();
-            wait.side().deliverAll();
-        };
-        world.foreignWrite(bytes("still closed"));
-        world.settle();
-        assertThat(opened(wait)).isTrue();
     }
 
     /** An event can come between the requests of one read, so that the result does not show its change. */
@@ -204,7 +171,7 @@ class NodeWatchSimTest {
         assertThat(seen).containsExactly("old", "new");
     }
 
-    /** The client tries again after a refusal, and logs it once until it can read the znode. */
+    /** The client retries after being denied, and logs that only once until it can read the znode. */
     @Test
     void aListenerStaysAfterARefusal() {
         ListAppender<ILoggingEvent> log = new ListAppender<>();

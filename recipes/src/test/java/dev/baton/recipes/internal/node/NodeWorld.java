@@ -26,10 +26,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * A model of one node of an ensemble, and of the clients that use it, with random choices from a seed.
- * Each request waits at the server, and each reply on its way back, until a random move delivers it. Connections break
- * before or after the server executes a request. A client declares its session lost before the server ends it. Until
- * then, the server may still execute a request of the lost session.
+ * A seeded model of one znode and the clients that use it. Each request waits at the server, and each reply on its way
+ * back, until a random move delivers it. Connections break before or after the server executes a request. A client
+ * declares its session lost before the server expires it, and until then the server may still execute that session's
+ * requests.
  */
 final class NodeWorld {
     /** The path of the node. */
@@ -313,7 +313,7 @@ final class NodeWorld {
         return next;
     }
 
-    /** Returns the present node, with these children in its list. */
+    /** Returns the current node, with these children. */
     private NodeSnapshot withBelow() {
         if (below.isEmpty()) {
             return node;
@@ -371,7 +371,7 @@ final class NodeWorld {
         int displaced;
         final Deque<Runnable> pauses = new ArrayDeque<>();
 
-        /** The attempt numbers of all pauses so far. A larger number means a longer pause. */
+        /** The attempt numbers of all backoffs so far. A larger number means a longer delay. */
         final List<Integer> attempts = new ArrayList<>();
 
         Side(int index) {
@@ -382,7 +382,7 @@ final class NodeWorld {
             return watchedBy == session && session != 0;
         }
 
-        /** Delivers an event, as a driver does: not after the end. */
+        /** Delivers an event as a driver would, that is, not after the machine has finished. */
         void tell(Object what, Runnable event) {
             log(index + " " + what);
             if (!finished) {
@@ -475,7 +475,7 @@ final class NodeWorld {
 
         @Override
         public void pause(int ticket, int attempt) {
-            after(attempt, () -> machine.pauseOver(ticket));
+            after(attempt, () -> machine.backoffElapsed(ticket));
         }
 
         @Override
@@ -562,7 +562,7 @@ final class NodeWorld {
             }
             connected = false;
             log(index + " breaks");
-            // replies in flight are lost; the machine repeats reads, and the outcome of other requests is unknown
+            // replies in flight are lost; the machine retries reads, and the outcome of other requests is unknown
             List<Answer> failures = new ArrayList<>();
             List<Request> again = new ArrayList<>();
             for (Answer answer : answers) {

@@ -9,6 +9,8 @@ import dev.baton.client.CreateResult;
 import dev.baton.client.NodeChildren;
 import dev.baton.client.NodeData;
 import dev.baton.client.OpResult;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.Transaction;
 import dev.baton.client.TransactionResult;
 import dev.baton.client.error.ErrorContext;
@@ -22,7 +24,7 @@ import dev.baton.client.event.ConnectionStateReason;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.event.Watcher;
-import dev.baton.client.internal.ClientHooks;
+import dev.baton.client.internal.LoopTasks;
 import dev.baton.data.ErrorCode;
 import dev.baton.data.Stat;
 import dev.baton.data.WatchEventType;
@@ -33,7 +35,6 @@ import dev.baton.recipes.internal.statemachine.SessionEvents;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -42,75 +43,65 @@ import org.mockito.MockedStatic;
 import org.mockito.invocation.InvocationOnMock;
 
 /**
- * Gives code that uses a {@link BatonClient} a side of a {@link NodeWorld}. The world decides when requests arrive and
- * pauses end. A pause also ends after its cancellation. A timeout ends only if the test says so.
+ * Connects code that uses a {@link BatonClient} to one side of a {@link NodeWorld}. The world decides when requests
+ * arrive and when backoffs elapse. A timeout fires only if the test says so.
  */
 final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
-    /** The attempt number of a pause after another client was faster. */
+    /** The attempt number used for the backoff after losing a race to another client. */
     static final int CONTENTION = 0;
 
     private static final ErrorContext CONTEXT = new ErrorContext("test", NodeWorld.PATH, 0);
 
-    private final ScheduledFuture<?> timer =
-            mock(ScheduledFuture.class, withSettings().stubOnly());
-    private MockedStatic<?> hooks;
-    private MockedStatic<?> timers;
+    private MockedStatic<?> contexts;
+    private MockedStatic<?> pauses;
 
     /** The client that the code under test has used last, and so the one that asks for a timer. */
     private Client acting;
 
     @Override
-    public void beforeEach(ExtensionContext context) throws ClassNotFoundException {
-        Class.forName(BatonClient.class.getName()); // installs the real hooks, which other tests need
-        hooks = mockStatic(ClientHooks.class, withSettings().stubOnly().defaultAnswer(this::hook));
-        timers = mockStatic(RecipeTimer.class, withSettings().stubOnly().defaultAnswer(this::time));
+    public void beforeEach(ExtensionContext context) {
+        contexts = mockStatic(
+                RecipeContext.class,
+                withSettings()
+                        .stubOnly()
+                        .defaultAnswer(call ->
+                                call.getMethod().getName().equals("of") ? acting.context : call.callRealMethod()));
+        pauses = mockStatic(Requests.class, withSettings().stubOnly().defaultAnswer(SimulatedClients::pause));
     }
 
     @Override
     public void afterEach(ExtensionContext context) {
-        timers.close();
-        hooks.close();
+        pauses.close();
+        contexts.close();
     }
 
-    private Object hook(InvocationOnMock call) {
-        if (call.getMethod().getName().equals("onEventLoop")) {
-            return call.getArgument(0);
-        }
-        Client client = acting;
-        client.listener = call.getArgument(1);
-        return (ListenerRegistration) () -> client.side.finished();
-    }
-
-    private Object time(InvocationOnMock call) {
-        Client client = acting;
-        switch (call.getMethod().getName()) {
-            case "pauseNanos" -> {
-                return (long) call.<Integer>getArgument(0);
-            }
-            case "contentionNanos" -> {
-                return (long) CONTENTION;
-            }
-            case "afterNanos" ->
-                client.side.after(call.<Long>getArgument(0).intValue(), () -> client.act(call.getArgument(1)));
-            default -> client.timeout = call.getArgument(1);
-        }
-        return timer;
+    /** Makes each backoff last as many nanoseconds as the attempt number. */
+    private static Object pause(InvocationOnMock call) throws Throwable {
+        return switch (call.getMethod().getName()) {
+            case "backoffNanos" -> (long) call.<Integer>getArgument(0);
+            case "contentionNanos" -> (long) CONTENTION;
+            default -> call.callRealMethod();
+        };
     }
 
     /** Connects a client, and starts the code under test with it. Its side is finished when it removes its listener. */
     <T> Started<T> start(NodeWorld world, Function<BatonClient, T> code) {
         Client client = new Client(world.connect());
         acting = client;
-        return new Started<>(
-                client,
-                client.side,
-                code.apply(mock(BatonClient.class, withSettings().stubOnly().defaultAnswer(client::answer))));
+        List<T> result = new ArrayList<>();
+        client.act(() -> result.add(code.apply(client.client)));
+        return new Started<>(client, client.side, result.get(0));
     }
 
     record Started<T>(Client client, NodeWorld.Side side, T result) {}
 
     final class Client implements SessionEvents {
         final NodeWorld.Side side;
+        private final BatonClient client =
+                mock(BatonClient.class, withSettings().stubOnly().defaultAnswer(this::answer));
+        private final RecipeContext context =
+                mock(RecipeContext.class, withSettings().stubOnly().defaultAnswer(this::answerContext));
+        private final LoopTasks loop = new LoopTasks();
         private ConnectionStateListener listener;
         private Runnable timeout;
         private boolean syncSent;
@@ -120,8 +111,8 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
 
         int syncs;
 
-        /** Runs after each request, before the code gets its future. */
-        Runnable whileSending = () -> {};
+        /** How many of the syncs cost a write. */
+        int quorumSyncs;
 
         private Client(NodeWorld.Side side) {
             this.side = side;
@@ -134,7 +125,47 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
 
         void act(Runnable event) {
             acting = this;
-            event.run();
+            loop.run(event);
+        }
+
+        private Object answerContext(InvocationOnMock call) {
+            switch (call.getMethod().getName()) {
+                case "client" -> {
+                    return client;
+                }
+                case "execute" -> act(call.getArgument(0));
+                case "runOnLoop" -> {
+                    if (loop.isCurrent()) {
+                        call.<Runnable>getArgument(0).run();
+                    } else {
+                        act(call.getArgument(0));
+                    }
+                }
+                case "addAuthListener" -> {
+                    return (ListenerRegistration) () -> {};
+                }
+                case "addStateListener" -> {
+                    listener = call.getArgument(0);
+                    return (ListenerRegistration) side::finished;
+                }
+                case "quorumSync" -> {
+                    quorumSyncs++;
+                    return client.syncAsync(call.getArgument(0));
+                }
+                case "scheduleNanos" -> {
+                    boolean[] cancelled = {false};
+                    side.after(
+                            call.<Long>getArgument(0).intValue(),
+                            () -> act(cancelled[0] ? () -> {} : call.getArgument(1)));
+                    return (Timer) () -> cancelled[0] = true;
+                }
+                case "schedule" -> timeout = call.getArgument(1);
+                case "onTimeout" -> timeout = call.getArgument(2);
+                default -> {
+                    /* checks of the thread */
+                }
+            }
+            return call.getMethod().getReturnType() == Timer.class ? (Timer) () -> {} : null;
         }
 
         private Object answer(InvocationOnMock call) {
@@ -226,7 +257,7 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
                         }
                     }),
                     failure -> act(() -> future.completeExceptionally(errorOf(failure)))));
-            whileSending.run();
+
             return future;
         }
 

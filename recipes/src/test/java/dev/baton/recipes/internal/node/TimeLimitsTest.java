@@ -46,12 +46,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A call ends at its timeout with the documented exception. The server of this client never replies. */
+/** A call that times out fails with the documented exception. The server in this test never replies. */
 class TimeLimitsTest {
     private static final Duration BRIEF = Duration.ofMillis(50);
     private static final String PATH = "/recipe";
 
-    /** If threads of the client pause, the outcome of a call can be unknown at its end, but not each time. */
+    /** If the client's threads stall, a call can time out with an unknown outcome, but not on every attempt. */
     private static final int ATTEMPTS_MAX = 5;
 
     private SilentServer silent;
@@ -84,10 +84,6 @@ class TimeLimitsTest {
                         LockTimeoutException.class,
                         c -> Mutex.on(c, PATH).tryAcquireAsync(Duration.ZERO)),
                 of("mutex", LockTimeoutException.class, c -> Mutex.on(c, PATH).acquireAsync(BRIEF)),
-                of(
-                        "take-over",
-                        LockTimeoutException.class,
-                        c -> Mutex.on(c, PATH).resumeAsync(1)),
                 of(
                         "reader",
                         LockTimeoutException.class,

@@ -184,7 +184,7 @@ class TtlNodeSimTest {
         assertThat(keeper.side.reports).endsWith(world.node.czxid()).hasSize(2);
     }
 
-    /** The client reports an update when the znode has it, even if other clients write before the round ends. */
+    /** The client reports an update once the znode has it, even if other clients write before the round is over. */
     @Test
     void eachUpdateIsReportedEvenIfOthersWriteAtOnce() {
         for (long seed = 0; seed < SEEDS; seed++) {

@@ -2,7 +2,7 @@ package dev.baton.recipes.internal.statemachine;
 
 import java.util.List;
 
-/** Returns short texts for the parts of a {@link ContentionWorld}; different parts have different texts. */
+/** Encodes the parts of a {@link ContentionWorld} as short strings, which differ whenever the parts do. */
 final class Brief {
     private Brief() {}
 

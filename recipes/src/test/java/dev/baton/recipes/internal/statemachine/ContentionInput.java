@@ -122,7 +122,7 @@ sealed interface ContentionInput {
     record PauseOver(int ticket) implements ContentionInput {
         @Override
         public void applyTo(ContentionMachine machine) {
-            machine.pauseOver(ticket);
+            machine.backoffElapsed(ticket);
         }
     }
 

@@ -6,6 +6,7 @@ import dev.baton.recipes.internal.statemachine.ContentionWorld.Move;
 import dev.baton.recipes.internal.statemachine.ContentionWorld.Rules;
 import java.util.EnumSet;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -21,7 +22,10 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 class ContentionInterleavingsTest {
     private static final String FULL = "baton.full";
 
-    /** The participants that can have the only fault. Two equal ones would repeat each other's histories. */
+    /**
+     * The number of participants that may suffer the single fault. Two identical ones would only mirror each other's
+     * histories.
+     */
     private static final int FAULTY = Boolean.getBoolean(FULL) ? 2 : 1;
 
     @Test
@@ -31,6 +35,7 @@ class ContentionInterleavingsTest {
     }
 
     @Test
+    @Tag("extended")
     void threeParticipantsOneOfWhichVanishes() {
         assertThat(Interleavings.explore(Rules.mutex(3), 1, true, 1, EnumSet.of(Move.GIVE_UP)))
                 .isGreaterThan(8_000);
@@ -49,7 +54,7 @@ class ContentionInterleavingsTest {
                 .isGreaterThan(1_000);
     }
 
-    /** Field reports CURATOR-211 and KAZOO-650: readers counted wrongly, or blocked writers for ever. */
+    /** Field reports CURATOR-211 and KAZOO-650: readers miscounted, or blocked writers forever. */
     @Test
     void readersAndWritersWithoutFaults() {
         for (String letters : List.of("WRW", "RWR", "RRW", "WRR", "WWR", "RWRR")) {
@@ -59,6 +64,7 @@ class ContentionInterleavingsTest {
     }
 
     @Test
+    @Tag("extended")
     void aReaderAndAWriterWithOneFaultOfAnyKind() {
         assertThat(Interleavings.explore(Rules.readWrite("RW"), 2, true, 1, EnumSet.allOf(Move.class)))
                 .isGreaterThan(10_000);
@@ -82,6 +88,7 @@ class ContentionInterleavingsTest {
     }
 
     @Test
+    @Tag("extended")
     void limitedHoldersWithOneFaultOfAnyKind() {
         assertThat(Interleavings.explore(Rules.limited(2, 1), FAULTY, true, 1, EnumSet.allOf(Move.class)))
                 .isGreaterThan(10_000);

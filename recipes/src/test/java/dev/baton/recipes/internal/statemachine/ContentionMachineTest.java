@@ -70,7 +70,9 @@ class ContentionMachineTest {
         assertThat(tell(new Created(1, OWN, 33, SESSION))).contains(new Admitted(OWN, 33, SESSION));
     }
 
-    /** A client that creates its namespace repeats the create, so the list precedes the create that succeeds. */
+    /**
+     * A client that has to create its namespace retries the create, so the listing precedes the create that succeeds.
+     */
     @Test
     void aListThatIsOlderThanTheNodeDoesNotMakeItAnOrphan() {
         start();
@@ -120,7 +122,7 @@ class ContentionMachineTest {
         assertThat(tell(new NodeMissing(6))).containsExactly(new HoldLost(LostReason.NODE_DELETED), new Finished());
     }
 
-    /** A server answers in order, so the list under way contains the changes before its reply. */
+    /** A server answers in order, so the listing in flight reflects every change reported before its reply. */
     @Test
     void theEndOfThePredecessorDuringAListNeedsNoOtherList() {
         waitBehind(LONG_BEFORE, BEFORE);
@@ -311,9 +313,7 @@ class ContentionMachineTest {
         assertThat(tell(new Listed(6, List.of(OWN, SECOND_ID + "0000000009")))).contains(new WatchNode(8, OWN, false));
     }
 
-    /**
-     * Field reports KAZOO-282 and 170: a participant missed an event while it was disconnected, and waited for ever.
-     */
+    /** Field reports KAZOO-282 and 170: a participant missed an event while it was disconnected, and waited forever. */
     @Test
     void aWaiterLooksAgainAfterAReconnection() {
         waitBehind(BEFORE);
@@ -429,7 +429,7 @@ class ContentionMachineTest {
                 .containsExactly(new WatchNode(4, OWN, false), new WatchNode(5, BEFORE, false));
     }
 
-    /** Between the change and the reply, no watch reports the end of the own node. */
+    /** Between the change and the reply, no watch would report the deletion of the participant's own node. */
     @Test
     void aChangedOwnNodeIsReadBeforeTheAdmission() {
         waitBehind(BEFORE);
@@ -491,71 +491,6 @@ class ContentionMachineTest {
     }
 
     @Test
-    void aNodeOfTheSessionsFormerProcessIsHeldAgain() {
-        assertThat(takeOver()).containsExactly(new WatchNode(1, OWN, false));
-        assertThat(former(new NodeSeen(1, 33, SESSION))).containsExactly(new ListChildren(2, false));
-        assertThat(former(new Listed(2, List.of(OWN, "_c_x-lock-0000000009"))))
-                .containsExactly(new Admitted(OWN, 33, SESSION));
-        assertThat(former(new Abandon(NotAdmittedReason.CANCELLED))).containsExactly(new RemoveNode(3, OWN));
-        assertThat(former(new Removed(3))).containsExactly(new Finished());
-    }
-
-    @Test
-    void aMissingExistingNodeIsNotCreatedAgain() {
-        takeOver();
-        assertThat(former(new NodeMissing(1))).containsExactly(new GaveUp(NotAdmittedReason.NOT_OURS), new Finished());
-    }
-
-    @Test
-    void anotherSessionsNodeIsLeftAlone() {
-        takeOver();
-        assertThat(former(new NodeSeen(1, 33, NEXT_SESSION)))
-                .containsExactly(new GaveUp(NotAdmittedReason.NOT_OURS), new Finished());
-    }
-
-    @Test
-    void aNodeOfTheSameNameMadeLaterIsLeftAlone() {
-        takeOver();
-        assertThat(former(new NodeSeen(1, 34, SESSION)))
-                .containsExactly(new GaveUp(NotAdmittedReason.NOT_OURS), new Finished());
-    }
-
-    @Test
-    void anUnverifiedExistingNodeIsNotDeleted() {
-        takeOver();
-        assertThat(former(new Abandon(NotAdmittedReason.TIMEOUT)))
-                .containsExactly(new GaveUp(NotAdmittedReason.TIMEOUT), new Finished());
-    }
-
-    @Test
-    void theLossOfTheSessionEndsTheTakeOver() {
-        takeOver();
-        former(new NodeSeen(1, 33, SESSION));
-        assertThat(former(new SessionLost(SESSION)))
-                .containsExactly(new GaveUp(NotAdmittedReason.NOT_OURS), new Finished());
-    }
-
-    @Test
-    void aNodeThatOnlyWaitsIsRemoved() {
-        takeOver();
-        former(new NodeSeen(1, 33, SESSION));
-        assertThat(former(new Listed(2, List.of(BEFORE, OWN))))
-                .containsExactly(new RemoveNode(3, OWN), new GaveUp(NotAdmittedReason.BUSY));
-    }
-
-    private final ContentionMachine former =
-            new ContentionMachine(recorder, OwnNode.takenOver(OWN, 33), AdmissionRule.MUTEX, false);
-
-    private List<ContentionOutput> takeOver() {
-        former(new SessionUp(SESSION));
-        return former(new Start());
-    }
-
-    private List<ContentionOutput> former(ContentionInput input) {
-        return recorder.tell(former, input);
-    }
-
-    @Test
     void aChangedRuleIsJudgedAgain() {
         int[] limit = {1};
         ContentionMachine waiter = new ContentionMachine(
@@ -582,7 +517,7 @@ class ContentionMachineTest {
         return tell(new Start());
     }
 
-    /** The end of a session deletes all its nodes in one transaction, and the events come in any order. */
+    /** Closing a session deletes all its nodes in one transaction, and the events arrive in any order. */
     @Test
     void theEndOfAParticipantOfTheSameSessionNeedsAnotherList() {
         waitBehind(BEFORE);
@@ -591,7 +526,7 @@ class ContentionMachineTest {
         assertThat(tell(new NodeDeleted(3))).doesNotHaveAnyElementsOfTypes(Admitted.class);
     }
 
-    /** Admitted, with the own watch as ticket 3. */
+    /** Admitted, with the watch on its own node as ticket 3. */
     private void hold() {
         start();
         tell(new Created(1, OWN, 33, SESSION));
@@ -599,7 +534,7 @@ class ContentionMachineTest {
         tell(new NodeSeen(3, 33, SESSION));
     }
 
-    /** Waiting, with the own watch as ticket 3 and the other one as ticket 4. */
+    /** Waiting, with the watch on its own node as ticket 3 and the other watch as ticket 4. */
     private void waitBehind(String... others) {
         start();
         tell(new Created(1, OWN, 33, SESSION));

@@ -9,8 +9,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Long random histories of four participants with many faults, and then a world without faults. Each participant must
- * finish, and at no time can two of them hold. A failure names its seed, to be given as {@code -Dbaton.seed}.
+ * Long random histories of four participants, with many faults followed by a fault-free phase. Every participant must
+ * finish, and no two may ever hold at the same time. A failure prints its seed; replay it with {@code -Dbaton.seed}.
  */
 class ContentionRandomTest {
     private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);

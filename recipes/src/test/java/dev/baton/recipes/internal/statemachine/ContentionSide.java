@@ -201,7 +201,7 @@ final class ContentionSide {
         } else if (request instanceof ContentionOutput.RemoveNode write) {
             unknown(write.ticket());
         } else {
-            unanswered.add(request); // the client repeats a read
+            unanswered.add(request); // the client retries reads
         }
     }
 
@@ -221,7 +221,7 @@ final class ContentionSide {
         tellLost(id);
     }
 
-    /** Arrives at once, before all messages under way: the worst order of inputs. */
+    /** Arrives immediately, ahead of all messages in flight, which is the worst-case order. */
     private void tellLost(long id) {
         tell(new ContentionInput.SessionLost(id));
     }

@@ -40,9 +40,9 @@ final class ContentionWorld {
         RENEW,
         /** Another client deletes the participant's node. */
         KICK,
-        /** The session lease is about to end. */
+        /** The session lease is about to expire. */
         LEASE_EXPIRING,
-        /** A pause ends. */
+        /** A backoff elapses. */
         PAUSE_OVER,
         /** The last input arrives a second time. */
         REPEAT,
@@ -436,7 +436,7 @@ final class ContentionWorld {
         side.answers.add(new ContentionInput.SessionUp(side.session));
     }
 
-    /** Returns the whole state as a short text: worlds with equal texts behave equally. */
+    /** Encodes the whole state as a short string. Worlds with equal strings behave identically. */
     String fingerprint() {
         StringBuilder text = new StringBuilder(400);
         nodes.forEach((name, node) ->

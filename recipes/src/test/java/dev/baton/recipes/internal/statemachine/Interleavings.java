@@ -9,7 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Visits every reachable state of a {@link ContentionWorld}, and checks each state and each end. */
+/** Visits every reachable state of a {@link ContentionWorld}, and checks each intermediate and final state. */
 final class Interleavings {
     private final int spared;
     private final Set<Move> allowed;
@@ -88,7 +88,7 @@ final class Interleavings {
         }
     }
 
-    /** Returns 128 bits of a state's text, which distinguish all states and need less memory than the texts. */
+    /** A 128-bit hash of a state's string, which is enough to distinguish all states and uses less memory. */
     private record Fingerprint(long high, long low) {
         static Fingerprint of(String text, int faultsLeft) {
             long high = 0xcbf29ce484222325L + faultsLeft;

@@ -7,14 +7,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command for operators. One function computes its result, and two others write this result as JSON and as text.
+ * An admin command. One function computes its result, and two others write this result as JSON and as text.
  *
- * @param names the name that answers contain, then the aliases
+ * @param names the primary name, which responses contain, followed by the aliases
  * @param access who may use the command
  * @param run begins on the event loop and returns the result; throws {@link AdminException} if it refuses the request
  * @param answer returns the answer for HTTP
  * @param text returns the answer to the four-letter word, or null if the command has no such word
- * @param needsFiles whether the text contains facts about files, which the server must read first
+ * @param needsFiles whether the text contains file statistics, which the server must read first
  */
 public record AdminCommand<R>(
         List<String> names,
@@ -25,22 +25,22 @@ public record AdminCommand<R>(
         boolean needsFiles) {
     private static final int WORD_LENGTH = 4;
 
-    /** Says who may use a command over HTTP. {@link Operator} describes the rights on the root znode. */
+    /** Who may use a command over HTTP. {@link Operator} describes the permissions on the root znode. */
     public enum Access {
         /** Everyone who can connect. */
         OPEN(0),
         /**
-         * Everyone on the server's machine, and others with the right to administer the root znode. The answer contains
-         * session ids, and with Apache's formula they reveal the passwords of the sessions.
+         * Anyone on the server's machine, and others with the ADMIN permission on the root znode. The response contains
+         * session IDs, from which Apache ZooKeeper's formula derives the session passwords.
          */
         SESSIONS(Perms.ADMIN),
         /** Everyone who can connect. The ACLs of the znodes decide what the answer contains. */
         ZNODES(0),
-        /** Operators with the right to administer the root znode. The command changes something. */
+        /** Operators with the ADMIN permission on the root znode. The command changes state. */
         CHANGE(Perms.ADMIN),
-        /** Operators with all rights on the root znode. The answer contains all data. */
+        /** Operators with all permissions on the root znode. The response contains all data. */
         EXPORT(Perms.ALL),
-        /** Operators with all rights on the root znode. The body of the request replaces all data. */
+        /** Operators with all permissions on the root znode. The request body replaces all data. */
         IMPORT(Perms.ALL);
 
         private final int perms;
@@ -70,7 +70,7 @@ public record AdminCommand<R>(
                 json.andThen(CommandAnswer::of));
     }
 
-    /** Returns a command whose result takes time. */
+    /** Returns a command that completes asynchronously. */
     static <R> AdminCommand<R> ofFuture(
             String names,
             Access access,
@@ -84,7 +84,7 @@ public record AdminCommand<R>(
         return new AdminCommand<>(names, access, run, answer, writer, false);
     }
 
-    /** Returns this command with an answer to a four-letter word that contains facts about files. */
+    /** Returns a copy with a four-letter-word response that needs file statistics. */
     AdminCommand<R> withFilesInText(Function<R, String> writer) {
         return new AdminCommand<>(names, access, run, answer, writer, true);
     }

@@ -28,6 +28,7 @@ public final class AdminCommands {
     private final Executor eventLoop;
     private final ServerView view;
     private final ServerInfo info;
+    private final AnswerMemory answerMemory = new AnswerMemory();
 
     /** Completes when the event loop has done the work of the last request. */
     private CompletableFuture<@Nullable Void> lastWork = CompletableFuture.completedFuture(null);
@@ -40,15 +41,20 @@ public final class AdminCommands {
         this.info = info;
     }
 
+    /** Returns the memory that all answers share while they are being sent. */
+    public AnswerMemory answerMemory() {
+        return answerMemory;
+    }
+
     /**
-     * Answers a four-letter word. The event loop calls this method.
+     * Answers a four-letter word. Must be called on the event loop.
      *
      * @param firstBytes the first four bytes of a connection
      * @return null if they are not a word; otherwise the answer, which the event loop completes
      */
     public @Nullable CompletableFuture<String> answer(int firstBytes) {
         if (firstBytes >>> FIRST_BYTE_SHIFT < FIRST_LETTER) {
-            return null; // Most connections begin with the length of a frame.
+            return null; // Fast path: most connections begin with a frame length, whose first byte is not a letter.
         }
         AdminCommand<?> command = CommandTable.ofWord(firstBytes);
         if (command == null) {
@@ -57,6 +63,10 @@ public final class AdminCommands {
         if (!allowedWords.contains(ALL) && !allowedWords.contains(command.word())) {
             return CompletableFuture.completedFuture(
                     command.word() + " is not executed because it is not in the whitelist.\n");
+        }
+        if (command.access() == AdminCommand.Access.SESSIONS && answerMemory.isFull()) {
+            // Building a session or watch list takes time on the event loop, so refuse early if it could not be sent.
+            return CompletableFuture.completedFuture(AnswerMemory.BUSY + "\n");
         }
         return command.needsFiles()
                 ? info.readFiles().thenComposeAsync(files -> text(command, files), eventLoop)
@@ -67,25 +77,58 @@ public final class AdminCommands {
         try {
             return command.run()
                     .apply(new AdminContext(view, info, files, AdminRequest.ANONYMOUS))
-                    .thenApply(Objects.requireNonNull(command.text(), "a word without text"));
+                    .thenApply(Objects.requireNonNull(command.text(), "a four-letter word must have a text format"));
         } catch (AdminException e) {
             return CompletableFuture.completedFuture(e.getMessage() + "\n");
         }
     }
 
     /**
-     * Executes a command, unless its sender has stopped waiting before it begins. Any thread can call this method.
+     * Executes a command, unless its sender has stopped waiting before it begins. The parameter {@code member} selects
+     * another member to execute it. Any thread can call this method.
      *
-     * @param worker makes the answer from the result, so that the event loop need not
+     * @param worker builds the response from the result, off the event loop
      * @return fails with an {@link AdminException} if the command refuses the request
      */
     public <R> CompletableFuture<CommandAnswer> run(AdminCommand<R> command, AdminRequest request, Executor worker) {
         return onEventLoop(request, worker, context -> {
                     context.requireWaiting();
-                    return command.run().apply(context);
+                    if (command.access() != AdminCommand.Access.OPEN) {
+                        context.requireLogin();
+                    }
+                    Long member = CommandTable.isEnsembleWide(command) ? null : context.memberParameter("member");
+                    return member == null || member == info.serverId()
+                            ? command.run().apply(context).thenApplyAsync(command.answer(), worker)
+                            : relay(member, command, request, worker);
                 })
+                .thenCompose(answer -> answer);
+    }
+
+    private CompletableFuture<CommandAnswer> relay(
+            long member, AdminCommand<?> command, AdminRequest request, Executor worker) {
+        if (!CommandTable.isRelayable(command)) {
+            throw AdminException.badRequest("The command " + command.name()
+                    + " cannot be relayed. Send it to the admin port of member " + member + ".");
+        }
+        return info.relay()
+                .call(member, command.name(), request.parameters())
+                .thenApplyAsync(reply -> CommandAnswer.of(MemberRelay.decode(reply)), worker);
+    }
+
+    /**
+     * Executes a command whose permissions another member has checked.
+     *
+     * @param encoder converts the answer, on the worker
+     */
+    <R> CompletableFuture<byte[]> runRelayed(
+            AdminCommand<R> command,
+            Map<String, String> parameters,
+            Executor worker,
+            Function<CommandAnswer, byte[]> encoder) {
+        AdminRequest request = new AdminRequest(parameters, Operator.UNKNOWN, null, () -> true);
+        return onEventLoop(request, worker, command.run())
                 .thenCompose(result -> result)
-                .thenApplyAsync(command.answer(), worker);
+                .thenApplyAsync(command.answer().andThen(encoder), worker);
     }
 
     /** Returns all metrics in the text format of Prometheus. Any thread can call this method. */
@@ -103,10 +146,15 @@ public final class AdminCommands {
      * Returns whether an operator has each of the permissions on the root znode, as {@link Operator} describes. Any
      * thread can call this method.
      *
-     * @return completes with null if the credentials are not valid
+     * @return completes with null if the credentials are not valid, or not those that the server requires
      */
-    public CompletableFuture<@Nullable Boolean> hasRights(int perms, Operator operator) {
-        return CompletableFuture.supplyAsync(() -> operator.hasRootRights(perms, view), eventLoop);
+    public CompletableFuture<@Nullable Boolean> hasPermissions(int perms, Operator operator) {
+        return CompletableFuture.supplyAsync(() -> operator.hasRootPermissions(perms, view), eventLoop);
+    }
+
+    /** Returns the message for an operator who is not authenticated. Any thread can call this method. */
+    public String notAuthenticated() {
+        return AdminContext.notAuthenticated(view);
     }
 
     /** Reports to the audit log that an operator has sent a command. Any thread can call this method. */
@@ -119,7 +167,7 @@ public final class AdminCommands {
         eventLoop.execute(() -> info.report(events -> events.operatorCommand(sent)));
     }
 
-    /** Reads the facts about files first, so that the event loop never waits for a disk. */
+    /** Reads the file statistics first, so that the event loop never blocks on a disk. */
     private <R> CompletableFuture<R> onEventLoop(
             AdminRequest request, Executor worker, Function<AdminContext, R> work) {
         return info.readFiles()
@@ -128,8 +176,8 @@ public final class AdminCommands {
     }
 
     /**
-     * Runs the work of one request on the event loop. The next request begins on the worker. So the event loop serves
-     * clients between two requests, however many operators ask at once.
+     * Runs the work of one request on the event loop. The next request is started from the worker, so the event loop
+     * serves clients between requests, no matter how many arrive concurrently.
      */
     private synchronized <R> CompletableFuture<R> afterOthers(Supplier<R> work, Executor worker) {
         CompletableFuture<R> result =

@@ -2,22 +2,24 @@ package dev.baton.server.net.admin;
 
 import dev.baton.server.statemachine.OperatorTree;
 import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.zab.Wait;
+import java.util.List;
 import java.util.Locale;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sources of the answers. Commands use them on the event loop.
+ * The data sources available to a command, for use on the event loop.
  *
  * @param view view of the state machine
- * @param info information about the server around the state machine
- * @param files the latest facts about the server's files
+ * @param info information about the server outside the state machine
+ * @param files the latest file statistics
  * @param request the request of the operator
  */
 record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequest request) {
-    /** Largest number of entries in a list. The event loop needs about 1 ms for 1,000 of them. */
+    /** The maximum number of entries in a list. The event loop needs about 1 ms for 1,000 of them. */
     static final int ENTRIES_MAX = 20_000;
+
+    private static final int LIST_BYTES_MAX = 8 << 20;
 
     /** The answer to most commands while a member has no leader. */
     static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
@@ -29,16 +31,20 @@ record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequ
     /** @throws AdminException if the server does not serve clients */
     void requireServing() {
         if (!isServing()) {
-            throw AdminException.unavailable((NOT_SERVING + "\n" + neededMembers()).strip());
+            throw AdminException.unavailable((NOT_SERVING + "\n" + waiting() + dataProblem()).strip());
         }
     }
 
-    /** Returns a line with the members without which no leader can be elected, or an empty text. */
-    String neededMembers() {
-        Set<Long> needed = view.ensemble().neededVoters();
-        return needed.isEmpty()
-                ? ""
-                : "Needed members" + needed.stream().map(id -> " " + id).collect(Collectors.joining()) + "\n";
+    /** Returns a line that explains why this member is deliberately waiting, or an empty string. */
+    String waiting() {
+        Wait wait = view.ensemble().waiting();
+        return wait == null ? "" : "Waiting: " + wait.text() + "\n";
+    }
+
+    /** Returns a line that says how the data of this member differs from that of others, or an empty string. */
+    String dataProblem() {
+        String problem = view.dataProblem();
+        return problem == null ? "" : "Data problem: " + problem + "\n";
     }
 
     /** Returns the name of the role that monitoring tools expect. */
@@ -47,25 +53,37 @@ record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequ
     }
 
     /**
-     * Refuses a list that would stop the server for too long.
+     * Rejects a list that would block the event loop for too long.
      *
      * @throws AdminException if there are too many entries
      */
     void requireFew(int count, String what) {
         if (count > ENTRIES_MAX) {
             throw AdminException.unavailable("The server has " + count + " " + what + " and lists at most "
-                    + ENTRIES_MAX + ", because a longer list would stop it for too long.");
+                    + ENTRIES_MAX + ", because a longer list would block it for too long.");
         }
     }
 
     /**
-     * Ensures that nothing changes after the sender has received no answer in time.
+     * Refuses a list that would take too much memory. Clients choose the paths, so even a short list can be huge.
      *
-     * @throws AdminException if the sender does not wait for the answer any more
+     * @throws AdminException if the entries are too long
+     */
+    static void requireSmall(long bytes, String what) {
+        if (bytes > LIST_BYTES_MAX) {
+            throw AdminException.unavailable("The " + what + " take " + (bytes >> 20) + " MiB, and the server lists at"
+                    + " most " + (LIST_BYTES_MAX >> 20) + " MiB, because a longer list could exhaust its memory.");
+        }
+    }
+
+    /**
+     * Prevents a change from being made after the sender's request has timed out.
+     *
+     * @throws AdminException if the sender is no longer waiting for the response
      */
     void requireWaiting() {
         if (!request.waiting().getAsBoolean()) {
-            throw AdminException.unavailable("The client has closed its connection. The server has changed nothing.");
+            throw AdminException.unavailable("The client has closed its connection. Nothing was changed.");
         }
     }
 
@@ -76,6 +94,28 @@ record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequ
     }
 
     /**
+     * Returns a parameter that holds a server ID, or null if the request does not have it.
+     *
+     * @throws AdminException if the value is not a server ID
+     */
+    @Nullable
+    Long memberParameter(String name) {
+        String text = parameter(name);
+        if (text == null) {
+            return null;
+        }
+        try {
+            long member = Long.parseLong(text);
+            if (member >= 0) {
+                return member;
+            }
+        } catch (NumberFormatException e) {
+            // The error below quotes the invalid value.
+        }
+        throw AdminException.badRequest("Parameter " + name + ": '" + text + "' is not a member ID.");
+    }
+
+    /**
      * Returns the data tree as the operator may read it.
      *
      * @throws AdminException if the credentials are not valid
@@ -83,13 +123,33 @@ record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequ
     OperatorTree tree() {
         OperatorTree tree = request.operator().tree(view);
         if (tree == null) {
-            throw AdminException.unauthorized("Not authenticated");
+            throw AdminException.unauthorized(notAuthenticated(view));
         }
         return tree;
     }
 
+    /**
+     * Enforces the client port's authentication requirement, even for local requests.
+     *
+     * @throws AdminException if the server requires a login from its clients, and the operator has none
+     */
+    void requireLogin() {
+        if (!view.requiredSchemes().isEmpty() && request.operator().tree(view) == null) {
+            throw AdminException.unauthorized(notAuthenticated(view));
+        }
+    }
+
+    static String notAuthenticated(ServerView view) {
+        List<String> required = view.requiredSchemes();
+        return required.isEmpty()
+                ? "Not authenticated"
+                : "Not authenticated. This server requires a login with one of the schemes " + required
+                        + ". SASL is not available over HTTP; to admit operators with certificates, require"
+                        + " enforce.auth.schemes=sasl,x509 instead of sessionRequireClientSASLAuth.";
+    }
+
     /** Returns whether the operator has each of the permissions on the root znode, as {@link Operator} describes. */
-    boolean hasRootRights(int perms) {
-        return Boolean.TRUE.equals(request.operator().hasRootRights(perms, view));
+    boolean hasRootPermissions(int perms) {
+        return Boolean.TRUE.equals(request.operator().hasRootPermissions(perms, view));
     }
 }

@@ -1,6 +1,6 @@
 package dev.baton.server.net.admin;
 
-/** Says why the server does not execute a command. The message is the {@code error} of the answer. */
+/** Thrown when the server rejects or fails a command. The message becomes the {@code error} field of the response. */
 public final class AdminException extends RuntimeException {
     private static final int BAD_REQUEST = 400;
     private static final int UNAUTHORIZED = 401;
@@ -10,6 +10,7 @@ public final class AdminException extends RuntimeException {
     private static final int TOO_LARGE = 413;
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int FAILED = 500;
+    private static final int BAD_GATEWAY = 502;
     private static final int UNAVAILABLE = 503;
     private final int status;
 
@@ -18,7 +19,7 @@ public final class AdminException extends RuntimeException {
         this.status = status;
     }
 
-    /** The request has a wrong or missing parameter. */
+    /** A request parameter is invalid or missing. */
     public static AdminException badRequest(String message) {
         return new AdminException(BAD_REQUEST, message);
     }
@@ -28,7 +29,7 @@ public final class AdminException extends RuntimeException {
         return new AdminException(UNAUTHORIZED, message);
     }
 
-    /** The operator has no right to this. */
+    /** The operator lacks the required permission. */
     static AdminException forbidden(String message) {
         return new AdminException(FORBIDDEN, message);
     }
@@ -38,7 +39,7 @@ public final class AdminException extends RuntimeException {
         return new AdminException(NOT_FOUND, message);
     }
 
-    /** Another client has changed something meanwhile. */
+    /** Another client has made a conflicting change. */
     static AdminException conflict(String message) {
         return new AdminException(CONFLICT, message);
     }
@@ -48,19 +49,34 @@ public final class AdminException extends RuntimeException {
         return new AdminException(TOO_LARGE, message);
     }
 
-    /** The server executes the command only from time to time. */
+    /** The command's rate limit is exceeded. */
     static AdminException tooMany(String message) {
         return new AdminException(TOO_MANY_REQUESTS, message);
     }
 
-    /** The server has begun to execute the command, and it failed. */
+    /** The command failed during execution. */
     static AdminException failed(String message) {
         return new AdminException(FAILED, message);
     }
 
-    /** The server cannot execute the command in its present state. */
+    /** The server cannot execute the command in its current state. */
     static AdminException unavailable(String message) {
         return new AdminException(UNAVAILABLE, message);
+    }
+
+    /** The connection on which the command was relayed has closed, so its outcome is unknown. */
+    static AdminException disconnected(String message) {
+        return new AdminException(BAD_GATEWAY, message);
+    }
+
+    /** Another member has rejected or failed a relayed command. */
+    static AdminException relayed(int status, String message) {
+        return new AdminException(status >= BAD_REQUEST && status <= UNAVAILABLE ? status : FAILED, message);
+    }
+
+    /** Returns whether this exception means {@link #disconnected}. */
+    boolean isDisconnected() {
+        return status == BAD_GATEWAY;
     }
 
     /** Returns the status of the HTTP response. */

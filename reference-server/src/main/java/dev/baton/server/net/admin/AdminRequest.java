@@ -17,6 +17,6 @@ public record AdminRequest(
         Operator operator,
         @Nullable RequestBody body,
         BooleanSupplier waiting) {
-    /** The request of a sender without credentials, who always receives an answer. */
+    /** A request without credentials that never times out. */
     static final AdminRequest ANONYMOUS = new AdminRequest(Map.of(), Operator.UNKNOWN, null, () -> true);
 }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The answer to a command over HTTP.
  *
- * @param json the answer without the members {@code command} and {@code error}
+ * @param json the answer without the fields {@code command} and {@code error}
  * @param headers additional headers of the response
  * @param file a file that the server sends instead of the JSON object, or null
  */

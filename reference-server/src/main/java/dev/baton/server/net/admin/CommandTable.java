@@ -14,11 +14,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of all commands for operators. Names, aliases and answers are those of Apache ZooKeeper as far as it has the
- * command.
+ * The table of all admin commands. For the commands that Apache ZooKeeper also has, the names, aliases and responses
+ * are the same.
  */
 public final class CommandTable {
-    /** The mask of Apache ZooKeeper for its trace log, which this server does not have. No command changes the mask. */
+    /** Apache ZooKeeper's trace mask. This server has no trace log, and no command changes the mask. */
     private static final int NO_TRACE = 0;
 
     private static final List<AdminCommand<?>> ALL = List.of(
@@ -74,9 +74,12 @@ public final class CommandTable {
             AdminCommand.of("voting_view", OPEN, EnsembleCommands::ensemble, EnsembleCommands::votingView),
             AdminCommand.of("zabstate", OPEN, EnsembleCommands::ensemble, EnsembleCommands::zabState),
             AdminCommand.of("members", OPEN, EnsembleCommands::ensemble, EnsembleCommands::members),
+            AdminCommand.of("health", OPEN, c -> c.view().verdict(), HealthCommands::json),
+            AdminCommand.of("member_summary", OPEN, CommandTable::memberSummary, json -> json),
             AdminCommand.of("limits", OPEN, LimitCommands::usage, LimitCommands::json),
             AdminCommand.of("sessions", SESSIONS, SessionCommands::dump, SessionCommands::list),
             AdminCommand.of("settings", OPEN, c -> c.info().settings(), Setting::json),
+            AdminCommand.of("about", OPEN, AboutCommand::json, json -> json),
             AdminCommand.of("slow", SESSIONS, c -> c.info().events().slowWrites(), EventRecorder::slowJson),
             AdminCommand.of("events", OPEN, c -> c.info().events().history(), EventRecorder::historyJson),
             AdminCommand.of("trends", OPEN, c -> c.view().trends().view(), TrendCommands::json),
@@ -124,6 +127,37 @@ public final class CommandTable {
     /** Returns the command with this name or alias, or null. */
     public static @Nullable AdminCommand<?> find(String name) {
         return BY_NAME.get(name);
+    }
+
+    /** Returns whether any member can execute a command for the whole ensemble, so it ignores {@code member}. */
+    static boolean isEnsembleWide(AdminCommand<?> command) {
+        return actsAsOperator(command) || command.name().equals("move_leader");
+    }
+
+    /** Returns whether a member may send a command to another one. Neither credentials nor files are relayed. */
+    static boolean isRelayable(AdminCommand<?> command) {
+        return !actsAsOperator(command) && command.access() != EXPORT && command.access() != IMPORT;
+    }
+
+    /** Returns whether a command accesses znodes with the operator's identity. */
+    private static boolean actsAsOperator(AdminCommand<?> command) {
+        return command.access() == ZNODES
+                || command.name().equals("undo")
+                || command.name().equals("release_lock");
+    }
+
+    /** Describes this member to a tool that cannot reach its client port, or read the headers of its responses. */
+    private static JsonObject memberSummary(AdminContext context) {
+        String srvr;
+        try {
+            srvr = StatsCommands.text(StatsCommands.withoutConnections(context));
+        } catch (AdminException notServing) {
+            srvr = notServing.getMessage();
+        }
+        return new JsonObject()
+                .with("server_id", context.info().serverId())
+                .with("time_millis", System.currentTimeMillis())
+                .with("srvr", srvr);
     }
 
     /** Returns the command with this four-letter word, or null. */

@@ -54,12 +54,12 @@ final class ConnectionCommands {
                 .with("max_latency", c.latency().maxMillis());
     }
 
-    /** Closes the part of the connections that the parameter {@code percentage} names. */
+    /** Closes the share of connections given by the {@code percentage} parameter. */
     static JsonObject shed(AdminContext context) {
         String text = context.parameter("percentage");
         if (text == null || !text.matches("\\d{1,2}|100")) {
             throw AdminException.badRequest(
-                    "Parameter percentage: '" + text + "' is not allowed. Allowed: a whole number from 0 to 100.");
+                    "Parameter percentage: '" + text + "' is invalid. Expected an integer from 0 to 100.");
         }
         return new JsonObject().with("connections_shed", context.info().shedConnections(Integer.parseInt(text)));
     }

@@ -3,7 +3,7 @@ package dev.baton.server.net.admin;
 /**
  * Counts the connections and bytes of the client ports since the start of the server.
  *
- * @param receivedBytes bytes from clients, without those of TLS
+ * @param receivedBytes bytes from clients, excluding TLS overhead
  * @param rejectedCount connections that the server refused, because of limits or malformed data
  * @param droppedCount connections that the client closed, or that the network lost
  * @param silentCount connections that sent no session request in time

@@ -3,6 +3,7 @@ package dev.baton.server.net.admin;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.ensemble.EnsembleMember.Address;
+import dev.baton.server.health.Presence;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.statemachine.ServerView.EnsembleStats;
 import dev.baton.server.statemachine.ServerView.MemberStatus;
@@ -23,8 +24,8 @@ final class EnsembleCommands {
     /**
      * The ensemble and this member's place in it.
      *
-     * @param config the configuration in force
-     * @param self number of this member
+     * @param config the active configuration
+     * @param self server ID of this member
      * @param clientAddress the address where this member accepts clients
      * @param lastZxid the last transaction that this member has applied
      */
@@ -65,7 +66,7 @@ final class EnsembleCommands {
         List<JsonObject> observers = ensemble.stats().mode() != Mode.LEADER
                 ? List.of()
                 : ensemble.others().stream()
-                        .filter(other -> !other.voter() && other.problem() == null)
+                        .filter(other -> !other.voter() && other.presence() == Presence.SERVING)
                         .map(other -> member(ensemble, other))
                         .toList();
         return new JsonObject().with("synced_observers", observers.size()).with("observers", observers);
@@ -117,7 +118,7 @@ final class EnsembleCommands {
                 .toList();
     }
 
-    /** Describes the addresses of this member as Apache ZooKeeper does. This server takes all of them as reachable. */
+    /** Describes the addresses of this member as Apache ZooKeeper does. All of them are reported as reachable. */
     private static JsonObject addresses(EnsembleMember self, ToIntFunction<Address> port) {
         List<String> all = texts(self, port);
         List<Integer> ports =
@@ -137,7 +138,7 @@ final class EnsembleCommands {
                 .with("one", all.get(0));
     }
 
-    /** Lists all other members, with their problems and, on the leader, their distance from it. */
+    /** Lists all other members, with their problems and, on the leader, their lag. */
     static JsonObject members(Ensemble ensemble) {
         List<JsonObject> members = new ArrayList<>();
         ensemble.others().forEach(other -> members.add(member(ensemble, other)));
@@ -157,11 +158,13 @@ final class EnsembleCommands {
                 .with("address", other.address())
                 .with("voter", other.voter())
                 .with("leader", other.id() == ensemble.stats().leader())
-                .with("reachable", other.problem() == null)
+                .with("state", other.presence().label())
+                .with("reachable", other.reachable())
+                .with("conditions", HealthCommands.labels(other.conditions()))
                 .with("problem", other.problem())
                 .with("last_problem", other.lastProblem())
                 .with("since_millis", other.sinceMillis());
-        return ensemble.stats().mode() == Mode.LEADER
+        return ensemble.stats().mode() == Mode.LEADER && other.lagCount() != MemberStatus.NO_LAG
                 ? json.with("lag_transactions", other.lagCount()).with("lag_millis", other.lagMillis())
                 : json;
     }

@@ -7,10 +7,14 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers events of the server for operators. The event loop uses this class. */
+/** Keeps a history of server events for operators. Confined to the event loop. */
 public final class EventRecorder implements ServerEvents {
     private static final int SLOW_WRITES_MAX = 100;
     private static final int EVENTS_MAX = 1_000;
+    private static final int TEXT_CHARS_MAX = 1_000;
+
+    /** The name of the events that differ only in their text. */
+    private static final String PROBLEM = "ensemble-problem";
 
     /** An event that repeats within this time extends the previous one. */
     private static final long REPEAT_MILLIS_MAX = 90_000;
@@ -27,9 +31,9 @@ public final class EventRecorder implements ServerEvents {
      */
     record Slow(long wallMillis, SlowWrite write) {}
 
-    /** Says how an event changes the ensemble for its clients. */
+    /** How an event affects the ensemble's clients. */
     enum Severity {
-        /** The server or the ensemble works again, or has changed as planned. */
+        /** The server or the ensemble works again, or is changing as planned. */
         GOOD,
         /** Clients are served, but an operator should look at the cause. */
         WARNING,
@@ -65,7 +69,7 @@ public final class EventRecorder implements ServerEvents {
 
     @Override
     public void storageStalled(long millis) {
-        record(Severity.ERROR, "disk-stalled", "", "The disk of the log does not answer.");
+        record(Severity.ERROR, "disk-stalled", "", "The disk of the transaction log is not responding.");
     }
 
     @Override
@@ -88,14 +92,18 @@ public final class EventRecorder implements ServerEvents {
     @Override
     public void serving(ServerView.Mode mode, long leader, long zxid) {
         String text = switch (mode) {
-            case LEADER -> "Serves as the leader.";
-            case STANDALONE -> "Serves clients as a standalone server.";
-            case READ_ONLY -> "Serves only reads, because it has no leader.";
+            case LEADER -> "Serving as the leader.";
+            case STANDALONE -> "Serving clients as a standalone server.";
+            case READ_ONLY -> "Serving only reads, because there is no leader.";
             case FOLLOWER, OBSERVER, NOT_SERVING ->
-                "Serves clients as " + (mode == ServerView.Mode.OBSERVER ? "an observer" : "a follower") + " of member "
-                        + leader + ".";
+                "Serving clients as " + (mode == ServerView.Mode.OBSERVER ? "an observer" : "a follower")
+                        + " of member " + leader + ".";
         };
-        record(Severity.GOOD, "serving", Long.toString(leader), text);
+        record(
+                mode == ServerView.Mode.READ_ONLY ? Severity.WARNING : Severity.GOOD,
+                "serving",
+                Long.toString(leader),
+                text);
     }
 
     @Override
@@ -115,7 +123,33 @@ public final class EventRecorder implements ServerEvents {
     }
 
     @Override
+    public void memberJoining(long member, String address) {
+        record(Severity.GOOD, "member-joining", Long.toString(member), "Member " + member + " is joining.");
+    }
+
+    @Override
+    public void memberJoined(long member, String address) {
+        record(Severity.GOOD, "member-joined", Long.toString(member), "Member " + member + " has joined.");
+    }
+
+    @Override
+    public void ensembleProblem(dev.baton.server.zab.Severity severity, String text) {
+        if (severity != dev.baton.server.zab.Severity.INFO) {
+            record(
+                    severity == dev.baton.server.zab.Severity.ERROR ? Severity.ERROR : Severity.WARNING,
+                    PROBLEM,
+                    "",
+                    text.substring(0, 1).toUpperCase(Locale.ROOT)
+                            + text.substring(1, Math.min(text.length(), TEXT_CHARS_MAX)));
+        }
+    }
+
+    @Override
     public void noLeader(NoLeader state) {
+        if (state.isStartup()) {
+            record(Severity.GOOD, "starting", "", "Waiting for the other members to start.");
+            return;
+        }
         String text = "Has no " + (state.quorum() ? "leader" : "quorum") + "; unreachable: "
                 + state.unreachable().keySet() + ".";
         record(Severity.ERROR, "no-leader", "", text);
@@ -135,7 +169,7 @@ public final class EventRecorder implements ServerEvents {
 
     @Override
     public void duplicateMember(long member, String address) {
-        String text = "Another server uses the number " + member + ", too.";
+        String text = "Two servers use the ID " + member + ".";
         record(Severity.ERROR, "duplicate-member", Long.toString(member), text);
     }
 
@@ -145,6 +179,7 @@ public final class EventRecorder implements ServerEvents {
         if (last != null
                 && last.name().equals(name)
                 && last.subject().equals(subject)
+                && (!name.equals(PROBLEM) || last.text().equals(text))
                 && now - last.until() < REPEAT_MILLIS_MAX) {
             history.removeLast();
             history.add(new Event(last.since(), now, last.count() + 1, severity, name, subject, text));
@@ -202,12 +237,12 @@ public final class EventRecorder implements ServerEvents {
                 .with("text", event.text());
     }
 
-    /** Returns the number of slow syncs of the transaction log since the start. */
+    /** Returns the number of slow transaction log syncs since startup. */
     long slowSyncCount() {
         return slowSyncCount;
     }
 
-    /** Returns the number of snapshots since the start that the disk did not take. */
+    /** Returns the number of snapshots that could not be written since startup. */
     long failedSnapshotCount() {
         return failedSnapshotCount;
     }

@@ -10,76 +10,83 @@ import dev.baton.server.backup.ZnodeHistory;
 import dev.baton.server.backup.ZnodeState;
 import dev.baton.server.statemachine.OperatorTree;
 import dev.baton.server.storage.StorageException;
+import dev.baton.server.tree.SequenceCounter;
 import dev.baton.server.tree.Znode;
+import dev.baton.wire.op.Multi;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.op.SetAcl;
+import dev.baton.wire.path.ZnodePath;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the past of a znode, and gives the znode an earlier state: {@code history} and {@code undo}. */
+/** Shows the history of a znode and restores an earlier state of it: {@code history} and {@code undo}. */
 final class HistoryCommands {
     private static final int HEX = 16;
 
-    /** The longest files that the server searches for everyone who can connect. */
+    /** The maximum size of the snapshot or log directory that unauthenticated users may have the server search. */
     private static final long PUBLIC_BYTES_MAX = 64 << 20;
 
     private HistoryCommands() {}
 
     /**
-     * The past of a znode.
+     * The history of a znode.
      *
      * @param stored where the command line finds the same history
      * @param sessions whether the operator may see who made the changes
      */
     record Past(String path, StoredData stored, ZnodeHistory history, boolean sessions) {}
 
-    /** Shows the past of the znode in the parameter {@code path}. A search of long files needs credentials. */
+    /** Shows the history of the znode in the {@code path} parameter. Searching large files requires credentials. */
     static CompletableFuture<Past> history(AdminContext context) {
         long bytes =
                 Math.max(context.files().snapshotDirBytes(), context.files().logDirBytes());
         if (bytes > PUBLIC_BYTES_MAX
-                && (context.request().operator().scheme().isEmpty() || !context.hasRootRights(Perms.READ))) {
-            throw AdminException.unauthorized("The history is in files of " + (bytes >> 20)
-                    + " MiB. To search more than "
-                    + (PUBLIC_BYTES_MAX >> 20) + " MiB, sign in as a user who may read the root znode. From another"
-                    + " machine, its ACL must name this user.");
+                && (context.request().operator().scheme().isEmpty() || !context.hasRootPermissions(Perms.READ))) {
+            throw AdminException.unauthorized(
+                    "The history files total " + (bytes >> 20) + " MiB. To search more than " + (PUBLIC_BYTES_MAX >> 20)
+                            + " MiB, sign in as a user who may read the root znode. From another machine, the root ACL"
+                            + " must name this user explicitly.");
         }
         return read(context);
     }
 
     /**
-     * Reads the past of the znode in the parameter {@code path}. An operator who may not read everything sees only the
-     * changes since the last change of the ACL, because the present ACL says nothing about earlier data. Such an operator
-     * sees no sessions either, because their ids can reveal their passwords.
+     * Reads the history of the znode in the {@code path} parameter. An operator who may not read everything sees only
+     * the changes since the last ACL change, because the current ACL says nothing about earlier data. Such an operator
+     * does not see sessions either, because session IDs can reveal session passwords.
      */
     private static CompletableFuture<Past> read(AdminContext context) {
         context.requireServing();
         String path = ZnodeCommands.pathOf(context);
         OperatorTree tree = context.tree();
-        boolean all = context.hasRootRights(Perms.ALL);
+        boolean all = context.hasRootPermissions(Perms.ALL);
         Znode node = tree.find(path);
         if (!all && (node == null || !tree.mayRead(node))) {
-            throw AdminException.forbidden("The history of " + path + " needs the right to read the znode. That of a"
-                    + " deleted znode needs all rights on the root znode.");
+            throw AdminException.forbidden("Viewing the history of " + path
+                    + " requires permission to read the znode. For a deleted znode, it requires all"
+                    + " permissions on the root znode.");
         }
         StoredData stored = context.info().storedData();
         return stored.history(path, tree.lastZxid())
                 .thenApply(history -> new Past(path, stored, all ? history : visiblePart(context, path, history), all));
     }
 
-    /** Returns what the ACL allows. It must be the one on the disk, or the disk could still show data of another ACL. */
+    /**
+     * Returns the part of the history that the current ACL covers. Fails until the log on disk contains that ACL, since
+     * the result could otherwise expose data written under an earlier one.
+     */
     private static ZnodeHistory visiblePart(AdminContext context, String path, ZnodeHistory history) {
         OperatorTree tree = context.tree();
         Znode node = tree.find(path);
         ZnodeState newest = history.newest();
         if (node == null || newest == null || !tree.mayRead(node) || !tree.hasAcl(node, newest.acl())) {
-            throw AdminException.unavailable("The log of this member does not have the present ACL of " + path
-                    + " yet, so it is not known what you may see. Try again later.");
+            throw AdminException.unavailable("This member's log does not contain the current ACL of " + path
+                    + " yet, so your permissions cannot be checked. Try again later.");
         }
-        return history.sinceLastRights();
+        return history.sinceLastAclChange();
     }
 
     static CommandAnswer answer(Past past) {
@@ -118,9 +125,9 @@ final class HistoryCommands {
     }
 
     /**
-     * Gives the znode in the parameter {@code path} the data and rights that it had after the transaction {@code zxid}.
-     * The znodes below it stay as they are. With {@code modified_zxid}, this transaction must still be the last one that
-     * changed its data, and 0x0 means that the znode must not exist.
+     * Restores the data and ACL that the znode in the {@code path} parameter had after transaction {@code zxid},
+     * leaving its descendants alone. If {@code modified_zxid} is given, it must still be the last transaction that
+     * changed the znode's data; 0x0 means that the znode must not exist.
      */
     static CompletableFuture<JsonObject> undo(AdminContext context) {
         long zxid = zxidOf("zxid", context.parameter("zxid"));
@@ -129,7 +136,7 @@ final class HistoryCommands {
 
     private static @Nullable ZnodeState stateAt(ZnodeHistory history, long zxid) {
         if (Long.compareUnsigned(zxid, history.lastZxid()) > 0) {
-            throw AdminException.unavailable("The log of this member does not have transaction " + TextFormat.hex(zxid)
+            throw AdminException.unavailable("This member's log does not contain transaction " + TextFormat.hex(zxid)
                     + " yet. Nothing was undone. Try again later.");
         }
         try {
@@ -154,7 +161,7 @@ final class HistoryCommands {
         }
         List<Difference> steps = Undo.steps(present, past);
         if (steps.isEmpty() && !Difference.between(present, past).isEmpty()) {
-            throw AdminException.badRequest(path + " is an ephemeral or reserved znode, which stays as it is.");
+            throw AdminException.badRequest(path + " is an ephemeral or reserved znode, which cannot be restored.");
         }
         List<OpRequest> requests = Undo.requests(steps);
         JsonObject answer = new JsonObject().with("path", path).with("changed", !requests.isEmpty());
@@ -163,7 +170,7 @@ final class HistoryCommands {
         }
         boolean changesAcl = requests.get(requests.size() - 1) instanceof SetAcl.Request;
         if (changesAcl && node != null && !tree.mayAdminister(node)) {
-            // Otherwise the server would restore the data, and then refuse to restore the ACL.
+            // Check the ADMIN permission up front. Otherwise the data would be restored, but not the ACL.
             throw OperatorSession.refusal(path, ErrorCode.NO_AUTH);
         }
         OperatorSession session = OperatorSession.open(context);
@@ -172,11 +179,37 @@ final class HistoryCommands {
             boolean isFirst = request == requests.get(0);
             done = done.thenCompose(before -> session.call(request)).thenAccept(code -> requireOk(path, code, isFirst));
         }
+        if (node == null) {
+            done = done.thenCompose(created -> advanceSequence(context, session, path));
+        }
         return done.whenComplete((all, failure) -> session.close()).thenApply(all -> answer);
     }
 
+    /** Advances the parent's counter past a restored child. Otherwise sequential creates would get stuck at its name. */
+    private static CompletableFuture<Void> advanceSequence(AdminContext context, OperatorSession session, String path) {
+        String parent = ZnodePath.parent(path);
+        int needed = SequenceCounter.impliedBy(path);
+        if (!isBehind(context, parent, needed)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return session.call(new Multi.Request(Undo.advanceSequence(parent, needed)))
+                .thenAccept(code -> {
+                    if (isBehind(context, parent, needed)) {
+                        throw AdminException.conflict("The server has restored " + path + ", but could not advance the"
+                                + " sequence counter of " + parent + " past it, so sequential creates there may fail."
+                                + " Run 'baton undo " + path + "' as a user with all permissions on " + parent + ".");
+                    }
+                });
+    }
+
+    private static boolean isBehind(AdminContext context, String parent, int needed) {
+        Znode node = context.tree().find(parent);
+        return node != null && SequenceCounter.of(node.stat()) < needed;
+    }
+
     private static ZnodeState stateOf(OperatorTree tree, Znode node, @Nullable ZnodeState wanted) {
-        // An operator without the right to administer the znode sees another list than the stored one.
+        // Compare with the stored ACL first. An operator without the ADMIN permission sees a different one, which would
+        // make an unchanged ACL look changed.
         List<Acl> acl = wanted != null && tree.hasAcl(node, wanted.acl()) ? wanted.acl() : tree.aclOf(node);
         long owner = node.storedStat().ephemeralOwner();
         return new ZnodeState(node.path(), node.data(), acl, node.stat(), owner);
@@ -190,14 +223,14 @@ final class HistoryCommands {
     }
 
     private static AdminException changed(String path) {
-        return AdminException.conflict("Another client has changed " + path + " meanwhile. Nothing was undone. Look at"
-                + " its history again.");
+        return AdminException.conflict("Another client has changed " + path
+                + " in the meantime. Nothing was undone. Check its history again.");
     }
 
     private static void requireOk(String path, ErrorCode code, boolean isFirst) {
         if (code != ErrorCode.OK && !isFirst) {
             throw AdminException.conflict("The server has restored the data of " + path + ", but not its ACL: " + code
-                    + ". Another client has changed the ACL meanwhile. Look at the znode.");
+                    + ". Another client has changed the ACL in the meantime. Check the znode.");
         }
         switch (code) {
             case OK -> {}
@@ -214,9 +247,9 @@ final class HistoryCommands {
                 return Long.parseUnsignedLong(text.startsWith("0x") ? text.substring(2) : text, HEX);
             }
         } catch (NumberFormatException e) {
-            // The answer below says what is allowed.
+            // The error below lists the valid values.
         }
         throw AdminException.badRequest(
-                "Parameter " + name + " is missing or no number. Allowed: a zxid, for example 0x1c.");
+                "Parameter " + name + " is missing or not a number. Expected a zxid, for example 0x1c.");
     }
 }

@@ -2,33 +2,72 @@ package dev.baton.server.net.admin;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The members of a JSON object in their order. Values are texts, numbers, booleans, null, objects and lists. */
+/** The fields of a JSON object, in order. Values are strings, numbers, booleans, null, objects and lists. */
 public final class JsonObject {
     private static final JsonFactory FACTORY = new JsonFactory();
 
     private final Map<String, @Nullable Object> members = new LinkedHashMap<>();
 
-    /** Adds a member. */
+    /** Adds a field. */
     public JsonObject with(String name, @Nullable Object value) {
         members.put(name, value);
         return this;
     }
 
-    /** Adds all members of another object. */
+    /** Adds all fields of another object. */
     JsonObject withAll(JsonObject other) {
         members.putAll(other.members);
         return this;
     }
 
-    /** Returns the text with line ends, for operators who read it in a terminal. */
+    /** Parses the output of {@link #toBytes}. */
+    static JsonObject parse(byte[] json) throws IOException {
+        try (JsonParser in = FACTORY.createParser(json)) {
+            if (in.nextToken() == JsonToken.START_OBJECT && read(in) instanceof JsonObject object) {
+                return object;
+            }
+            throw new IOException("expected a JSON object");
+        }
+    }
+
+    private static @Nullable Object read(JsonParser in) throws IOException {
+        return switch (in.currentToken()) {
+            case START_OBJECT -> {
+                JsonObject object = new JsonObject();
+                while (in.nextToken() != JsonToken.END_OBJECT) {
+                    String name = in.currentName();
+                    in.nextToken();
+                    object.with(name, read(in));
+                }
+                yield object;
+            }
+            case START_ARRAY -> {
+                List<@Nullable Object> list = new ArrayList<>();
+                while (in.nextToken() != JsonToken.END_ARRAY) {
+                    list.add(read(in));
+                }
+                yield list;
+            }
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> in.getNumberValue();
+            case VALUE_TRUE, VALUE_FALSE -> in.getBooleanValue();
+            case VALUE_NULL -> null;
+            default -> in.getText();
+        };
+    }
+
+    /** Returns the JSON with line breaks, for reading in a terminal. */
     public byte[] toBytes() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (JsonGenerator generator = FACTORY.createGenerator(out).useDefaultPrettyPrinter()) {

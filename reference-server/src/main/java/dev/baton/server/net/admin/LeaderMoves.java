@@ -3,17 +3,21 @@ package dev.baton.server.net.admin;
 import dev.baton.server.statemachine.ServerEvents;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.statemachine.ServerView.Mode;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves the leadership from this member to another one: {@code move_leader}. The event loop uses this class. The answer
- * waits until this member serves clients again.
+ * Transfers leadership: {@code move_leader}. A learner forwards the command to the leader. The response is sent once
+ * this member serves clients again. Confined to the event loop.
  */
 public final class LeaderMoves implements ServerEvents {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long ANSWER_SECONDS_MAX = 30;
+
+    /** The target of a forwarded move for which the leader chooses the follower. */
+    private static final long ANY = -1;
 
     /** A move whose result is not known yet. */
     private record Move(long from, long to, long beganNanos, CompletableFuture<Moved> result) {}
@@ -21,7 +25,7 @@ public final class LeaderMoves implements ServerEvents {
     /**
      * A complete move.
      *
-     * @param millis time from the request until the former leader served clients again
+     * @param millis time from the request until this member served clients again
      */
     record Moved(long from, long leader, long millis) {}
 
@@ -38,50 +42,78 @@ public final class LeaderMoves implements ServerEvents {
         if (ensemble.mode() == Mode.STANDALONE) {
             throw AdminException.unavailable("This is a standalone server, not a member of an ensemble.");
         }
-        if (ensemble.mode() != Mode.LEADER) {
-            throw AdminException.unavailable(
-                    ensemble.leader() < 0
-                            ? "This member has no leader."
-                            : "Only the leader can do this. The leader is member " + ensemble.leader() + ".");
+        Long wanted = context.memberParameter("to");
+        LeaderMoves moves = context.info().leaderMoves();
+        if (ensemble.mode() == Mode.FOLLOWER || ensemble.mode() == Mode.OBSERVER) {
+            return moves.forward(ensemble.leader(), wanted, context.info().relay());
         }
-        String wanted = context.parameter("to");
+        if (ensemble.mode() != Mode.LEADER) {
+            throw AdminException.unavailable("This member has no leader.");
+        }
         long self = context.info().serverId();
-        long to = wanted == null ? view.bestFollower() : number(wanted);
+        long to = wanted == null ? view.bestFollower() : wanted;
         if (to == self) {
             return CompletableFuture.completedFuture(new Moved(self, self, 0));
         }
         if (to < 0) {
-            throw AdminException.unavailable("No follower can take over the leadership now. With the parameter to, the"
-                    + " answer names the reason for one member.");
+            throw AdminException.unavailable(
+                    "No follower can take over the leadership now. Name a member to see why it cannot.");
         }
         String refusal = view.moveRefusal(to);
         if (refusal != null) {
             throw AdminException.unavailable(refusal);
         }
-        return context.info().leaderMoves().begin(self, to, context.info());
+        Move move = moves.begin(self, to);
+        context.info().submit(machine -> machine.moveLeader(to));
+        return withTimeout(move);
     }
 
-    private static long number(String text) {
-        try {
-            long member = Long.parseLong(text);
-            if (member >= 0) {
-                return member;
-            }
-        } catch (NumberFormatException e) {
-            // The answer below names the text.
+    /**
+     * Moves the leadership to the best follower before this member stops. The future completes when this member follows
+     * the new leader, and immediately if it does not lead or no follower can take over.
+     */
+    public static CompletableFuture<?> handOver(ServerView view, ServerInfo info) {
+        long to = view.bestFollower();
+        if (to < 0) {
+            return CompletableFuture.completedFuture(null);
         }
-        throw AdminException.badRequest("Parameter to: '" + text + "' is not the number of a member.");
+        Move move = info.leaderMoves().begin(info.serverId(), to);
+        info.submit(machine -> machine.moveLeader(to));
+        return move.result();
     }
 
-    private CompletableFuture<Moved> begin(long from, long to, ServerInfo info) {
+    private CompletableFuture<Moved> forward(long leader, @Nullable Long to, MemberRelay relay) {
+        if (running != null && !running.result().isDone()) {
+            throw AdminException.unavailable("Another leadership transfer is in progress.");
+        }
+        CompletableFuture<byte[]> reply =
+                relay.call(leader, "move_leader", to == null ? Map.of() : Map.of("to", to.toString()));
+        Move move = begin(leader, to == null ? ANY : to);
+        reply.whenComplete((body, failure) -> {
+            if (failure == null) {
+                // A transfer closes the connection, so a successful reply means that the leader has not changed.
+                move.result().complete(new Moved(leader, leader, 0));
+            } else if (!(failure instanceof AdminException refusal && refusal.isDisconnected())) {
+                move.result().completeExceptionally(failure);
+            }
+            // A disconnect is not a failure: a successful transfer closes the connection to the old leader, and
+            // serving() reports the result.
+        });
+        return withTimeout(move);
+    }
+
+    private Move begin(long from, long to) {
         Move move = new Move(from, to, System.nanoTime(), new CompletableFuture<>());
         running = move;
-        info.submit(machine -> machine.moveLeader(to));
+        return move;
+    }
+
+    private static CompletableFuture<Moved> withTimeout(Move move) {
         return move.result().orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS).exceptionally(failure -> {
             throw failure instanceof AdminException refusal
                     ? refusal
-                    : AdminException.unavailable("This member has not found a leader within " + ANSWER_SECONDS_MAX
-                            + " s. The command leader shows the present one.");
+                    : AdminException.unavailable("This member did not find a new leader within " + ANSWER_SECONDS_MAX
+                            + " s. The 'leader' command shows the current one.");
         });
     }
 
@@ -108,13 +140,13 @@ public final class LeaderMoves implements ServerEvents {
             return;
         }
         running = null;
-        if (leader == move.to()) {
+        if (move.to() == ANY ? leader != move.from() : leader == move.to()) {
             long millis = (System.nanoTime() - move.beganNanos()) / NANOS_PER_MILLI;
             move.result().complete(new Moved(move.from(), leader, millis));
         } else {
             move.result()
-                    .completeExceptionally(AdminException.unavailable("The leadership left this member, but member "
-                            + leader + " leads instead of member " + move.to() + "."));
+                    .completeExceptionally(AdminException.unavailable("The members have elected member " + leader
+                            + " instead of " + (move.to() == ANY ? "another one." : "member " + move.to() + ".")));
         }
     }
 }

@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Shows how near the server is to its limits: {@code limits}. */
+/** Shows how close the server is to its limits: {@code limits}. */
 final class LimitCommands {
     private LimitCommands() {}
 
     /**
-     * The present use of the limits.
+     * The current usage of the limits.
      *
      * @param busiest address with the most connections, or null if there is none
      * @param ofBusiest number of its connections
-     * @param perAddressMax largest number of connections from one address, 0 for no limit
+     * @param perAddressMax maximum number of connections from one address, 0 for no limit
      */
     record Usage(@Nullable IpAddress busiest, int ofBusiest, int perAddressMax, FileFacts files) {}
 
@@ -40,7 +40,7 @@ final class LimitCommands {
         return new Usage(busiest, ofBusiest, max instanceof Integer number ? number : 0, context.files());
     }
 
-    /** Returns the limits with their present use. A limit of null does not exist. */
+    /** Returns the limits with their current usage. A null limit means unlimited. */
     static JsonObject json(Usage usage) {
         List<JsonObject> limits = new ArrayList<>();
         limits.add(limit("maxClientCnxns", usage.ofBusiest(), usage.perAddressMax())

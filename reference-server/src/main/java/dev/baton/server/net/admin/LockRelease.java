@@ -11,14 +11,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Takes a lock from its holders: {@code release_lock}. */
+/** Forcibly releases a lock: {@code release_lock}. */
 final class LockRelease {
     private LockRelease() {}
 
     /**
-     * Deletes the znodes of some participants below the parameter {@code path}. The parameter {@code holders} has their
-     * fencing tokens, so the command never takes the lock from a later holder. It deletes only sequential znodes: another
-     * name could belong to a later holder before this member knows it.
+     * Deletes the znodes of the given lock holders under the {@code path} parameter. The {@code holders} parameter
+     * identifies them by fencing token, so the command never takes the lock from a later holder. Only sequential znodes
+     * are deleted, since any other name could already belong to a later holder without this member knowing it yet.
      */
     static CompletableFuture<JsonObject> run(AdminContext context) {
         context.requireServing();
@@ -51,13 +51,13 @@ final class LockRelease {
         return new JsonObject().with("path", path).with("released", released);
     }
 
-    /** Returns false if the holder has left by itself. */
+    /** Returns false if the holder had already released the lock. */
     private static boolean isReleased(String holder, ErrorCode code) {
         return switch (code) {
             case OK -> true;
             case NO_NODE -> false;
             case BAD_VERSION ->
-                throw AdminException.conflict("Another client has changed " + holder + " meanwhile. Try again.");
+                throw AdminException.conflict("Another client has changed " + holder + " in the meantime. Try again.");
             default -> throw OperatorSession.refusal(holder, code);
         };
     }
@@ -72,8 +72,9 @@ final class LockRelease {
             tokens.clear();
         }
         if (tokens.isEmpty()) {
-            throw AdminException.badRequest("Parameter holders is missing or wrong. Allowed: fencing tokens from the"
-                    + " command locks, for example 0x1c,0x1f.");
+            throw AdminException.badRequest(
+                    "Parameter holders is missing or invalid. Expected fencing tokens from the 'locks'"
+                            + " command, for example 0x1c,0x1f.");
         }
         return tokens;
     }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the levels of loggers for ten minutes. So a forgotten level does not fill the disk. This needs Logback, which
- * the runnable server contains. The event loop uses this class.
+ * Changes logger levels for ten minutes, so that a forgotten level cannot fill the disk. Requires Logback, which the
+ * runnable server includes. Confined to the event loop.
  */
 public final class LogLevels {
     private static final Duration LIMIT = Duration.ofMinutes(10);
@@ -38,11 +38,13 @@ public final class LogLevels {
         String name = context.parameter("logger");
         String level = String.valueOf(context.parameter("level")).toUpperCase(Locale.ROOT);
         if (name == null || name.isEmpty() || !LEVELS.contains(level)) {
-            throw AdminException.badRequest("Parameters logger and level are needed, for example"
-                    + " logger=dev.baton&level=DEBUG. Allowed levels: TRACE, DEBUG, INFO, WARN, ERROR, OFF.");
+            throw AdminException.badRequest(
+                    "Parameters logger and level are required, for example logger=dev.baton&level=DEBUG."
+                            + " Allowed levels: TRACE, DEBUG, INFO, WARN, ERROR, OFF.");
         }
         if (!LoggerFactory.getILoggerFactory().getClass().getName().startsWith(LOGBACK)) {
-            throw AdminException.unavailable("The levels belong to the logging library of the application.");
+            throw AdminException.unavailable(
+                    "Log levels are managed by the application's logging library and cannot be changed here.");
         }
         context.info().logLevels().set(name, level);
         return new JsonObject().with("logger", name).with("level", level).with("seconds", LIMIT.toSeconds());
@@ -60,7 +62,7 @@ public final class LogLevels {
         changes.put(name, new Change(former, end));
     }
 
-    /** Gives a logger its former level again. */
+    /** Restores a logger's previous level. */
     void restore(String name) {
         Change change = changes.remove(name);
         if (change != null) {

@@ -4,16 +4,16 @@ import dev.baton.server.statemachine.ServerView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A metric with its present value.
+ * A metric with its current value.
  *
  * @param name the name that Apache ZooKeeper uses, or a name that begins with {@code baton_}
  * @param label the name of the label and its value, or null
- * @param value a text, a number, a {@link ServerView.Summary}, {@link Seconds} or a {@link Total}
+ * @param value a string, a number, a {@link ServerView.Summary}, {@link Seconds} or a {@link Total}
  */
 record Metric(String name, Type type, @Nullable Label label, Object value) {
     /** How the value changes. */
     enum Type {
-        /** A text, which Prometheus does not have. */
+        /** A string, which Prometheus does not support. */
         TEXT,
         GAUGE,
         /** A number that only grows while the process lives. */

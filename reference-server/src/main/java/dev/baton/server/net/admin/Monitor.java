@@ -38,7 +38,7 @@ final class Monitor {
      * @param own metrics that Apache ZooKeeper does not have, or that {@code mntr} does not list
      */
     record Report(boolean serving, List<Metric> state, List<Metric> durations, List<Metric> own) {
-        /** Returns the metrics of {@code mntr}. To count the open files takes time, so this method may be slow. */
+        /** Returns the metrics of {@code mntr}. May be slow, because it counts the open files. */
         List<Metric> listed() {
             List<Metric> all = new ArrayList<>(state);
             if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
@@ -74,7 +74,7 @@ final class Monitor {
             state.add(Metric.gauge("synced_observers", view.member().syncedObserverCount()));
         }
         addExchange(state, view.member());
-        addState(state, stats);
+        addState(state, stats, view.globalSessionCount());
         addRequests(state, stats, ensemble.mode() == Mode.LEADER);
         addConnections(state, context.info().connectionTotals(), stats.counters());
         return new Report(context.isServing(), state, durations(context), own(context));
@@ -93,7 +93,7 @@ final class Monitor {
         out.add(Metric.gauge("current_epoch", ensemble.epoch()));
     }
 
-    /** Adds what Apache ZooKeeper counts on a standalone server too, where it is always 0. */
+    /** Adds the election and replication metrics. Like Apache ZooKeeper, a standalone server reports them too, as 0. */
     private static void addExchange(List<Metric> out, ServerView.MemberStats member) {
         out.add(Metric.counter("looking_count", member.lookingCount()));
         out.add(Metric.counter("learner_proposal_received_count", member.proposalReceivedCount()));
@@ -125,14 +125,14 @@ final class Monitor {
         addSizes(out, "proposal_size", proposals);
     }
 
-    private static void addState(List<Metric> out, ServerView.ServerStats stats) {
+    private static void addState(List<Metric> out, ServerView.ServerStats stats, int globalSessions) {
         out.add(Metric.gauge("uptime", stats.uptimeMillis()));
         out.add(Metric.gauge("znode_count", znodeCount(stats)));
         out.add(Metric.gauge("ephemerals_count", stats.ephemeralCount()));
         // Apache ZooKeeper counts the path of the root twice.
         out.add(Metric.gauge("approximate_data_size", stats.approximateDataBytes() + 1));
         out.add(Metric.gauge("watch_count", stats.watchCount()));
-        out.add(Metric.gauge("global_sessions", stats.sessionCount() - stats.localSessionCount()));
+        out.add(Metric.gauge("global_sessions", globalSessions));
         out.add(Metric.gauge("local_sessions", stats.localSessionCount()));
         out.add(Metric.gauge("num_alive_connections", stats.connectionCount()));
         out.add(Metric.gauge("outstanding_requests", stats.outstandingCount()));
@@ -153,7 +153,7 @@ final class Monitor {
         out.add(Metric.counter("response_bytes", counters.replyBytes()));
         addSizes(out, "client_response_size", stats.replyBytes());
         out.add(Metric.counter("watch_bytes", counters.watchEventBytes()));
-        // Only a leader of an ensemble counts these two.
+        // Proposals and commits are reported only by the leader of an ensemble.
         out.add(Metric.counter("proposal_count", leads ? counters.proposalCount() : 0));
         out.add(Metric.counter("commit_count", leads ? counters.commitCount() : 0));
         out.add(Metric.gauge("auth_failed_count", counters.authFailedCount()));
@@ -161,16 +161,16 @@ final class Monitor {
         out.add(Metric.counter("ensemble_auth_fail", counters.ensembleRefusedCount()));
         out.add(Metric.counter("ensemble_auth_skip", counters.ensembleUncheckedCount()));
         out.add(Metric.counter("digest_mismatches_count", counters.digestMismatchCount()));
-        // After an error that a server cannot survive, it ends.
+        // Always 0, because the server exits after an unrecoverable error.
         out.add(Metric.counter("unrecoverable_error_count", 0));
-        // As Apache ZooKeeper by default, this server removes the watches of a closed connection at once.
+        // Like Apache ZooKeeper by default, this server removes a closed connection's watches immediately.
         out.add(Metric.counter("dead_watchers_queued", 0));
         out.add(Metric.counter("dead_watchers_cleared", 0));
-        // As Apache ZooKeeper with maxResponseCacheSize=0, this server encodes each response.
+        // Like Apache ZooKeeper with maxResponseCacheSize=0, this server encodes the data for each response.
         out.add(Metric.counter("response_packet_cache_hits", 0));
         out.add(Metric.counter("response_packet_cache_misses", 0));
-        out.add(Metric.counter("response_packet_get_children_cache_hits", 0));
-        out.add(Metric.counter("response_packet_get_children_cache_misses", 0));
+        out.add(Metric.counter("response_packet_get_children_cache_hits", counters.listHitCount()));
+        out.add(Metric.counter("response_packet_get_children_cache_misses", counters.listMissCount()));
     }
 
     private static void addConnections(List<Metric> out, ConnectionTotals totals, ServerView.Counters counters) {
@@ -231,17 +231,20 @@ final class Monitor {
                         own.add(Metric.summary("ack_latency", times).labelled("key", Long.toString(voter))));
         own.add(Metric.gauge("baton_info", 1).labelled("version", context.info().version()));
         own.add(Metric.gauge("baton_ready", ensemble.isReady() ? 1 : 0));
+        own.addAll(HealthCommands.metrics(context.view()));
         own.addAll(TrendCommands.metrics(context.view().trends().last()));
         addStages(own, context.view().writeStages());
         own.add(Metric.counter(
                 "baton_snapshots_failed_total", context.info().events().failedSnapshotCount()));
         for (MemberStatus member : context.view().members()) {
             String id = Long.toString(member.id());
-            own.add(Metric.gauge("baton_member_reachable", member.problem() == null ? 1 : 0)
+            // NaN stands for unknown. Aggregations such as max ignore it, and it equals neither 0 nor 1.
+            Boolean reachable = member.reachable();
+            own.add(Metric.gauge("baton_member_reachable", reachable == null ? Double.NaN : reachable ? 1.0 : 0.0)
                     .labelled("member", id));
             if (ensemble.mode() == Mode.LEADER) {
-                own.add(Metric.gauge("baton_member_lag_transactions", member.lagCount())
-                        .labelled("member", id));
+                double lag = member.lagCount() == MemberStatus.NO_LAG ? Double.NaN : (double) member.lagCount();
+                own.add(Metric.gauge("baton_member_lag_transactions", lag).labelled("member", id));
             }
         }
         FileFacts files = context.files();
@@ -302,7 +305,7 @@ final class Monitor {
         out.append("zk_").append(key).append('\t').append(value).append('\n');
     }
 
-    /** Returns all metrics with the names that they have for Prometheus. */
+    /** Returns all metrics under their Prometheus names. */
     static JsonObject json(Report report) {
         JsonObject json = new JsonObject();
         for (Metric metric : report.all()) {

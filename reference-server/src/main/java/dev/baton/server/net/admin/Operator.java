@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sender of a command over HTTP. On the machine of the server, the ACL of the root znode decides about the rights.
- * From another machine, the ACL must also name the sender: by default it allows everything to everyone.
+ * The sender of a command over HTTP. For local requests, the ACL of the root znode determines the permissions. For
+ * remote requests, the ACL must also name the sender explicitly, because by default it allows everything to everyone.
  *
  * @param local whether the request comes from the machine of the server
  * @param proved identities that the operator's certificate has proved
@@ -31,12 +31,12 @@ public record Operator(IpAddress address, boolean local, List<AclId> proved, Str
 
     /** Returns whether this operator has each of the permissions, or null if the credentials are not valid. */
     @Nullable
-    Boolean hasRootRights(int perms, ServerView view) {
+    Boolean hasRootPermissions(int perms, ServerView view) {
         OperatorTree tree = tree(view);
-        return tree == null ? null : tree.hasRootRights(perms, !local);
+        return tree == null ? null : tree.hasRootPermissions(perms, !local);
     }
 
-    /** Returns the name of the user in the scheme {@code digest}, or an empty text. It is not proved. */
+    /** Returns the claimed, unverified user name of the {@code digest} scheme, or an empty string. */
     String user() {
         String text = scheme.equals("digest") ? new String(proof, StandardCharsets.UTF_8) : "";
         return text.substring(0, Math.max(0, text.indexOf(':')));

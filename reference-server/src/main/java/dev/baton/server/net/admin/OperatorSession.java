@@ -19,20 +19,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A session in which the server changes znodes for an operator. The ACLs, the quotas and the audit log see a client with
- * the operator's address and credentials. A follower passes the changes to the leader.
+ * A session in which the server changes znodes for an operator. The ACLs, the quotas and the audit log see a client
+ * with the operator's address and credentials. A follower forwards the changes to the leader.
  *
- * <p>All methods belong to the event loop.
+ * <p>Confined to the event loop.
  */
 final class OperatorSession extends LoopClientChannel {
     private static final int TIMEOUT_MILLIS = 10_000;
 
-    /** The channels of sockets have positive numbers. */
+    /** Negative, so that it cannot collide with the ID of a socket channel. */
     private static final long CHANNEL = -1;
 
     private final Consumer<Consumer<Server>> server;
 
-    /** The requests without a reply, in their order. The first one is the handshake. */
+    /** The outstanding requests, in order. The first one is the handshake. */
     private final Deque<CompletableFuture<ErrorCode>> waiting = new ArrayDeque<>();
 
     private boolean connecting = true;
@@ -85,12 +85,12 @@ final class OperatorSession extends LoopClientChannel {
         return reply;
     }
 
-    /** Ends the session after the requests so far. */
+    /** Closes the session after the requests already sent. */
     void close() {
         send(++lastXid, new CloseSession.Request());
     }
 
-    /** Returns the refusal of a change of a znode, for an error code that the command does not expect. */
+    /** Returns the exception for a znode change that failed with an unexpected error code. */
     static AdminException refusal(String path, ErrorCode code) {
         return switch (code) {
             case NO_AUTH ->
@@ -103,11 +103,11 @@ final class OperatorSession extends LoopClientChannel {
 
     private static AdminException interrupted() {
         return AdminException.unavailable(
-                "The server has ended the operator's session. The change may have taken effect; look at the znode.");
+                "The server closed the operator's session. The change may have taken effect; check the znode.");
     }
 
     @Override
-    public boolean isOfOperator() {
+    public boolean isInternal() {
         return true;
     }
 
@@ -126,7 +126,7 @@ final class OperatorSession extends LoopClientChannel {
             in.skip(end - in.position());
         }
         out().clear();
-        // A listener of the reply can send the next request, whose reply needs the empty writer.
+        // Complete the futures only now: a listener can send the next request, whose reply needs an empty writer.
         for (ErrorCode reply : replies) {
             CompletableFuture<ErrorCode> request = waiting.poll();
             if (request != null) {
@@ -141,7 +141,7 @@ final class OperatorSession extends LoopClientChannel {
 
     @Override
     protected void pause() {
-        // This session has few requests, and the server takes them all.
+        // No backpressure is needed, since this session sends only a few requests.
     }
 
     @Override

@@ -124,7 +124,7 @@ final class ProcessMetrics {
                     .map(line -> Long.parseLong(line.replaceAll("\\D", "")) * BYTES_PER_KIB)
                     .forEach(bytes -> out.add(Metric.gauge("process_resident_memory_bytes", bytes)));
         } catch (IOException e) {
-            // Only Linux has this file. Other systems do not tell a process the size of its resident memory.
+            // Only Linux has this file. On other systems, the resident memory size is not reported.
         }
     }
 }

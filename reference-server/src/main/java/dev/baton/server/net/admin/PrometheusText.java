@@ -69,7 +69,7 @@ final class PrometheusText {
         return text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
     }
 
-    /** Returns the values of a summary by quantile. They are not numbers if there was no duration. */
+    /** Returns the values of a summary by quantile. They are NaN if nothing was recorded. */
     static Map<String, Double> quantiles(Summary summary) {
         boolean empty = summary.count() == 0;
         Map<String, Double> quantiles = new LinkedHashMap<>();

@@ -1,17 +1,21 @@
 package dev.baton.server.net.admin;
 
+import dev.baton.server.health.Presence;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.statemachine.ServerView.EnsembleStats;
 import dev.baton.server.statemachine.ServerView.MemberStatus;
+import dev.baton.server.zab.Wait;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Says whether clients can read and write through this server. A leader with {@code leaderServes=no} is ready too,
- * because a rolling restart must not wait for it. Its answer says that it accepts no clients.
+ * Whether clients can read and write through this server. A leader with {@code leaderServes=no} is ready too, because a
+ * rolling restart must not wait for it. Its answer says that it accepts no clients.
  *
  * @param ready whether they can
- * @param json the answer for operators. It has the reason if they cannot
+ * @param json the response, which includes the reason if they cannot
  */
 public record Readiness(boolean ready, JsonObject json) {
     static Readiness of(ServerView view) {
@@ -24,17 +28,22 @@ public record Readiness(boolean ready, JsonObject json) {
             json.with("accepts_clients", false);
         }
         if (!ready) {
+            Wait wait = ensemble.waiting();
             json.with("phase", ensemble.phase().name())
-                    .with("reachable", reachable(view))
+                    .with("reachable", withReachability(view, true))
                     .with("unreachable", unreachable(view))
-                    .with("needed", List.copyOf(ensemble.neededVoters()));
+                    .with("unknown", withReachability(view, null))
+                    .with("needed", wait == null ? List.of() : List.copyOf(wait.members()));
+            if (wait != null) {
+                json.with("waiting", wait.text());
+            }
         }
         return new Readiness(ready, json);
     }
 
-    private static List<Long> reachable(ServerView view) {
+    private static List<Long> withReachability(ServerView view, @Nullable Boolean reachable) {
         return view.members().stream()
-                .filter(member -> member.problem() == null)
+                .filter(member -> Objects.equals(member.reachable(), reachable))
                 .map(MemberStatus::id)
                 .toList();
     }
@@ -42,7 +51,7 @@ public record Readiness(boolean ready, JsonObject json) {
     private static JsonObject unreachable(ServerView view) {
         JsonObject problems = new JsonObject();
         for (MemberStatus member : view.members()) {
-            if (member.problem() != null) {
+            if (member.presence() == Presence.MISSING) {
                 problems.with(Long.toString(member.id()), member.problem());
             }
         }

@@ -18,12 +18,12 @@ public interface ServerInfo {
      */
     String version();
 
-    /** Returns the number of this member, or 0 for a standalone server. */
+    /** Returns this member's server ID, or 0 for a standalone server. */
     long serverId();
 
     /**
      * Returns the address and port where this server accepts clients without TLS, for example {@code 0.0.0.0:2181}, or
-     * an empty text if it has none.
+     * an empty string if it has none.
      */
     String clientAddress();
 
@@ -37,19 +37,19 @@ public interface ServerInfo {
     @Nullable
     String initialConfiguration();
 
-    /** Returns what the client ports have done since the start. */
+    /** Returns the client port counters since startup. */
     ConnectionTotals connectionTotals();
 
-    /** Returns the times that the disk took to sync the transaction log. */
+    /** Returns the fsync latencies of the transaction log. */
     ServerView.Summary logSyncTimes();
 
     /** Returns how long the server took to read its data. */
     StartTimes startTimes();
 
-    /** Returns how late the threads of this process were, as a measure for pauses of the JVM and the machine. */
+    /** Returns the scheduling delays in this process, as a measure of JVM and machine pauses. */
     ServerView.Summary pauseTimes();
 
-    /** Forgets the times that {@link #logSyncTimes()} summarizes. */
+    /** Resets {@link #logSyncTimes()}. */
     void resetLogSyncTimes();
 
     /** Returns the events since the start. */
@@ -58,7 +58,10 @@ public interface ServerInfo {
     /** Returns the object that moves the leadership. */
     LeaderMoves leaderMoves();
 
-    /** Returns the object that ends sessions. */
+    /** Returns the object that relays commands to other members. */
+    MemberRelay relay();
+
+    /** Returns the object that expires sessions. */
     SessionEnds sessionEnds();
 
     /** Returns the object that takes and restores snapshots. */
@@ -70,13 +73,13 @@ public interface ServerInfo {
     /** Returns the levels of the loggers. */
     LogLevels logLevels();
 
-    /** Reads the facts about files on another thread. Any thread can call this method. */
+    /** Reads the file statistics on another thread. Any thread can call this method. */
     CompletableFuture<FileFacts> readFiles();
 
     /**
-     * Closes some connections of clients, which then connect again, perhaps to another member.
+     * Closes some client connections. The clients then reconnect, possibly to another member.
      *
-     * @param percentage part of all connections, from 0 to 100
+     * @param percentage share of all connections, from 0 to 100
      * @return number of closed connections
      */
     int shedConnections(int percentage);

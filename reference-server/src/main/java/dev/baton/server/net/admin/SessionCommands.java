@@ -21,14 +21,24 @@ final class SessionCommands {
 
     private SessionCommands() {}
 
-    /** The sessions by expiry, the ephemeral znodes by session, and the connections. */
-    record Dump(List<ExpiryBucket> buckets, List<SessionEphemerals> ephemerals, List<ConnectionStats> connections) {}
+    /**
+     * The sessions by expiry, the ephemeral znodes by session, and the connections.
+     *
+     * @param elsewhere the sessions whose expiry this member does not know, because their clients use other members
+     */
+    record Dump(
+            List<ExpiryBucket> buckets,
+            List<Long> elsewhere,
+            List<SessionEphemerals> ephemerals,
+            List<ConnectionStats> connections) {}
 
     static Dump dump(AdminContext context) {
         ServerView view = context.view();
         ServerView.ServerStats stats = view.serverStats();
-        context.requireFew(stats.sessionCount() + stats.ephemeralCount(), "sessions and ephemeral znodes");
-        return new Dump(view.sessions(), view.ephemerals(), view.connections());
+        int sessions = Math.max(stats.sessionCount(), view.globalSessionCount() + stats.localSessionCount());
+        context.requireFew(sessions + stats.ephemeralCount(), "sessions and ephemeral znodes");
+        AdminContext.requireSmall(view.ephemeralPathBytes(), "paths of the ephemeral znodes");
+        return new Dump(view.sessions(), view.sessionsElsewhere(), view.ephemerals(), view.connections());
     }
 
     static JsonObject dumpJson(Dump dump) {
@@ -108,7 +118,7 @@ final class SessionCommands {
         return bySession;
     }
 
-    /** Returns all sessions that this member knows, with the connections that it has itself. */
+    /** Returns all sessions of the ensemble, with the connections of this member's own clients. */
     static JsonObject list(Dump dump) {
         Map<Long, ConnectionStats> connections = bySession(dump.connections());
         Map<Long, Integer> ephemerals = new HashMap<>();
@@ -122,6 +132,9 @@ final class SessionCommands {
                         .with("expires_at", bucket.expiresAtMillis())
                         .with("ephemerals", ephemerals.getOrDefault(id, 0)));
             }
+        }
+        for (Long id : dump.elsewhere()) {
+            sessions.add(session(id, null).with("expires_at", null).with("ephemerals", ephemerals.getOrDefault(id, 0)));
         }
         return new JsonObject().with("sessions", sessions);
     }

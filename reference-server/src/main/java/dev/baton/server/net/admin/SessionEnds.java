@@ -1,6 +1,5 @@
 package dev.baton.server.net.admin;
 
-import dev.baton.server.statemachine.ClientChannel;
 import dev.baton.server.statemachine.ServerEvents;
 import dev.baton.server.statemachine.ServerView;
 import dev.baton.server.zab.TransitionReason;
@@ -13,20 +12,26 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends sessions for operators: {@code expire_session}. The event loop uses this class. The answer waits until the session
- * has ended.
+ * Expires sessions on an operator's request: {@code expire_session}. The response is sent once the session has expired.
+ * A learner forwards the command to the leader, except for its own local sessions. Confined to the event loop.
  */
 public final class SessionEnds implements ServerEvents {
     private final Map<Long, CompletableFuture<Boolean>> waiting = new HashMap<>();
 
-    /** Ends the session in the parameter {@code id}, as if its client had been silent for too long. */
+    /** Expires the session in the {@code id} parameter, as if its timeout had elapsed. */
     static CompletableFuture<JsonObject> expire(AdminContext context) {
         context.requireServing();
         long id = sessionId(context.parameter("id"));
         ServerView.EnsembleStats ensemble = context.view().ensemble();
-        if (ensemble.mode() != ServerView.Mode.LEADER && ensemble.mode() != ServerView.Mode.STANDALONE) {
-            throw AdminException.unavailable(
-                    "Only the leader expires sessions. The leader is member " + ensemble.leader() + ".");
+        boolean leads = ensemble.mode() == ServerView.Mode.LEADER || ensemble.mode() == ServerView.Mode.STANDALONE;
+        if (!leads && !context.view().isLocalSession(id)) {
+            if (ensemble.mode() == ServerView.Mode.READ_ONLY) {
+                throw AdminException.unavailable("This member has no leader.");
+            }
+            return context.info()
+                    .relay()
+                    .call(ensemble.leader(), "expire_session", Map.of("id", TextFormat.hex(id)))
+                    .thenApply(MemberRelay::decode);
         }
         boolean known =
                 context.view().sessions().stream().anyMatch(b -> b.sessionIds().contains(id));
@@ -50,12 +55,11 @@ public final class SessionEnds implements ServerEvents {
         } catch (NumberFormatException e) {
             throw AdminException.badRequest("Parameter id: '" + text + "' is not a session id.");
         }
-        throw AdminException.badRequest("Parameter id is missing. Allowed: a session id, for example 0x1000001.");
+        throw AdminException.badRequest("Parameter id is missing. Expected a session id, for example 0x1000001.");
     }
 
     @Override
-    public void sessionEnded(
-            long sessionId, boolean expired, int ephemeralCount, long zxid, @Nullable ClientChannel channel) {
+    public void sessionEnded(long sessionId, boolean expired, int ephemeralCount, long zxid, String client) {
         CompletableFuture<Boolean> ended = waiting.remove(sessionId);
         if (ended != null) {
             ended.complete(expired);
@@ -67,13 +71,13 @@ public final class SessionEnds implements ServerEvents {
         interrupt();
     }
 
-    /** A leader expires no session while it moves the leadership. */
+    /** Fails the pending requests, since a leader does not expire sessions during a leadership transfer. */
     @Override
     public void leaderMoveEnded(long to, @Nullable String problem) {
         interrupt();
     }
 
-    /** A standalone server has restored a snapshot. */
+    /** Fails the pending requests after a standalone server has restored a snapshot. */
     @Override
     public void serving(ServerView.Mode mode, long leader, long zxid) {
         interrupt();
@@ -83,6 +87,6 @@ public final class SessionEnds implements ServerEvents {
         List<CompletableFuture<Boolean>> interrupted = List.copyOf(waiting.values());
         waiting.clear();
         interrupted.forEach(ended -> ended.completeExceptionally(AdminException.unavailable(
-                "The leadership or the data changed meanwhile. The session may still exist. Try again.")));
+                "The leadership or the data changed in the meantime. The session may still exist. Try again.")));
     }
 }

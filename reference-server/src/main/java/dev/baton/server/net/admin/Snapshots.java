@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -18,19 +19,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a snapshot for an operator, and restores one: {@code snapshot} and {@code restore}. The event loop uses this
- * class.
+ * Takes a snapshot for an operator, and restores one: {@code snapshot} and {@code restore}. Confined to the event loop.
  */
 public final class Snapshots implements ServerEvents {
-    /** The restored state is later than all transactions that clients can write during the upload. */
-    private static final long ZXIDS_LEFT_OUT = 1L << 24;
-
     private static final long ANSWER_MINUTES_MAX = 60;
 
     /**
      * The settings of both commands.
      *
-     * @param intervalMillis the server executes each command at most once in this time
+     * @param intervalMillis the minimum interval between two executions of each command
      */
     public record Settings(boolean snapshotEnabled, boolean restoreEnabled, long intervalMillis) {}
 
@@ -42,9 +39,10 @@ public final class Snapshots implements ServerEvents {
         /**
          * Begins to receive a snapshot file.
          *
-         * @param checked receives on another thread whether the server can load the file
+         * @param zxid the last transaction of this server
+         * @param checked receives on another thread the zxid of the restored state, or nothing if the file is unusable
          */
-        SnapshotReceiver receive(long zxid, Consumer<Boolean> checked);
+        SnapshotReceiver receive(long zxid, Consumer<OptionalLong> checked);
 
         /** Returns how many received bytes are not written yet. Any thread can call this method. */
         long pendingBytes();
@@ -69,7 +67,7 @@ public final class Snapshots implements ServerEvents {
     /** The requests whose snapshot the storage is writing. */
     private final List<CompletableFuture<Long>> running = new ArrayList<>();
 
-    /** Whether a snapshot is arriving or replaces the data. */
+    /** Whether a snapshot is being uploaded or installed. */
     private boolean uploading;
 
     /** The request whose snapshot replaces the data, or null. */
@@ -83,7 +81,7 @@ public final class Snapshots implements ServerEvents {
         this.restoreRate = new RateLimiter("restore", settings.intervalMillis());
     }
 
-    /** Admits one request in a period. */
+    /** Admits one request per interval. */
     private static final class RateLimiter {
         private final String command;
         private final long intervalNanos;
@@ -99,7 +97,7 @@ public final class Snapshots implements ServerEvents {
             long now = System.nanoTime();
             long left = used ? lastNanos + intervalNanos - now : 0;
             if (left > 0) {
-                throw AdminException.tooMany("The server executes " + command + " once in "
+                throw AdminException.tooMany("The server runs " + command + " at most once every "
                         + TimeUnit.NANOSECONDS.toSeconds(intervalNanos) + " s. Try again in "
                         + (TimeUnit.NANOSECONDS.toSeconds(left) + 1) + " s, or change admin.rateLimiterIntervalInMS.");
             }
@@ -118,7 +116,7 @@ public final class Snapshots implements ServerEvents {
 
     private CompletableFuture<Taken> take(AdminContext context, boolean streaming) {
         if (!settings.snapshotEnabled()) {
-            throw AdminException.unavailable("This command is off (admin.snapshot.enabled).");
+            throw AdminException.unavailable("This command is disabled (admin.snapshot.enabled).");
         }
         snapshotRate.admit();
         CompletableFuture<Long> published = new CompletableFuture<>();
@@ -144,7 +142,7 @@ public final class Snapshots implements ServerEvents {
                 request.complete(zxid);
             } else {
                 request.completeExceptionally(
-                        AdminException.failed("The server could not write the snapshot. Its log has the reason."));
+                        AdminException.failed("The server could not write the snapshot. See its log for the reason."));
             }
         }
     }
@@ -172,25 +170,27 @@ public final class Snapshots implements ServerEvents {
 
     private CompletableFuture<Long> replace(AdminContext context) {
         if (!settings.restoreEnabled()) {
-            throw AdminException.unavailable("This command is off (admin.restore.enabled).");
+            throw AdminException.unavailable("This command is disabled (admin.restore.enabled).");
         }
         if (context.view().ensemble().mode() != Mode.STANDALONE) {
-            throw AdminException.unavailable("Only a standalone server restores a snapshot. The members of an ensemble"
-                    + " would have different data. Restore a standalone server, and let it grow to an ensemble.");
+            throw AdminException.unavailable(
+                    "Only a standalone server can restore a snapshot, because the members of an ensemble"
+                            + " would end up with different data. Restore a standalone server, and then grow it into"
+                            + " an ensemble.");
         }
         RequestBody body = context.request().body();
         if (body == null) {
-            throw AdminException.badRequest("The request has no body. Allowed: a snapshot file.");
+            throw AdminException.badRequest("The request has no body. Expected a snapshot file.");
         }
         if (uploading) {
             throw AdminException.tooMany("The server is restoring another snapshot.");
         }
         restoreRate.admit();
         uploading = true;
-        long zxid = context.view().serverStats().lastZxid() + ZXIDS_LEFT_OUT;
+        long zxid = context.view().serverStats().lastZxid();
         CompletableFuture<Long> restored = new CompletableFuture<>();
         SnapshotReceiver receiver =
-                store.receive(zxid, ok -> eventLoop.execute(() -> checked(context, zxid, ok, restored)));
+                store.receive(zxid, result -> eventLoop.execute(() -> checked(context, result, restored)));
         body.copyTo(receiver, store::pendingBytes, bytesMax(context.files())).whenComplete((done, failure) -> {
             if (failure == null) {
                 receiver.finish();
@@ -208,7 +208,7 @@ public final class Snapshots implements ServerEvents {
                 eventLoop);
     }
 
-    /** Returns the longest snapshot that leaves enough space on the disk and in the memory. */
+    /** Returns the maximum snapshot size that leaves enough disk space and memory. */
     private static long bytesMax(FileFacts files) {
         Runtime runtime = Runtime.getRuntime();
         long freeMemory = runtime.maxMemory() - runtime.totalMemory() + runtime.freeMemory();
@@ -216,14 +216,11 @@ public final class Snapshots implements ServerEvents {
         return Math.min(freeDisk, freeMemory) / 2;
     }
 
-    private void checked(AdminContext context, long zxid, boolean ok, CompletableFuture<Long> restored) {
+    private void checked(AdminContext context, OptionalLong zxid, CompletableFuture<Long> restored) {
         try {
-            if (!ok) {
+            if (zxid.isEmpty()) {
                 throw AdminException.badRequest(
-                        "The body is no complete, uncompressed snapshot file. The server keeps its data.");
-            }
-            if (context.view().serverStats().lastZxid() + ZXIDS_LEFT_OUT / 2 > zxid) {
-                throw AdminException.unavailable("Clients write too much. Stop them before you restore a snapshot.");
+                        "The body is not a complete, uncompressed snapshot file. The server's data is unchanged.");
             }
             context.requireWaiting();
         } catch (AdminException e) {
@@ -231,7 +228,7 @@ public final class Snapshots implements ServerEvents {
             return;
         }
         restoring = restored;
-        context.info().submit(machine -> machine.restore(zxid));
+        context.info().submit(machine -> machine.restore(zxid.getAsLong()));
     }
 
     @Override

@@ -6,12 +6,12 @@ import dev.baton.server.statemachine.ServerView.ServerStats;
 import dev.baton.server.statemachine.ServerView.Sizes;
 import java.util.List;
 
-/** Describes the server in a few figures: {@code server_stats} and {@code stats}. */
+/** Reports summary statistics of the server: {@code server_stats} and {@code stats}. */
 final class StatsCommands {
     private StatsCommands() {}
 
     /**
-     * The figures of the server.
+     * The statistics of the server.
      *
      * @param connections empty for {@code server_stats}
      */
@@ -22,7 +22,9 @@ final class StatsCommands {
             ServerStats stats,
             long slowSyncCount,
             FileFacts files,
-            String neededMembers,
+            String waiting,
+            String dataProblem,
+            String conditions,
             List<ConnectionStats> connections) {}
 
     static Report withoutConnections(AdminContext context) {
@@ -43,7 +45,9 @@ final class StatsCommands {
                 context.view().serverStats(),
                 context.info().events().slowSyncCount(),
                 context.files(),
-                context.neededMembers(),
+                context.waiting(),
+                context.dataProblem(),
+                HealthCommands.line(context.view().conditions()),
                 connections);
     }
 
@@ -93,7 +97,7 @@ final class StatsCommands {
     }
 
     static String text(Report report) {
-        return version(report) + figuresText(report) + report.neededMembers();
+        return version(report) + figuresText(report) + report.waiting() + report.dataProblem() + report.conditions();
     }
 
     static String textWithConnections(Report report) {

@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the history of znodes and the list of backups from the disk. One thread does this, and exists only while it has
- * work. Thread-safe. The event loop completes the futures.
+ * Reads the history of znodes and the list of backups from the disk. The work is done on a single on-demand thread, and
+ * the futures complete on the event loop. Thread-safe.
  */
 public final class StoredData {
     private static final int WAITING_MAX = 16;
@@ -58,7 +58,7 @@ public final class StoredData {
         return logDir;
     }
 
-    /** Reads the past of a znode up to a transaction. */
+    /** Reads the history of a znode up to a transaction. */
     CompletableFuture<ZnodeHistory> history(String path, long upTo) {
         return read(() -> {
             try (History history = History.open(dataDir, logDir)) {

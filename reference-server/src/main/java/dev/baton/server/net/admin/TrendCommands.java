@@ -9,14 +9,14 @@ import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the recent past of all members for the command {@code trends}, and the last sample as metrics. */
+/** Reports the recent samples of all members for the {@code trends} command, and the latest sample as metrics. */
 final class TrendCommands {
     private static final double MILLI = 1e3;
     private static final double MICRO = 1e6;
 
     private TrendCommands() {}
 
-    /** Returns each figure as a list, with one value for each of the times. */
+    /** Returns each metric as a list with one value per timestamp. */
     static JsonObject json(List<Trends.Member> members) {
         return new JsonObject()
                 .with("now", System.currentTimeMillis())
@@ -65,7 +65,7 @@ final class TrendCommands {
                 .with("leader", change.leader());
     }
 
-    /** Returns the metrics of the last sample of this member. They are not numbers before the first one. */
+    /** Returns this member's latest sample as metrics. They are NaN before the first sample. */
     static List<Metric> metrics(@Nullable Sample last) {
         return List.of(
                 Metric.gauge("baton_recent_requests_per_second", last == null ? Double.NaN : requestsPerSecond(last)),

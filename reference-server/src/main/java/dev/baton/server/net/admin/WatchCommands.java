@@ -64,5 +64,6 @@ final class WatchCommands {
 
     private static void requireFew(AdminContext context) {
         context.requireFew(context.view().serverStats().watchCount(), "watches");
+        AdminContext.requireSmall(context.view().watchBytes(), "watches");
     }
 }

@@ -18,7 +18,7 @@ final class ZnodeCommands {
     /** The server appends this number of digits to the name of a sequential znode. */
     private static final int SEQUENCE_DIGITS = 10;
 
-    /** Largest sum of the data of all participants in locks. Later participants are listed without their data. */
+    /** The maximum total data size of all lock participants. Further participants are listed without their data. */
     private static final long LOCK_DATA_BYTES_MAX = 4 << 20;
 
     private static final Comparator<Child> BY_NAME = Comparator.comparing(Child::name);
@@ -29,7 +29,7 @@ final class ZnodeCommands {
      * A znode.
      *
      * @param lastZxid the last transaction that this server has applied
-     * @param data null if there is none
+     * @param data null if there is none, or if the request does not want it
      * @param children null if the request does not want them
      * @param skipped number of children before those in the list
      */
@@ -49,8 +49,9 @@ final class ZnodeCommands {
      * A participant in a queue of ephemeral sequential znodes.
      *
      * @param data null if the operator may not read it, or if there is too much data
+     * @param childrenZxid the last transaction that added or removed a child of the parent
      */
-    record Participant(String parent, String name, Stat stat, byte @Nullable [] data) {
+    record Participant(String parent, long childrenZxid, String name, Stat stat, byte @Nullable [] data) {
         private String sequence() {
             return name.substring(name.length() - SEQUENCE_DIGITS);
         }
@@ -73,7 +74,7 @@ final class ZnodeCommands {
                 node.path(),
                 tree.lastZxid(),
                 node.stat(),
-                node.data(),
+                "false".equals(context.parameter("data")) ? null : node.data(),
                 tree.aclOf(node),
                 children ? childrenOf(node, skipped) : null,
                 skipped);
@@ -82,7 +83,7 @@ final class ZnodeCommands {
     private static int skippedOf(@Nullable String text) {
         if (text != null && !text.matches("\\d{1,9}")) {
             throw AdminException.badRequest(
-                    "Parameter skip: '" + text + "' is not allowed. Allowed: the number of children to leave out.");
+                    "Parameter skip: '" + text + "' is invalid. Expected the number of children to skip.");
         }
         return text == null ? 0 : Integer.parseInt(text);
     }
@@ -92,21 +93,20 @@ final class ZnodeCommands {
         String path = context.parameter("path");
         if (path == null || !path.startsWith("/")) {
             throw AdminException.badRequest(
-                    "Parameter path is missing or no path. Allowed: the path of a znode, for example /config.");
+                    "Parameter path is missing or invalid. Expected a znode path, for example /config.");
         }
         return path;
     }
 
-    /**
-     * Returns a part of the children. To read a child takes time, because the children are at different places in the
-     * memory.
-     */
+    /** Returns one page of the children. Reading each child is slow, because they are scattered across the heap. */
     private static List<Child> childrenOf(Znode node, int skipped) {
         List<Znode> all = new ArrayList<>(node.childCount());
         node.forEachChild(all::add);
-        return all.stream()
-                .skip(skipped)
-                .limit(AdminContext.ENTRIES_MAX)
+        List<Znode> shown =
+                all.stream().skip(skipped).limit(AdminContext.ENTRIES_MAX).toList();
+        AdminContext.requireSmall(
+                shown.stream().mapToLong(child -> child.name().length()).sum(), "names of the children");
+        return shown.stream()
                 .map(child -> new Child(child.name(), child.childCount(), child.lifetime() == ZnodeLifetime.EPHEMERAL))
                 .toList();
     }
@@ -168,24 +168,35 @@ final class ZnodeCommands {
         return data == null ? null : Base64.getEncoder().encodeToString(data);
     }
 
+    /** @param hidden the number of participants whose parents the operator may not read */
+    record Participants(List<Participant> shown, int hidden) {}
+
     /** Returns all ephemeral sequential znodes whose parents the operator may read. */
-    static List<Participant> participants(AdminContext context) {
+    static Participants participants(AdminContext context) {
         context.requireServing();
         context.requireFew(context.view().serverStats().ephemeralCount(), "ephemeral znodes");
+        AdminContext.requireSmall(context.view().ephemeralPathBytes(), "paths of the ephemeral znodes");
         OperatorTree tree = context.tree();
         List<Znode> ephemerals = new ArrayList<>();
         tree.forEachEphemeral(ephemerals::add);
         List<Participant> participants = new ArrayList<>();
         long dataBytes = 0;
+        int hidden = 0;
         for (Znode node : ephemerals) {
             Znode parent = node.parent();
-            if (parent != null && isSequential(node.name()) && tree.mayRead(parent)) {
+            if (parent == null || !isSequential(node.name())) {
+                continue;
+            }
+            if (!tree.mayRead(parent)) {
+                hidden++;
+            } else {
                 dataBytes += node.dataLength();
                 boolean shown = dataBytes <= LOCK_DATA_BYTES_MAX && tree.mayRead(node);
-                participants.add(new Participant(parent.path(), node.name(), node.stat(), shown ? node.data() : null));
+                participants.add(new Participant(
+                        parent.path(), parent.stat().pzxid(), node.name(), node.stat(), shown ? node.data() : null));
             }
         }
-        return participants;
+        return new Participants(participants, hidden);
     }
 
     static boolean isSequential(String name) {
@@ -194,20 +205,23 @@ final class ZnodeCommands {
     }
 
     /** Returns the participants by parent, in the order of their sequence numbers. */
-    static JsonObject locksJson(List<Participant> participants) {
+    static JsonObject locksJson(Participants participants) {
         Map<String, List<Participant>> byParent = new TreeMap<>();
-        participants.forEach(one ->
-                byParent.computeIfAbsent(one.parent(), key -> new ArrayList<>()).add(one));
+        participants
+                .shown()
+                .forEach(one -> byParent.computeIfAbsent(one.parent(), key -> new ArrayList<>())
+                        .add(one));
         List<JsonObject> locks = new ArrayList<>();
         byParent.forEach((parent, queue) -> {
             queue.sort(Comparator.comparing(Participant::sequence));
             locks.add(new JsonObject()
                     .with("path", parent)
+                    .with("children_zxid", TextFormat.hex(queue.get(0).childrenZxid()))
                     .with(
                             "participants",
                             queue.stream().map(ZnodeCommands::participantJson).toList()));
         });
-        return new JsonObject().with("locks", locks);
+        return new JsonObject().with("locks", locks).with("participants_left", participants.hidden());
     }
 
     private static JsonObject participantJson(Participant one) {

@@ -38,19 +38,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts clients on one port without TLS and on one port with TLS, and manages their connections. Only the event loop
- * uses this class, except for methods that say otherwise.
+ * Accepts clients on a plaintext port and a TLS port, and manages their connections. Confined to the event loop unless
+ * noted otherwise.
  */
 public final class ClientAcceptor {
     /**
-     * Number of connections that the server accepts before it checks them. Each of them needs a file descriptor, also
-     * if the server then refuses it.
+     * Number of connections that the server accepts before it checks them. Each of them needs a file descriptor, even
+     * if it is then refused.
      */
     private static final int ACCEPTED_TOGETHER_MAX = 4;
 
     /**
-     * Number of connections from this machine that the server accepts beyond its limits. They can only send four-letter
-     * words. Otherwise an orchestrator would end a healthy server that has many clients.
+     * The number of local connections accepted beyond the limits, for four-letter words only. Without them, health
+     * probes would fail and an orchestrator would kill a healthy server that has many clients.
      */
     private static final int PROBES_MAX = 8;
 
@@ -73,6 +73,8 @@ public final class ClientAcceptor {
     private final @Nullable TlsHandshakeLimiter handshakes;
     private final ClientSecurity security;
     private final ProofWorkers proofWorkers;
+    private final LargeFrameGate largeFrames;
+    private final RequestMemory requestMemory;
     private long nextChannelId = 1;
     private int probeCount;
     private long receivedBytes;
@@ -93,6 +95,8 @@ public final class ClientAcceptor {
                 : new TlsHandshakeLimiter(
                         spoken.material(), spoken.handshakesMax(), eventLoop.workerThreads("baton-tls"));
         this.security = security;
+        this.largeFrames = new LargeFrameGate(eventLoop.executor());
+        this.requestMemory = new RequestMemory(eventLoop.executor(), limits.largeFramesBytesMax());
         this.proofWorkers = new ProofWorkers(eventLoop.workerThreads("baton-auth"));
         this.socket = new ListeningSocket(eventLoop, "clients", bootstrap(eventLoop, false));
         this.secureSocket = new ListeningSocket(eventLoop, "secure clients", bootstrap(eventLoop, true));
@@ -123,7 +127,7 @@ public final class ClientAcceptor {
         return bootstrap;
     }
 
-    /** Binds the port, as {@link ListeningSocket#bind} does. The thread that starts the server calls this method. */
+    /** Binds the port, as {@link ListeningSocket#bind} does. Called on the thread that starts the server. */
     @CheckReturnValue
     public CompletableFuture<InetSocketAddress> bind(Endpoint where) {
         return socket.bind(where);
@@ -148,7 +152,7 @@ public final class ClientAcceptor {
         return secureSocket.address();
     }
 
-    /** Moves the port to another address. Connected clients stay. The port for clients with TLS does not move. */
+    /** Moves the port to another address, keeping existing connections. The TLS port does not move. */
     public void move(Endpoint where, NameLookup names) {
         socket.move(where, names);
     }
@@ -279,6 +283,14 @@ public final class ClientAcceptor {
         return proofWorkers;
     }
 
+    LargeFrameGate largeFrames() {
+        return largeFrames;
+    }
+
+    RequestMemory requestMemory() {
+        return requestMemory;
+    }
+
     SharedArray sharedArray() {
         return sharedArray;
     }
@@ -319,7 +331,7 @@ public final class ClientAcceptor {
     }
 
     /**
-     * Closes a part of the connections, evenly by age. The sessions stay open.
+     * Closes a share of the connections, spread evenly by age. The sessions stay open.
      *
      * @param percentage from 0 to 100
      * @return number of closed connections

@@ -5,6 +5,7 @@ import dev.baton.server.auth.ProviderAnswer;
 import dev.baton.server.driver.ServerDriver;
 import dev.baton.server.net.FrameBuffer;
 import dev.baton.server.net.ServerEventLoop;
+import dev.baton.server.net.admin.AnswerMemory;
 import dev.baton.server.net.sasl.SaslExchange;
 import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireReader;
@@ -24,6 +25,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -37,10 +39,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Handles one connection: it splits the received bytes into frames, decodes them, and passes the requests to the state
  * machine. A connection can begin with a four-letter word instead of a frame. Otherwise the first frame is the session
- * request, and the client must complete it within a time limit.
+ * request, and the client must complete it before a timeout.
  */
-final class ClientHandler extends ChannelInboundHandlerAdapter {
+final class ClientHandler extends ChannelInboundHandlerAdapter implements RequestMemory.Receiver {
     private static final Logger LOG = LoggerFactory.getLogger(ClientHandler.class);
+    private static final byte[] NO_BYTES = new byte[0];
 
     private enum State {
         FIRST_BYTES,
@@ -48,14 +51,14 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         OPEN,
         /** The server answers a four-letter word and ignores the rest. */
         WORD,
-        /** The server closes the connection. With TLS or io_uring, bytes can still arrive. */
+        /** The server closes the connection. With TLS, bytes can still arrive. */
         REFUSED
     }
 
     private final SocketClientChannel channel;
     private final ClientAcceptor acceptor;
     private final ServerDriver driver;
-    private final WireReader reader = new WireReader(new byte[0]);
+    private final WireReader reader = new WireReader(NO_BYTES);
     private final FrameBuffer frames = new FrameBuffer();
     private State state = State.FIRST_BYTES;
     private final long handshakeMillis;
@@ -63,8 +66,18 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     private final @Nullable SaslExchange sasl;
     private @Nullable Future<?> handshakeTimer;
     private boolean progressWatched;
+    private boolean drainScheduled;
 
-    /** Limits the time for the check of a proof. Not null while the server checks one. */
+    /** Whether the next frame is large, and waits for memory or for its turn to be decoded. */
+    private boolean frameWaits;
+
+    /** Whether the next frame is large and has asked for its memory. */
+    private boolean frameReserved;
+
+    /** The size of the last frame that was incomplete, with its length field. */
+    private int incompleteBytes;
+
+    /** The timeout for a credential check. Non-null while one is in progress. */
     private @Nullable Future<?> checkTimer;
 
     /**
@@ -95,6 +108,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext ctx) {
         endHandshake();
         channel.onClosed();
+        // Release the buffer now, since pending timers can keep this handler reachable for a minute.
+        frames.release();
+        acceptor.requestMemory().release(this);
         if (checkTimer != null) {
             checkTimer.cancel(false);
         }
@@ -112,7 +128,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
                 return;
             }
             acceptor.received(read.readableBytes());
-            frames.accept(read, acceptor.sharedArray());
+            frames.accept(read, acceptor.sharedArray(), incompleteBytes);
         } finally {
             read.release();
         }
@@ -124,7 +140,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         while (frames.readable() >= FrameLimits.LENGTH_BYTES
                 && !channel.isEnding()
                 && state != State.WORD
-                && checkTimer == null) {
+                && checkTimer == null
+                && !frameWaits) {
             int length = frames.peekInt();
             if (state == State.FIRST_BYTES && fourLetterWord(length)) {
                 return;
@@ -137,14 +154,75 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
                 refuse(RefusalReason.BAD_LENGTH);
                 return;
             }
+            if (length >= LargeFrameGate.LARGE_BYTES && !frameReserved) {
+                frameReserved = true;
+                if (!acceptor.requestMemory().reserve(this, length)) {
+                    holdFrame();
+                    return;
+                }
+            }
             if (frames.readable() < FrameLimits.LENGTH_BYTES + length) {
+                incompleteBytes = FrameLimits.LENGTH_BYTES + length;
                 return;
             }
+            if (!acceptor.largeFrames().tryPass(length)) {
+                holdFrame();
+                acceptor.largeFrames().await(this::continueFrame);
+                return;
+            }
+            frameReserved = false;
             frames.skip(FrameLimits.LENGTH_BYTES);
             reader.reset(frames.array(), frames.position(), length);
             frames.skip(length);
             frame(length);
+            // Drop the reader's reference to the array, or each connection would keep its last large frame in memory.
+            reader.reset(NO_BYTES, 0, 0);
         }
+    }
+
+    @Override
+    public RequestMemory.Use use() {
+        if (!frameReserved && !channel.isPaused() && checkTimer == null) {
+            return RequestMemory.Use.NONE;
+        }
+        boolean heldByServer = frameWaits
+                || checkTimer != null
+                || channel.isPaused() && channel.channel().isWritable();
+        return heldByServer ? RequestMemory.Use.WAITS_FOR_SERVER : RequestMemory.Use.WAITS_FOR_CLIENT;
+    }
+
+    @Override
+    public void reserved() {
+        continueFrame();
+    }
+
+    @Override
+    public void keepAlive() {
+        driver.input(server -> server.heldBack(channel));
+    }
+
+    @Override
+    public void evict() {
+        refuse(RefusalReason.STALLED);
+    }
+
+    private void holdFrame() {
+        frameWaits = true;
+        channel.holdInput(true);
+    }
+
+    private void continueFrame() {
+        frameWaits = false;
+        if (!channel.isEnding() && channel.channel().isActive()) {
+            channel.holdInput(false);
+            takeKeptFrames();
+        }
+    }
+
+    private void takeKeptFrames() {
+        frames.accept(Unpooled.EMPTY_BUFFER, acceptor.sharedArray());
+        takeFrames();
+        frames.keepRest();
     }
 
     private void frame(int length) {
@@ -153,7 +231,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         } else if (length < RequestHeader.BYTES) {
             refuse(RefusalReason.BAD_FRAME);
         } else {
-            request(reader.readInt(), reader.readInt());
+            request(reader.readInt(), reader.readInt(), length);
         }
     }
 
@@ -170,7 +248,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         driver.input(server -> server.connect(channel, request));
     }
 
-    private void request(int xid, int type) {
+    private void request(int xid, int type, int length) {
         OpRequest request = decode(OpCode.of(type));
         if (request == null) {
             driver.input(server -> server.malformed(channel, xid, type));
@@ -180,7 +258,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
             InetAddress client = channel.channel().remoteAddress().getAddress();
             check(xid, () -> answerOfProvider(auth, client));
         } else {
-            driver.input(server -> server.request(channel, xid, request));
+            driver.input(server -> server.request(channel, xid, request, length));
         }
     }
 
@@ -200,10 +278,10 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         return new ProviderAnswer(auth.scheme(), provider.check(client, credentials));
     }
 
-    /** Checks a proof on another thread. The later frames of the client wait, since they can need its identity. */
+    /** Checks credentials on another thread. The client's later frames wait, since they may depend on its identity. */
     private void check(int xid, Supplier<? extends CheckedProof> proof) {
         EventLoop loop = channel.channel().eventLoop();
-        channel.checking(true);
+        channel.holdInput(true);
         checkTimer = loop.schedule(
                 () -> refuse(RefusalReason.HANDSHAKE_TIMEOUT),
                 acceptor.limits().handshakeMillis(),
@@ -219,11 +297,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         if (channel.isEnding() || !channel.channel().isActive()) {
             return;
         }
-        channel.checking(false);
+        channel.holdInput(false);
         driver.input(server -> server.checked(channel, xid, proof));
-        frames.accept(Unpooled.EMPTY_BUFFER, acceptor.sharedArray());
-        takeFrames();
-        frames.keepRest();
+        takeKeptFrames();
     }
 
     private boolean fourLetterWord(int firstBytes) {
@@ -238,13 +314,24 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         answer.whenComplete((text, failure) -> {
             endHandshake();
             if (failure == null) {
-                channel.answerAndEnd(text);
+                sendAnswer(text.getBytes(StandardCharsets.UTF_8));
             } else {
                 LOG.error("four-letter word failed client={}", channel.peer(), failure);
                 channel.channel().close();
             }
         });
         return true;
+    }
+
+    private void sendAnswer(byte[] answer) {
+        AnswerMemory memory = acceptor.commands().answerMemory();
+        int length = answer.length;
+        if (memory.reserve(length)) {
+            channel.channel().closeFuture().addListener(closed -> memory.release(length));
+            channel.answerAndEnd(answer);
+        } else {
+            channel.answerAndEnd((AnswerMemory.BUSY + "\n").getBytes(StandardCharsets.UTF_8));
+        }
     }
 
     private void endHandshake() {
@@ -265,10 +352,25 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         if (ctx.channel().isWritable()) {
             channel.flush();
-            driver.input(server -> server.drained(channel));
+            reportDrained(ctx);
         } else if (!progressWatched) {
             progressWatched = true;
             watchProgress(ctx);
+        }
+    }
+
+    /**
+     * Tells the state machine that the client can take more output. This uses a timer, because with a plain task a fast
+     * client could trigger turn after turn while other sockets wait.
+     */
+    private void reportDrained(ChannelHandlerContext ctx) {
+        if (!drainScheduled) {
+            drainScheduled = true;
+            Runnable report = () -> {
+                drainScheduled = false;
+                driver.input(server -> server.drained(channel));
+            };
+            ctx.executor().schedule(report, 1, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -292,7 +394,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Handles the end of TLS, which also ends the connection, and the end of the input after a four-letter word. */
+    /** Handles a TLS shutdown, which also closes the connection, and the end of input after a four-letter word. */
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof SslCloseCompletionEvent && state != State.WORD) {
@@ -308,7 +410,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
             LOG.debug("connection broken client={} cause={}", channel.peer(), cause.toString());
         } else {
             ServerEventLoop.report(ctx, cause);
-            LOG.error("connection ends by a defect client={}", channel.peer(), cause);
+            LOG.error("closing the connection after an internal error client={}", channel.peer(), cause);
         }
         ctx.close();
     }

@@ -18,9 +18,9 @@ public record ClientSecurity(@Nullable Tls tls, @Nullable SaslMechanism sasl, Ma
      * The settings for TLS.
      *
      * @param material creates the engines
-     * @param unified whether the port for clients without TLS also accepts TLS
-     * @param handshakesMax largest number of simultaneous handshakes; less than 1 for no limit
-     * @param detectionMillis time limit for the first byte of a connection
+     * @param unified whether the plaintext port also accepts TLS
+     * @param handshakesMax maximum number of concurrent handshakes; less than 1 for no limit
+     * @param detectionMillis timeout for the first byte of a connection
      * @param identity chooses the identity of a client from its certificate; null for the subject
      */
     public record Tls(

@@ -4,9 +4,9 @@ import dev.baton.data.AclId;
 import java.net.InetAddress;
 import java.util.List;
 
-/** Checks the auth packets of one scheme outside of the state machine. Several threads call it. */
+/** Checks the auth packets of one scheme outside of the state machine. Must be thread-safe. */
 @FunctionalInterface
 public interface CredentialCheck {
-    /** Returns the identities that the client has proved, or an empty list to refuse it. Throws nothing. */
+    /** Returns the identities that the client has proved, or an empty list to refuse it. Must not throw. */
     List<AclId> check(InetAddress client, byte[] credentials);
 }

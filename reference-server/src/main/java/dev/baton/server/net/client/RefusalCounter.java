@@ -4,7 +4,7 @@ import dev.baton.server.net.RefusalLogLimiter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts refused connections by reason, and logs them. Only the event loop uses this class. */
+/** Counts refused connections by reason, and logs them. Confined to the event loop. */
 final class RefusalCounter {
     private static final Logger LOG = LoggerFactory.getLogger(RefusalCounter.class);
 
@@ -28,7 +28,7 @@ final class RefusalCounter {
     /**
      * Counts a refused connection and logs it.
      *
-     * @param cause additional text for the log, or an empty text
+     * @param cause additional text for the log, or an empty string
      */
     void add(RefusalReason reason, Object peer, String cause) {
         long total = ++counts[reason.ordinal()];

@@ -1,8 +1,8 @@
 package dev.baton.server.net.client;
 
-/** The reasons for which the network layer ends a connection without a command of the state machine. */
+/** The reasons for which the network layer closes a connection on its own, without a command from the state machine. */
 public enum RefusalReason {
-    /** A frame length is zero, negative or over the limit. The data are malformed or belong to another protocol. */
+    /** A frame length is zero, negative or over the limit. The data is malformed or belongs to another protocol. */
     BAD_LENGTH,
     /** The first frame is not a session request, or a later frame has no header. */
     BAD_FRAME,
@@ -14,13 +14,13 @@ public enum RefusalReason {
     TOTAL_LIMIT,
     /** The process needs its remaining file descriptors for itself. */
     DESCRIPTORS,
-    /** The client does not read its replies. */
+    /** The client does not read its replies, or keeps others waiting with a large request that it does not complete. */
     STALLED,
     /** The client does not use TLS on a port that requires it. */
     NOT_TLS,
     /**
-     * The TLS handshake failed. A certificate is missing or not trusted, or both sides have no protocol or cipher suite
-     * in common.
+     * The TLS handshake failed. A certificate is missing or not trusted, or the two sides have no protocol or cipher
+     * suite in common.
      */
     TLS_HANDSHAKE,
     /** Too many TLS handshakes are in progress. */

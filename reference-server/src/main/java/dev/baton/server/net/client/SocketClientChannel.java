@@ -10,7 +10,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
-import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -18,25 +18,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client's connection with its socket. Frames stay in the writer while the socket is full. So the state machine sees
- * how many bytes wait for a slow client, and limits them.
+ * A client's connection with its socket. Frames stay here while the socket is full, so the state machine sees how many
+ * bytes wait for a slow client, and limits them.
  */
 final class SocketClientChannel extends LoopClientChannel {
     private static final Logger LOG = LoggerFactory.getLogger(SocketClientChannel.class);
     private static final int WRITER_BYTES_KEPT = 1 << 16;
+
+    /** Output of this size is moved out of the writer, which would otherwise double its array for the next frame. */
+    private static final int PIECE_BYTES = 256 << 10;
+
     private static final long LINGER_MILLIS = 1_000;
 
     private final SocketChannel channel;
     private final long stalledMillis;
+
+    /** The chunks of output that have been moved out of the writer. They are sent before {@link #out()}. */
+    private final ArrayDeque<ByteBuf> pieces = new ArrayDeque<>(0);
+
+    private long bytesInPieces;
+    private boolean flushing;
+    private boolean discarded;
     private long bytesToChannel;
     private boolean ending;
     private boolean endWhenFlushed;
     private boolean abrupt;
     private boolean paused;
-    private boolean checking;
+    private boolean inputHeld;
     private @Nullable Future<?> stallTimer;
 
-    /** @param stalledMillis time limit without progress for a connection that is ending */
+    /** @param stalledMillis how long a closing connection may go without progress */
     SocketClientChannel(long id, RemoteClient peer, SocketChannel channel, long stalledMillis) {
         super(id, peer);
         this.channel = channel;
@@ -47,7 +58,7 @@ final class SocketClientChannel extends LoopClientChannel {
         return channel;
     }
 
-    /** Returns whether the connection is ending, so that the server ignores further requests. */
+    /** Returns whether the connection is closing, so that the server ignores further requests. */
     boolean isEnding() {
         return ending;
     }
@@ -59,7 +70,7 @@ final class SocketClientChannel extends LoopClientChannel {
 
     @Override
     public long outboundBytes() {
-        return out().size() + bytesInChannel();
+        return out().size() + bytesInPieces + bytesInChannel();
     }
 
     private long bytesInChannel() {
@@ -73,19 +84,69 @@ final class SocketClientChannel extends LoopClientChannel {
     }
 
     @Override
-    protected void flush() {
+    protected void frameAdded() {
+        if (discarded) {
+            out().clear(0);
+        } else if (out().size() >= PIECE_BYTES) {
+            takeOutput();
+        }
+    }
+
+    @Override
+    protected void append(byte[] piece) {
+        if (!discarded) {
+            if (!out().isEmpty()) {
+                takeOutput();
+            }
+            add(Unpooled.wrappedBuffer(piece));
+        }
+    }
+
+    private void takeOutput() {
         WireWriter out = out();
-        if (out.isEmpty() || !channel.isWritable()) {
+        add(channel.alloc().directBuffer(out.size()).writeBytes(out.array(), 0, out.size()));
+        out.clear(WRITER_BYTES_KEPT);
+    }
+
+    private void add(ByteBuf piece) {
+        pieces.add(piece);
+        bytesInPieces += piece.readableBytes();
+    }
+
+    @Override
+    protected void flush() {
+        if (flushing) {
+            // Guard against reentry: a write can change the writability, which calls this method again.
             return;
         }
-        ByteBuf bytes = channel.alloc().directBuffer(out.size());
-        bytes.writeBytes(out.array(), 0, out.size());
-        bytesToChannel += out.size();
-        out.clear(WRITER_BYTES_KEPT);
-        channel.writeAndFlush(bytes, channel.voidPromise());
-        if (endWhenFlushed) {
+        flushing = true;
+        while (channel.isWritable() && !(pieces.isEmpty() && out().isEmpty())) {
+            if (pieces.isEmpty()) {
+                takeOutput();
+            }
+            ByteBuf bytes = pieces.remove();
+            bytesInPieces -= bytes.readableBytes();
+            bytesToChannel += bytes.readableBytes();
+            channel.write(bytes, channel.voidPromise());
+            // Send the pieces of a reply in one system call, as far as the channel accepts them.
+            if (!channel.isWritable() || pieces.isEmpty() && out().isEmpty()) {
+                channel.flush();
+            }
+        }
+        flushing = false;
+        if (endWhenFlushed && pieces.isEmpty() && out().isEmpty()) {
             endAfterWrites();
         }
+    }
+
+    @Override
+    protected void discard() {
+        // The output may now end in the middle of a frame, so nothing more must follow it.
+        discarded = true;
+        super.discard();
+        pieces.forEach(ByteBuf::release);
+        pieces.clear();
+        bytesInPieces = 0;
     }
 
     @Override
@@ -97,12 +158,17 @@ final class SocketClientChannel extends LoopClientChannel {
     @Override
     protected void resume() {
         paused = false;
-        channel.config().setAutoRead(!checking);
+        channel.config().setAutoRead(!inputHeld);
     }
 
-    /** Stops reading while the server checks a proof of the client. The state machine can pause reading meanwhile. */
-    void checking(boolean on) {
-        checking = on;
+    /** Returns whether the state machine has stopped reading from this connection. */
+    boolean isPaused() {
+        return paused;
+    }
+
+    /** Stops reading while the handler cannot take the next frame. The state machine can pause reading meanwhile. */
+    void holdInput(boolean on) {
+        inputHeld = on;
         if (!ending) {
             channel.config().setAutoRead(!on && !paused);
         }
@@ -110,17 +176,17 @@ final class SocketClientChannel extends LoopClientChannel {
 
     @Override
     protected void end(boolean afterFlush, CloseReason reason) {
-        if (ending) {
+        if (ending && !discarded) {
             return;
         }
-        LOG.debug("connection ends reason={} client={}", reason, peer());
+        LOG.debug("closing the connection reason={} client={}", reason, peer());
         ending = true;
         abrupt = reason == CloseReason.SESSION_CLOSED;
-        if (!afterFlush) {
+        if (!afterFlush || discarded) {
             channel.close();
             return;
         }
-        if (out().isEmpty()) {
+        if (out().isEmpty() && pieces.isEmpty()) {
             endAfterWrites();
         } else {
             endWhenFlushed = true;
@@ -143,29 +209,29 @@ final class SocketClientChannel extends LoopClientChannel {
         stallTimer = channel.eventLoop().schedule(check, stalledMillis, TimeUnit.MILLISECONDS);
     }
 
-    /** Cancels the timer of a closed connection. Otherwise it would keep the connection in memory. */
+    /** Releases the output of a closed connection, and cancels its timer, which would keep it in memory. */
     void onClosed() {
+        discard();
         if (stallTimer != null) {
             stallTimer.cancel(false);
         }
     }
 
-    /** Keeps the connection if the client ends its output before it has the answer, as {@code nc -N} does. */
+    /** Keeps the connection open if the client half-closes it before it has the response, as {@code nc -N} does. */
     void answerAfterEndOfInput() {
         channel.config().setAllowHalfClosure(true);
     }
 
-    /** Closes the connection if both directions have ended. */
+    /** Closes the connection if both directions are shut down. */
     void closeIfShutDown() {
         if (channel.isInputShutdown() && channel.isOutputShutdown()) {
             channel.close();
         }
     }
 
-    /** Sends a text and ends the connection. */
-    void answerAndEnd(String text) {
+    /** Sends a response and closes the connection. */
+    void answerAndEnd(byte[] bytes) {
         ending = true;
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         channel.writeAndFlush(Unpooled.wrappedBuffer(bytes), channel.voidPromise());
         bytesToChannel += bytes.length;
         endAfterWrites();
@@ -173,9 +239,8 @@ final class SocketClientChannel extends LoopClientChannel {
     }
 
     /**
-     * Closes the connection after all written bytes. If the client can still send requests, its direction stays open
-     * for a moment. To close a socket with unread bytes resets the connection, and the reset can overtake the last
-     * reply.
+     * Closes the connection once all output is written. If the client can still send requests, the input stays open for
+     * a moment: closing a socket with unread bytes resets the connection, and the reset can overtake the last reply.
      */
     private void endAfterWrites() {
         endWhenFlushed = false;
@@ -191,8 +256,8 @@ final class SocketClientChannel extends LoopClientChannel {
     }
 
     /**
-     * Ends the output. With TLS, the end message of TLS comes first. Without it, the client could not distinguish this
-     * end from a broken connection.
+     * Shuts down the output. With TLS, close_notify is sent first, so that the client can tell this from a broken
+     * connection.
      */
     private void endOutput() {
         SslHandler tls = channel.pipeline().get(SslHandler.class);

@@ -9,6 +9,7 @@ import dev.baton.server.net.admin.AdminCommand.Access;
 import dev.baton.server.net.admin.AdminCommands;
 import dev.baton.server.net.admin.AdminException;
 import dev.baton.server.net.admin.AdminRequest;
+import dev.baton.server.net.admin.AnswerMemory;
 import dev.baton.server.net.admin.CommandAnswer;
 import dev.baton.server.net.admin.CommandTable;
 import dev.baton.server.net.admin.JsonObject;
@@ -62,13 +63,15 @@ import org.slf4j.LoggerFactory;
 final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(AdminHttpHandler.class);
 
-    /** Time for the whole request, so that a slow client does not keep its connection. */
+    /** The timeout for receiving the whole request, so that a slow client cannot hold on to its connection. */
     private static final long REQUEST_SECONDS_MAX = 10;
 
-    /** Time for a command that needs rights, with the transfer of a snapshot. Its sender waits for the real result. */
+    /**
+     * The timeout for a privileged command, including any snapshot transfer. Long, so the sender gets the real result.
+     */
     private static final long COMMAND_SECONDS_MAX = 3_600;
 
-    /** Time until the client has received the whole answer. */
+    /** The timeout for sending the whole response. */
     private static final long ANSWER_SECONDS_MAX = 60;
 
     private static final Pattern CONTROL_CHARACTERS = Pattern.compile("\\p{Cntrl}");
@@ -78,6 +81,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
     private static final int GZIP_BYTES_MIN = 1 << 10;
     private static final int GZIP_BYTES_MAX = 1 << 20;
     private static final String X509 = "x509";
+    private static final String NO_CREDENTIALS = "Auth info is missing for the command";
     private static final String METRICS = "/metrics";
     private static final String HEALTH = "/health/";
 
@@ -107,7 +111,10 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
             this(status, type, body, Map.of(), null);
         }
 
-        /** Returns this answer with gzip, unless it is too short to gain, or so long that health checks would wait. */
+        /**
+         * Returns this response gzipped, unless it is too short to benefit, or so long that health checks would be
+         * delayed.
+         */
         Answer compressed() {
             if (file != null || body.length < GZIP_BYTES_MIN || body.length > GZIP_BYTES_MAX) {
                 return this;
@@ -167,12 +174,27 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
                 .whenCompleteAsync(
                         (made, failure) -> {
                             if (made != null) {
-                                send(ctx, gzip ? made.compressed() : made, headOnly);
+                                send(ctx, withinMemory(ctx, gzip ? made.compressed() : made), headOnly);
                             } else {
                                 report(ctx, failure);
                             }
                         },
                         ctx.executor());
+    }
+
+    /** Returns the answer, or a refusal if too many long answers are still unread. */
+    private Answer withinMemory(ChannelHandlerContext ctx, Answer answer) {
+        AdminHttpServer.Service service = server.service();
+        if (service == null) {
+            return answer;
+        }
+        AnswerMemory memory = service.commands().answerMemory();
+        int length = answer.body().length;
+        if (!memory.reserve(length)) {
+            return failure(HttpResponseStatus.SERVICE_UNAVAILABLE, "", AnswerMemory.BUSY);
+        }
+        ctx.channel().closeFuture().addListener(closed -> memory.release(length));
+        return answer;
     }
 
     private CompletableFuture<Answer> answer(ChannelHandlerContext ctx, FullHttpRequest request) {
@@ -205,6 +227,15 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         AdminHttpServer.Service service = server.service();
         if (path.startsWith(HEALTH)) {
             return health(path.substring(HEALTH.length()), service);
+        }
+        // A relayed ruok is not a probe: it would let anyone use up the relay capacity that operators need.
+        boolean probe = path.equals(server.commandPath() + "/ruok") && !parameters.containsKey("member");
+        if (!metricsOnly && server.acceptsOnlyProbes(ctx.channel()) && !probe) {
+            return done(failure(
+                    HttpResponseStatus.FORBIDDEN,
+                    "",
+                    "At this address the server answers only ruok and the health checks. Use localhost, or set"
+                            + " admin.serverAddress=0.0.0.0."));
         }
         if (ConsoleFiles.owns(path) && !metricsOnly) {
             ConsoleFiles.File file = server.console().find(path);
@@ -272,7 +303,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
             }
             default -> {
                 return done(failure(
-                        HttpResponseStatus.NOT_FOUND, "", "Allowed: /health/live, /health/ready and /health/started."));
+                        HttpResponseStatus.NOT_FOUND, "", "Expected /health/live, /health/ready or /health/started."));
             }
         }
     }
@@ -292,14 +323,14 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
             return done(failure(HttpResponseStatus.NOT_FOUND, name, "Unknown command: " + name));
         }
         Access access = command.access();
-        // A download changes nothing, and clients of Apache ZooKeeper use GET for it.
+        // Allow both GET and POST for a download. It changes nothing, and tools for Apache ZooKeeper use GET for it.
         boolean both = access == Access.EXPORT;
         if (!both && access.isCritical() != request.method().equals(HttpMethod.POST)) {
             String allowed = access.isCritical() ? "POST" : "GET";
             return done(failure(
                     HttpResponseStatus.METHOD_NOT_ALLOWED,
                     command.name(),
-                    "This command needs the method " + allowed + "."));
+                    "This command requires the " + allowed + " method."));
         }
         String foreign = access == Access.OPEN
                 ? null
@@ -316,7 +347,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
                 parameters, operator(ctx, request), upload.isUploading() ? upload : null, ctx.channel()::isActive);
         boolean free = access.perms() == 0
                 || access == Access.SESSIONS && sent.operator().local();
-        return free ? run(ctx, commands, command, sent) : runWithRights(ctx, commands, command, sent);
+        return free ? run(ctx, commands, command, sent) : runAuthorized(ctx, commands, command, sent);
     }
 
     private static CompletableFuture<Answer> run(
@@ -326,8 +357,8 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
                 .exceptionally(failure -> refusal(command.name(), failure));
     }
 
-    /** Executes a command if the operator has the rights for it. */
-    private CompletableFuture<Answer> runWithRights(
+    /** Executes a command if the operator has the required permissions. */
+    private CompletableFuture<Answer> runAuthorized(
             ChannelHandlerContext ctx, AdminCommands commands, AdminCommand<?> command, AdminRequest sent) {
         return refusalOf(sent.operator(), commands, command)
                 .thenComposeAsync(
@@ -337,7 +368,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
                                 return done(refusal);
                             }
                             if (!server.keep(ctx.channel())) {
-                                String error = "The server executes commands of other operators. Try again later.";
+                                String error = "The server is busy with other operators' commands. Try again later.";
                                 return done(failure(HttpResponseStatus.SERVICE_UNAVAILABLE, command.name(), error));
                             }
                             closeAfter(ctx, COMMAND_SECONDS_MAX);
@@ -348,7 +379,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
                         ctx.executor());
     }
 
-    /** Executes a command that the log and the audit log must contain. */
+    /** Executes a command and records it in the server log and the audit log. */
     private static CompletableFuture<Answer> runReported(
             ChannelHandlerContext ctx, AdminCommands commands, AdminCommand<?> command, AdminRequest sent) {
         String shown = CONTROL_CHARACTERS.matcher(sent.parameters().toString()).replaceAll("?");
@@ -358,7 +389,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
                         command, sent, answer != null && answer.status().equals(HttpResponseStatus.OK)));
     }
 
-    /** Returns the exception that a stage of a future has thrown. */
+    /** Unwraps the exception thrown by a future's stage. */
     private static Throwable unwrapped(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
         return cause == null ? failure : cause;
@@ -382,7 +413,8 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
      */
     private static Operator operator(ChannelHandlerContext ctx, FullHttpRequest request) {
         List<AclId> proved = AdminTlsPort.identities(ctx.channel());
-        // A certificate alone is enough. The decoder removes a space at the end of a header.
+        // With a client certificate, the header is optional and defaults to the x509 scheme. Restore the space after
+        // that scheme, because Netty's decoder strips trailing whitespace.
         String sent = request.headers().get(HttpHeaderNames.AUTHORIZATION, proved.isEmpty() ? "" : X509);
         String header = sent.equals(X509) ? X509 + " " : sent;
         int space = Math.max(0, header.indexOf(' '));
@@ -392,25 +424,32 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         return new Operator(IpAddress.of(sender.getAddress()), local, proved, header.substring(0, space), proof);
     }
 
-    /** Returns the refusal, or null if the operator has the right to a command. */
+    /** Returns the error response, or null if the operator is permitted to run the command. */
     private static CompletableFuture<@Nullable Answer> refusalOf(
             Operator operator, AdminCommands commands, AdminCommand<?> asked) {
         String command = asked.name();
         int perms = asked.access().perms();
-        if (operator.scheme().isEmpty()) {
-            return CompletableFuture.completedFuture(
-                    failure(HttpResponseStatus.UNAUTHORIZED, command, "Auth info is missing for the command"));
+        boolean anonymous = operator.scheme().isEmpty();
+        // Even where the ACL lets anyone transfer snapshots, insist on a header. A link on a web page, or a URL that
+        // a local program is tricked into fetching, must not be enough.
+        if (anonymous && (asked.access() == Access.EXPORT || asked.access() == Access.IMPORT)) {
+            return CompletableFuture.completedFuture(failure(HttpResponseStatus.UNAUTHORIZED, command, NO_CREDENTIALS));
         }
-        return commands.hasRights(perms, operator).thenApply(allowed -> {
+        return commands.hasPermissions(perms, operator).thenApply(allowed -> {
             if (allowed == null) {
-                return failure(HttpResponseStatus.UNAUTHORIZED, command, "Not authenticated");
+                return failure(HttpResponseStatus.UNAUTHORIZED, command, commands.notAuthenticated());
             }
-            String needed = perms == Perms.ALL ? "all permissions" : "the permission ADMIN";
+            if (allowed) {
+                return null;
+            }
+            String needed = perms == Perms.ALL ? "all permissions" : "the ADMIN permission";
             String reason = operator.local()
-                    ? "Not authorized. The ACL of the root znode must grant you " + needed + "."
-                    : "Not authorized. From another machine, this command needs the super user, or a user whom the ACL"
-                            + " of the root znode names and grants " + needed + ".";
-            return allowed ? null : failure(HttpResponseStatus.FORBIDDEN, command, reason);
+                    ? "The ACL of the root znode must grant you " + needed + "."
+                    : "From another machine, this command requires the super user, or a user to whom the ACL"
+                            + " of the root znode explicitly grants " + needed + ".";
+            return anonymous
+                    ? failure(HttpResponseStatus.UNAUTHORIZED, command, NO_CREDENTIALS + ". " + reason)
+                    : failure(HttpResponseStatus.FORBIDDEN, command, "Not authorized. " + reason);
         });
     }
 
@@ -463,7 +502,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
                 .set("x-content-type-options", "nosniff");
     }
 
-    /** Answers a request that failed because of a defect. */
+    /** Responds to a request that failed because of an internal error. */
     private static void report(ChannelHandlerContext ctx, Throwable failure) {
         Throwable cause = unwrapped(failure);
         LOG.error("HTTP request failed client={}", ctx.channel().remoteAddress(), cause);
@@ -477,7 +516,9 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
             LOG.debug("HTTP connection broken client={} cause={}", ctx.channel().remoteAddress(), cause.toString());
         } else {
             LOG.error(
-                    "HTTP connection ends by a defect client={}", ctx.channel().remoteAddress(), cause);
+                    "closing the HTTP connection after an internal error client={}",
+                    ctx.channel().remoteAddress(),
+                    cause);
             ServerEventLoop.report(ctx, cause);
         }
         ctx.close();

@@ -29,18 +29,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP server for operators. It starts before the server has read its data, so that an orchestrator can follow a long
- * start. If a port is in use, the server works without it.
+ * The admin HTTP server. It starts before the server has loaded its data, so that an orchestrator can monitor a long
+ * startup. If a port is in use, the server runs without it.
  *
- * <p>Each connection serves one request. The number of connections, the size of a request and its duration are limited.
- * A new connection replaces the oldest one whose operator has not proved any rights. So idle or slow connections never
- * prevent a health check, after which an orchestrator would restart a healthy member.
+ * <p>Each connection serves one request. The number of connections, the request size and the request duration are
+ * limited. At the limit, a new connection evicts an old one that has not been authorized. Idle or slow connections
+ * therefore cannot block a health check, which would make an orchestrator restart a healthy member.
  */
 public final class AdminHttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AdminHttpServer.class);
     private static final int CONNECTIONS_MAX = 32;
 
-    /** Largest number of connections whose operators have proved their rights. Other connections always find room. */
+    /** The maximum number of authorized connections, which leaves room for the others. */
     private static final int PRIVILEGED_MAX = 8;
 
     private static final int LINE_BYTES_MAX = 4 << 10;
@@ -51,6 +51,7 @@ public final class AdminHttpServer implements AutoCloseable {
      * The addresses of the server.
      *
      * @param commands address for commands, health checks and metrics, or null for none
+     * @param loopbackOnly whether that address answers only probes, unless a client connects to a loopback address
      * @param commandPath path of the commands, for example {@code /commands}
      * @param metrics another address that serves only metrics and health checks, or null for none
      * @param tls TLS for the first address, or null if it does not use TLS
@@ -58,6 +59,7 @@ public final class AdminHttpServer implements AutoCloseable {
      */
     public record Settings(
             @Nullable Endpoint commands,
+            boolean loopbackOnly,
             String commandPath,
             @Nullable Endpoint metrics,
             @Nullable Tls tls,
@@ -97,8 +99,11 @@ public final class AdminHttpServer implements AutoCloseable {
     /** Null until the server has read its data. */
     private volatile @Nullable Service service;
 
-    /** The connections that a new one can replace. The oldest one comes first. */
+    /** The connections that can send commands and that a new one may evict, oldest first. */
     private final Set<Channel> replaceable = new LinkedHashSet<>();
+
+    /** The same for connections that can only send probes or read metrics. Anyone on the network can open them. */
+    private final Set<Channel> probes = new LinkedHashSet<>();
 
     private int privilegedCount;
 
@@ -114,16 +119,16 @@ public final class AdminHttpServer implements AutoCloseable {
     }
 
     /**
-     * Starts the server and returns at once.
+     * Starts the server and returns immediately.
      *
-     * @param onError receives errors that the process cannot survive
+     * @param onError receives fatal errors
      */
     public static AdminHttpServer start(Settings settings, Consumer<Throwable> onError) {
         ServerEventLoop eventLoop = ServerEventLoop.createIdle("baton-admin", cause -> {
             if (cause instanceof Error) {
                 onError.accept(cause);
             } else {
-                LOG.error("a task for HTTP failed", cause);
+                LOG.error("an HTTP task failed", cause);
             }
         });
         AdminHttpServer server = new AdminHttpServer(settings, eventLoop);
@@ -167,13 +172,16 @@ public final class AdminHttpServer implements AutoCloseable {
     }
 
     private void accept(Channel channel, boolean metricsOnly) {
-        if (replaceable.size() + privilegedCount == CONNECTIONS_MAX) {
-            Channel oldest = replaceable.iterator().next();
-            replaceable.remove(oldest);
+        if (replaceable.size() + probes.size() + privilegedCount == CONNECTIONS_MAX) {
+            // Evicting from the larger group keeps a flood of one kind from locking out the other.
+            Set<Channel> larger = probes.size() > replaceable.size() ? probes : replaceable;
+            Channel oldest = larger.iterator().next();
+            larger.remove(oldest);
             oldest.close();
         }
-        replaceable.add(channel);
-        channel.closeFuture().addListener(closed -> replaceable.remove(channel));
+        Set<Channel> group = metricsOnly || acceptsOnlyProbes(channel) ? probes : replaceable;
+        group.add(channel);
+        channel.closeFuture().addListener(closed -> group.remove(channel));
         HttpDecoderConfig limits =
                 new HttpDecoderConfig().setMaxInitialLineLength(LINE_BYTES_MAX).setMaxHeaderSize(HEADER_BYTES_MAX);
         channel.pipeline()
@@ -190,7 +198,7 @@ public final class AdminHttpServer implements AutoCloseable {
     }
 
     /**
-     * Keeps a connection whose operator has proved the rights for a command, until it closes.
+     * Protects an authorized connection from eviction until it closes.
      *
      * @return false if there are too many of them
      */
@@ -214,9 +222,23 @@ public final class AdminHttpServer implements AutoCloseable {
         service = new Service(commands, new LivenessProbe(node, System::nanoTime));
     }
 
+    /** Returns this server's event loop, which builds the responses to commands. */
+    public Executor executor() {
+        return eventLoop.executor();
+    }
+
     @Nullable
     Service service() {
         return service;
+    }
+
+    /**
+     * Returns whether a connection to the admin port may only send probes. This depends on the address that the client
+     * connected to and not on the client's own, because a sidecar proxy forwards remote requests from a loopback address.
+     */
+    boolean acceptsOnlyProbes(Channel channel) {
+        return settings.loopbackOnly()
+                && !((InetSocketAddress) channel.localAddress()).getAddress().isLoopbackAddress();
     }
 
     ConsoleFiles console() {
@@ -231,7 +253,7 @@ public final class AdminHttpServer implements AutoCloseable {
         return settings.commandPath();
     }
 
-    /** Returns the time since the start of this server. */
+    /** Returns the uptime of this server. */
     long ageNanos() {
         return System.nanoTime() - startNanos;
     }

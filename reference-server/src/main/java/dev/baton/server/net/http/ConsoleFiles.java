@@ -9,12 +9,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The files of the web console, from the jar. The first request for a file reads it. Thread-safe. */
+/** The files of the web console, from the jar. Each file is loaded on first request. Thread-safe. */
 public final class ConsoleFiles {
-    /** The address of the first page. */
+    /** The path of the start page. */
     public static final String START = "/";
 
-    /** Pages of the console load only files of the same server, and no other page may contain them. */
+    /** The Content Security Policy: console pages load only from the same origin and must not be framed. */
     public static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self';"
             + " connect-src 'self'; img-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
@@ -42,12 +42,12 @@ public final class ConsoleFiles {
      */
     public record File(String type, byte[] content) {}
 
-    /** Returns whether an address belongs to the console, even if it has no file. */
+    /** Returns whether a path belongs to the console, even if no such file exists. */
     public static boolean owns(String path) {
         return path.equals(START) || path.startsWith(FOLDER);
     }
 
-    /** Returns the file at an address, or null. */
+    /** Returns the file at a path, or null. */
     public @Nullable File find(String path) {
         String name = path.equals(START) || path.equals(FOLDER) ? "index.html" : path.substring(FOLDER.length());
         return NAME.matcher(name).matches() ? files.computeIfAbsent(name, this::read) : null;

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Finds out whether the event loop of the server still runs. Each question gives it a task, unless it has not run the
- * last one yet. So the probe costs nothing while no orchestrator asks. One thread uses this class.
+ * Checks whether the server's event loop is still running. Each check submits a task to it unless the previous one is
+ * still pending, so the probe costs nothing while nobody asks. Not thread-safe.
  */
 final class LivenessProbe {
     private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
@@ -23,7 +23,7 @@ final class LivenessProbe {
         this.clock = clock;
     }
 
-    /** Returns false if the event loop has not run a task of this probe for 10 s, or has ended. */
+    /** Returns false if the event loop has not run a task of this probe for 10 s, or has terminated. */
     boolean isAlive() {
         long now = clock.getAsLong();
         if (!answered) {

@@ -8,11 +8,11 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.List;
 
-/** Finds out whether a request comes from the machine of the server. */
+/** Determines whether a request comes from the server's own machine. */
 final class LocalRequests {
-    /** Proxies add these headers. A proxy on this machine forwards the requests of others. */
-    private static final List<CharSequence> PROXY_HEADERS =
-            List.of("forwarded", "x-forwarded-for", HttpHeaderNames.VIA);
+    /** Headers added by proxies. A request forwarded by a local proxy does not count as local. */
+    private static final List<CharSequence> PROXY_HEADERS = List.of(
+            "forwarded", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip", HttpHeaderNames.VIA);
 
     private LocalRequests() {}
 
@@ -22,7 +22,7 @@ final class LocalRequests {
 
     private static boolean isOwn(InetAddress sender) {
         try {
-            // An IPv4 address can arrive in the form of IPv6. This call changes it back.
+            // This converts an IPv4-mapped IPv6 address back to IPv4.
             InetAddress address = InetAddress.getByAddress(sender.getAddress());
             return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
         } catch (UnknownHostException | SocketException e) {

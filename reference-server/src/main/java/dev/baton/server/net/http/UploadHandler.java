@@ -30,20 +30,23 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the body of an upload to its command in parts. Other bodies are short, and the next handler collects them. The
- * command reads the body only after the server has checked the rights of the operator. Until then, the body stays in the
- * connection.
+ * Streams the body of an upload to its command. Other bodies are short, and the next handler aggregates them. The
+ * command reads the body only after the server has checked the operator's permissions. Until then, the body stays in
+ * the connection.
  */
 final class UploadHandler extends ChannelInboundHandlerAdapter implements RequestBody {
-    /** The upload pauses while more than this number of bytes waits for the disk. */
+    /** The upload pauses while more than this many bytes are waiting to be written. */
     private static final long PENDING_BYTES_MAX = 16L << 20;
 
     private static final long RETRY_MILLIS = 5;
 
-    /** Time for the rest of a body that no command reads. A client may read the answer only after it has sent all. */
+    /**
+     * How long to discard a body that no command reads. A client may not read the response until it has sent
+     * everything.
+     */
     private static final long DISCARD_SECONDS_MAX = 10;
 
-    /** Where the bytes go. */
+    /** The destination of the upload. */
     private record Copy(
             SnapshotReceiver target, LongSupplier pendingBytes, long bytesMax, CompletableFuture<Void> done) {}
 
@@ -54,7 +57,7 @@ final class UploadHandler extends ChannelInboundHandlerAdapter implements Reques
     private boolean uploading;
     private boolean continueExpected;
 
-    /** Whether no command needs the rest of the body. */
+    /** Whether the rest of the body is being discarded. */
     private boolean discards;
 
     /** Whether the client has received its answer, so that the connection closes after the body. */
@@ -140,7 +143,7 @@ final class UploadHandler extends ChannelInboundHandlerAdapter implements Reques
             end(
                     running,
                     AdminException.tooLarge("The server has no space for more than " + running.bytesMax()
-                            + " bytes. It keeps its data."));
+                            + " bytes. Its data is unchanged."));
             return;
         }
         if (content.decoderResult().isFailure()) {
@@ -183,7 +186,8 @@ final class UploadHandler extends ChannelInboundHandlerAdapter implements Reques
     @Override
     public CompletableFuture<Void> copyTo(SnapshotReceiver target, LongSupplier pendingBytes, long bytesMax) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        ChannelHandlerContext ctx = Objects.requireNonNull(context, "a handler without a channel");
+        ChannelHandlerContext ctx =
+                Objects.requireNonNull(context, "the upload handler has not been added to a channel");
         ctx.executor().execute(() -> begin(ctx, new Copy(target, pendingBytes, bytesMax, done)));
         return done;
     }
@@ -210,7 +214,8 @@ final class UploadHandler extends ChannelInboundHandlerAdapter implements Reques
 
     /** Closes the connection when the client has sent the rest of a body that no command reads. */
     void discardAndClose() {
-        ChannelHandlerContext ctx = Objects.requireNonNull(context, "a handler without a channel");
+        ChannelHandlerContext ctx =
+                Objects.requireNonNull(context, "the upload handler has not been added to a channel");
         if (complete || continueExpected && copy == null && copiedBytes == 0) {
             ctx.close();
             return;
@@ -234,6 +239,6 @@ final class UploadHandler extends ChannelInboundHandlerAdapter implements Reques
     }
 
     private static AdminException closed() {
-        return AdminException.badRequest("The client has closed the connection before the end of the body.");
+        return AdminException.badRequest("The client closed the connection before sending the whole body.");
     }
 }

@@ -6,13 +6,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Protects operators from web pages of other sites. A page in a browser can send requests to every address that its user
- * reaches. It can also reach this server under a host name of that page's site.
+ * Protects operators from cross-site request forgery and DNS rebinding. A web page can send requests to any address
+ * that its user's browser can reach, and can also reach this server under one of its own site's host names.
  */
 public final class WebPages {
     private final Set<String> hostNames;
 
-    /** @param hostNames the names of this server besides {@code localhost} and its addresses, in lower case */
+    /**
+     * @param hostNames the names of this server besides {@code localhost} and its addresses, in lower case. An entry
+     *     such as {@code *.example.com} matches all subdomains
+     */
     public WebPages(Set<String> hostNames) {
         this.hostNames = hostNames;
     }
@@ -21,19 +24,19 @@ public final class WebPages {
      * Returns why a request may come from another site, or null if it does not.
      *
      * @param origin the header {@code Origin}, or null
-     * @param host the header {@code Host}, or an empty text
+     * @param host the header {@code Host}, or an empty string
      * @param change whether the request changes something
      */
     public @Nullable String problemOf(@Nullable String origin, String host, boolean change) {
         if (origin != null && !origin.equals("http://" + host) && !origin.equals("https://" + host)) {
-            return "The request comes from a page of another site: " + origin;
+            return "The request comes from a page on another site: " + origin;
         }
-        // Browsers send the origin of each page that wants to change something. Other programs send none.
+        // Browsers send an Origin header with every modifying request, so one without it is not from a browser.
         boolean trusted = change && origin == null;
         return trusted || isOwn(host)
                 ? null
-                : "The server does not know the host name in this request. Use an IP address, localhost, or the name"
-                        + " of this member in the list of members.";
+                : "The server does not know the host name in this request. Use an IP address, localhost or the name"
+                        + " of a member, or add the name to the option admin.allowedHosts.";
     }
 
     private boolean isOwn(String host) {
@@ -42,6 +45,12 @@ public final class WebPages {
         return name.startsWith("[")
                 || NetUtil.isValidIpV4Address(name)
                 || name.equalsIgnoreCase("localhost")
-                || hostNames.contains(name.toLowerCase(Locale.ROOT));
+                || isListed(name.toLowerCase(Locale.ROOT));
+    }
+
+    private boolean isListed(String name) {
+        // The suffix keeps its dot, so that *.example.com does not match evil-example.com.
+        return hostNames.contains(name)
+                || hostNames.stream().anyMatch(entry -> entry.startsWith("*.") && name.endsWith(entry.substring(1)));
     }
 }

@@ -1,6 +1,6 @@
 /**
- * Serves the commands of {@code net.admin}, health checks and metrics over HTTP. A separate thread does this, so requests
- * of operators never delay clients. {@link dev.baton.server.net.http.AdminHttpServer} is the entry point.
+ * Serves the commands of {@code net.admin}, health checks and metrics over HTTP. This runs on a separate thread, so
+ * admin requests never delay clients. {@link dev.baton.server.net.http.AdminHttpServer} is the entry point.
  */
 @NullMarked
 package dev.baton.server.net.http;

@@ -30,11 +30,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rules of the election port. There is one connection for each pair of members, and the member with the larger
- * number opens it. The other member can only connect to ask for a connection, and then it closes its own one. While
- * there is no connection to a peer, this member tries again at growing intervals.
+ * Implements the election port. Each pair of members shares one connection, opened by the member with the higher server
+ * ID. The other member connects only to request a connection, and then closes its own. While there is no connection to
+ * a peer, this member retries with backoff.
  *
- * <p>A connection begins with the hello message of the caller and its login. Then both sides send votes in frames.
+ * <p>A connection begins with the initiator's hello message and login. Then both sides send votes in frames.
  *
  * @protocol quorum-wire.md#2-election-connections
  */
@@ -44,25 +44,33 @@ final class ElectionPort extends PeerPort {
     private static final int RETRY_MILLIS_MAX = 1_000;
     private static final int PORT_MAX = 65_535;
 
-    /** If a member replaces a settled connection this often in a minute, two servers seem to have its number. */
+    /** If a peer replaces a live connection this often within the window, two servers are using its ID. */
     private static final int REPLACED_MAX = 3;
 
-    private static final int REPLACED_WINDOW_MILLIS = 60_000;
+    /**
+     * The window in which replaced connections are counted. Two servers with the same ID replace each other's
+     * connection about once per second, which is more often than network failures do.
+     */
+    private static final int REPLACED_WINDOW_MILLIS = 15_000;
+
     static final int SETTLED_MILLIS = 300;
 
-    /** Time for the event loop to notice that the peer has closed a connection that it replaces. */
+    /** How long to wait for a peer to close a connection that it has replaced, before counting it as still live. */
     static final int REPLACED_MILLIS = 500;
 
     /** Time for a peer to close a connection that it does not need. */
     private static final int HANG_UP_MILLIS = 2_000;
 
-    /** Time for the first packet of an optional login. Afterwards the peer has none. */
+    /** The timeout for the first packet of an optional login, after which the peer is assumed not to log in. */
     private static final int LOGIN_MILLIS = 1_000;
 
-    /** The votes of two members can cross, so two votes without a reply are normal. */
+    /**
+     * The number of unanswered votes after which a connection may be considered dead. Two are normal, because the votes
+     * of two members can cross.
+     */
     private static final int UNANSWERED_MAX = 3;
 
-    /** Largest number of unlisted members that can connect. */
+    /** The maximum number of unlisted members that can connect. */
     private static final int STRANGERS_MAX = 16;
 
     private final SortedMap<Long, Peer> peers = new TreeMap<>();
@@ -120,7 +128,7 @@ final class ElectionPort extends PeerPort {
         return !before.addresses().equals(after.addresses()) || before.voter() != after.voter();
     }
 
-    /** Closes the connections that use an address of this member. Their peers then get new ones in any network. */
+    /** Closes the connections that use the given local address, so that they are reopened on any working network. */
     void closeConnectionsAt(InetAddress own) {
         for (Peer peer : List.copyOf(peers.values())) {
             if (peer.connection != null && own.equals(peer.connection.ownAddress())) {
@@ -129,7 +137,7 @@ final class ElectionPort extends PeerPort {
         }
     }
 
-    /** Connects to members that the list has got in addition. The addresses of the known members do not change. */
+    /** Connects to members that were added to the list. The addresses of known members do not change. */
     void addMembers() {
         for (long serverId : listedPeers()) {
             if (!peers.containsKey(serverId)) {
@@ -139,8 +147,8 @@ final class ElectionPort extends PeerPort {
     }
 
     /**
-     * Sends a vote if there is a connection. Otherwise this method connects, unless an attempt is planned, and the state
-     * machine sends its vote again when the peer is connected.
+     * Sends a vote if there is a connection. Otherwise it connects, unless a retry is already scheduled, and the state
+     * machine resends its vote once the peer is connected.
      */
     void send(long serverId, Notification vote) {
         Peer peer = peers.get(serverId);
@@ -188,8 +196,8 @@ final class ElectionPort extends PeerPort {
     }
 
     /**
-     * Ends a connection that only asked the peer to connect. With TLS 1.3, the peer checks the certificate of this member
-     * last, so this member waits for the result.
+     * Closes a connection that only asked the peer to connect. With TLS 1.3, the peer verifies this member's
+     * certificate last, so this member waits for the result.
      */
     private void hangUp(PeerConnection connection) {
         if (PeerTls.isUsedBy(connection.channel())) {
@@ -273,16 +281,18 @@ final class ElectionPort extends PeerPort {
             peer.use(connection);
             return true;
         }
-        LOG.debug("called by a member that has to be called peer={}", peer.serverId);
+        LOG.debug(
+                "closing an election connection from a member with a lower ID, connecting to it instead peer={}",
+                peer.serverId);
         connection.close();
-        // The peer asks for a connection because it has none. So an existing connection to it is dead.
-        peer.drop(connection.channel().remoteAddress());
+        // A peer with a lower ID requests a connection only if it has none, so any existing connection to it is dead.
+        peer.drop(connection);
         peer.hear(addressesIn(hello));
         peer.connectNow();
         return false;
     }
 
-    /** Adds an unlisted member with the address that it sends, if it may connect. Returns whether it may. */
+    /** Adds an unlisted member under the address that it sent, and returns whether it is allowed to connect. */
     private boolean addStranger(ElectionHello hello) {
         PeerSettings settings = network.settings();
         long strangers =
@@ -356,7 +366,7 @@ final class ElectionPort extends PeerPort {
         if (hello != null
                 && isLoginOptional()
                 && hello.sid() < network.settings().self()) {
-            // The peer has only asked for a connection.
+            // A peer with a lower ID closes right after its hello message. Treat that as a request to connect to it.
             admit(connection);
         }
         hellos.remove(connection);
@@ -398,20 +408,26 @@ final class ElectionPort extends PeerPort {
 
         /**
          * Whether the peer has sent a vote on the current connection. If a peer only accepts and closes connections,
-         * the intervals between attempts grow.
+         * the retry interval grows.
          */
         boolean hasVoted;
 
         /**
-         * Whether the current connection has existed for {@link #SETTLED_MILLIS}. While members start, they can replace
-         * new connections without a reason.
+         * Whether the current connection has existed for {@link #SETTLED_MILLIS}. Members that are starting often
+         * replace younger connections, so that is no sign of a duplicate server ID.
          */
         private boolean isSettled;
+
+        /** When the first vote arrived on the current connection. */
+        private long firstVoteNanos;
+
+        /** Until when a new connection from the peer may be its response to this member's request. */
+        private long requestedUntilNanos = Long.MIN_VALUE;
 
         /** How often the peer has replaced an open connection in the last {@link #REPLACED_WINDOW_MILLIS}. */
         private int replacedCount;
 
-        /** The newest vote, while the peer reads too slowly. */
+        /** The newest vote, held back while the peer reads too slowly. */
         @Nullable
         Notification unsent;
 
@@ -427,7 +443,7 @@ final class ElectionPort extends PeerPort {
             this.serverId = serverId;
         }
 
-        /** Connects now instead of at the next planned attempt. */
+        /** Connects now instead of at the next scheduled retry. */
         void connectNow() {
             cancelRetry();
             connect();
@@ -436,6 +452,7 @@ final class ElectionPort extends PeerPort {
         void connect() {
             List<Address> addresses = connection != null || isDialing(serverId) ? List.of() : nextAddresses();
             if (!addresses.isEmpty()) {
+                requestedUntilNanos = network.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REPLACED_WINDOW_MILLIS);
                 dial(serverId, addresses, network.settings().connectMillis(), hello());
             }
         }
@@ -453,7 +470,10 @@ final class ElectionPort extends PeerPort {
             return takesOther ? otherAddresses : settings.member(serverId).addresses();
         }
 
-        /** Stores the addresses that the peer sends if one is not listed. The list can be too old or too new. */
+        /**
+         * Stores the addresses that the peer advertises if they differ from its server entry, so that the next attempt
+         * tries them. The entry in this member's list may be out of date.
+         */
         void hear(List<Address> said) {
             PeerSettings settings = network.settings();
             if (said.isEmpty()
@@ -482,7 +502,7 @@ final class ElectionPort extends PeerPort {
                 return;
             }
             if (!network.settings().isPeer(serverId)) {
-                // The unlisted member connects again if it still needs a connection.
+                // Do not redial an unlisted member. It reconnects by itself if it still needs a connection.
                 forget();
                 return;
             }
@@ -511,9 +531,9 @@ final class ElectionPort extends PeerPort {
             if (network.settings().tcpKeepAlive()) {
                 opened.channel().config().setKeepAlive(true);
             }
-            drop(opened.channel().remoteAddress());
+            drop(opened);
             cancelRetry();
-            // After a further login, the peer would replace the connection that it has just opened.
+            // Cancel any pending attempt: its login would make the peer replace the connection that it has just opened.
             cancelDial(serverId);
             connection = opened;
             failure = "";
@@ -525,16 +545,21 @@ final class ElectionPort extends PeerPort {
             reportUp(serverId);
         }
 
-        /** Stops using the connection, because the peer has opened another one from this address. */
-        void drop(InetSocketAddress newcomer) {
+        /** Stops using the connection, because the peer has opened another one. */
+        void drop(PeerConnection newcomer) {
             PeerConnection old = connection;
             if (old == null) {
                 return;
             }
             connection = null;
             if (isSettled) {
-                // The peer may have closed it already. A proxy can report that later than the new connection.
-                network.schedule(REPLACED_MILLIS, () -> closeReplaced(old, newcomer));
+                // Wait before counting the old connection as evidence of a duplicate server ID. The peer may have
+                // closed it already, and a proxy can deliver the close after the new connection. A peer with a higher
+                // ID may itself be delaying its close in this method, so wait twice as long for it.
+                int waitMillis = serverId > network.settings().self() ? 2 * REPLACED_MILLIS : REPLACED_MILLIS;
+                boolean unexplained = !isExplainedByDelay(newcomer);
+                InetSocketAddress address = newcomer.channel().remoteAddress();
+                network.schedule(waitMillis, () -> closeReplaced(old, address, unexplained));
             } else {
                 old.close();
             }
@@ -542,31 +567,45 @@ final class ElectionPort extends PeerPort {
         }
 
         /**
-         * Closes a replaced connection that is still open. A member leaves one after a failure of the network. Two
-         * servers with the same number do it again and again.
+         * Returns whether the new connection can be explained by a delay rather than by a duplicate server ID.
+         * Connection requests pile up while a member starts or stalls, and each late one replaces the connection.
          */
-        private void closeReplaced(PeerConnection old, InetSocketAddress newcomer) {
-            if (!old.channel().isActive()) {
-                return;
+        private boolean isExplainedByDelay(PeerConnection newcomer) {
+            if (serverId > network.settings().self()) {
+                return newcomer.openedNanos < requestedUntilNanos;
             }
+            // A peer with a lower ID keeps sending requests until it sees the connection, which only its first vote
+            // confirms. Requests up to shortly after that vote are therefore harmless.
+            return !hasVoted || newcomer.openedNanos - firstVoteNanos < TimeUnit.MILLISECONDS.toNanos(SETTLED_MILLIS);
+        }
+
+        /**
+         * Closes a replaced connection, and counts it if it is still open. A network failure leaves one such connection
+         * behind, whereas two servers with the same ID do so repeatedly.
+         */
+        private void closeReplaced(PeerConnection old, InetSocketAddress newcomer, boolean unexplained) {
+            if (unexplained && old.channel().isActive()) {
+                countReplacement(newcomer);
+            }
+            old.close();
+        }
+
+        private void countReplacement(InetSocketAddress newcomer) {
             replacedCount++;
             network.schedule(REPLACED_WINDOW_MILLIS, () -> replacedCount--);
             if (replacedCount == REPLACED_MAX) {
                 network.report(listener -> listener.duplicated(serverId, String.valueOf(newcomer)));
             }
-            old.close();
         }
 
         /**
-         * Sends a vote. If the peer reads too slowly, only the newest vote waits for it.
+         * Sends a vote. If the peer reads too slowly, only the newest vote is kept for it.
          *
          * <p>If the peer has not replied to earlier votes, this method closes the connection instead, and the members
-         * open another one. A firewall can forget an idle connection and discard its packets, and neither side notices
-         * that.
+         * open another one. A firewall can silently drop an idle connection without either side noticing.
          */
         void send(PeerConnection current, Notification vote) {
-            if (vote.state() == PeerState.LOOKING
-                    && countUnanswered(current, vote.vote().round())) {
+            if (vote.state() == PeerState.LOOKING && countUnanswered(vote.vote().round())) {
                 LOG.info("election connection replaced peer={} cause=no reply", serverId);
                 current.close();
             } else if (current.isWritable()) {
@@ -579,12 +618,12 @@ final class ElectionPort extends PeerPort {
         }
 
         /**
-         * Counts a vote, and returns whether the peer should have sent something. A member that has a leader replies to
-         * a vote at once. One that looks for a leader repeats its own vote as often as this member does. On a new
-         * connection the first reply can take longer, because the peer may wait for a login.
+         * Counts a sent vote, and returns whether the peer's reply is overdue. A peer that has a leader replies to a
+         * vote immediately, and one that is looking for a leader repeats its own vote as often as this member does. On
+         * a new connection the first reply can take longer, because the peer may wait for a login.
          */
-        private boolean countUnanswered(PeerConnection current, long round) {
-            long nowNanos = current.channel().eventLoop().ticker().nanoTime();
+        private boolean countUnanswered(long round) {
+            long nowNanos = network.nanoTime();
             if (unansweredCount == 0 || unansweredRound != round) {
                 unansweredCount = 0;
                 unansweredRound = round;
@@ -606,6 +645,9 @@ final class ElectionPort extends PeerPort {
             } catch (MalformedRecordException e) {
                 LOG.debug("notification cannot be decoded peer={} cause={}", serverId, e.getMessage());
                 return;
+            }
+            if (!hasVoted) {
+                firstVoteNanos = network.nanoTime();
             }
             hasVoted = true;
             retryMillis = RETRY_MILLIS_MIN;

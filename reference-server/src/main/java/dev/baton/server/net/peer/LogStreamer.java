@@ -19,7 +19,7 @@ final class LogStreamer {
     private static final Logger LOG = LoggerFactory.getLogger(LogStreamer.class);
     private static final int SLICE_BYTES = 256 << 10;
 
-    /** Receives the end, on the event loop. */
+    /** Notified of completion, on the event loop. */
     interface Listener {
         /** Reports that the streamer has sent all entries, or that it could not read them. */
         void done(long zxid, boolean ok);

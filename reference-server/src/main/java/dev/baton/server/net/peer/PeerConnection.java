@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * One connection to another member, on either port. It buffers the bytes of both directions and checks who the peer is.
  * Its {@link PeerPort} knows what the bytes mean. An accepted connection is anonymous until its first message contains
- * the number of a member.
+ * a member's server ID.
  *
  * <p>A connection with a {@link ResumableStream} can move to another socket. It stays the handler of its earlier socket
  * until that is closed, and ignores its events.
@@ -42,13 +42,19 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
      */
     static final int BURST_BYTES = 1 << 17;
 
-    /** More than the sockets of both members can hold. A peer that reads more without acknowledging it is defective. */
+    /**
+     * The limit for sent but unacknowledged bytes. It exceeds the socket buffers of both members, so a peer that
+     * reaches it is reading without acknowledging, and is faulty.
+     */
     private static final long UNACKNOWLEDGED_BYTES_MAX = 128L << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
 
     /** The name of the socket that has accepted this connection, or else of the port. */
     final String socketName;
+
+    /** When this member accepted or opened the connection, by the clock of the event loop. */
+    final long openedNanos;
 
     private final PeerPort port;
     private final PeerNetwork network;
@@ -63,7 +69,15 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     private boolean progressWatched;
     private boolean closed;
 
-    /** Not null as soon as this member sends frames. */
+    /** The two reasons to pause reading: the state machine has too many entries, or the disk lags behind a snapshot. */
+    private boolean paused;
+
+    private boolean waitsForDisk;
+
+    /** The number of reports in which the peer said that it is busy with its synchronization. */
+    private long progressReports;
+
+    /** Non-null once this member has started sending frames. */
     private @Nullable ResumableStream stream;
 
     private boolean receivesFrames;
@@ -71,16 +85,17 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     /** The connection that gets the rest of the received bytes as frames, after a {@link StreamPacket}. */
     private @Nullable PeerConnection restReceiver;
 
-    /** The earlier socket, until the first bytes on the current one show that the peer has moved too. */
+    /** The previous socket during a move. It stays open until the peer's first bytes arrive on the new one. */
     private @Nullable SocketChannel leftChannel;
 
-    /** @param peer the member that this member has called, or {@link #ANONYMOUS} for an accepted connection */
+    /** @param peer the member that this member has connected to, or {@link #ANONYMOUS} for an accepted connection */
     PeerConnection(PeerPort port, SocketChannel channel, long peer, String socketName) {
         this.socketName = socketName;
         this.port = port;
         this.network = port.network;
         this.channel = channel;
         this.peer = peer;
+        this.openedNanos = network.nanoTime();
         this.login = new PeerLoginCheck(channel, network, this::sendRaw, () -> process(Unpooled.EMPTY_BUFFER));
     }
 
@@ -88,7 +103,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         return channel;
     }
 
-    /** Returns the address of this member that the socket uses, or null if the socket has ended. */
+    /** Returns the socket's local address, or null if the socket is closed. */
     @Nullable
     InetAddress ownAddress() {
         return addressOf(channel.localAddress());
@@ -108,7 +123,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         return peer == ANONYMOUS;
     }
 
-    /** Runs a task after a time, unless the peer is known or gone by then. The task replaces an earlier one. */
+    /** Runs a task after a timeout unless the peer has identified itself or disconnected. Replaces any earlier task. */
     void onHandshakeTimeout(long millis, Runnable task) {
         stopHandshakeTimer();
         handshakeTimer = channel.eventLoop().schedule(task, millis, TimeUnit.MILLISECONDS);
@@ -140,7 +155,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Checks the number in the first message, and refuses the connection if it cannot belong to that member.
+     * Checks the server ID in the first message, and refuses the connection if it cannot belong to that member.
      *
      * @param admitted whether this member may use the port
      * @return whether the connection stays open
@@ -154,7 +169,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         if (!PeerTls.mayBelongTo(serverId, channel, network.settings())) {
             refuse(
                     PeerRefusalReason.WRONG_CERTIFICATE,
-                    "not for the host of member " + serverId + ", see ssl.quorum.hostnameVerification");
+                    "the certificate does not match the host of member " + serverId
+                            + ", see ssl.quorum.hostnameVerification");
             return false;
         }
         return true;
@@ -179,7 +195,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Takes the received bytes out of their frames, if they have some, and passes them on. */
+    /** Unwraps the received bytes from their frames, if they are framed, and passes them on. */
     private void process(ByteBuf read) {
         ResumableStream framed = receivesFrames ? stream : null;
         if (framed == null) {
@@ -227,6 +243,25 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         ByteBuf rest = Unpooled.copiedBuffer(frames.array(), frames.position(), frames.readable());
         frames.clear();
         receiver.process(rest);
+    }
+
+    void setPaused(boolean pause) {
+        paused = pause;
+        updateReading();
+    }
+
+    void setWaitsForDisk(boolean waits) {
+        waitsForDisk = waits;
+        updateReading();
+    }
+
+    private void updateReading() {
+        channel.config().setAutoRead(!paused && !waitsForDisk);
+    }
+
+    /** Records that the peer is not reading because it is busy loading what it has received. */
+    void onProgressReport() {
+        progressReports++;
     }
 
     /** Takes the next received bytes. The result is valid until the next call. */
@@ -278,21 +313,20 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Closes a connection that is not writable if the peer reads nothing for a time, because the waiting bytes use
-     * memory.
+     * Closes an unwritable connection if the peer reads nothing for the given time, since the queued bytes use memory.
      */
     void refuseIfStalledFor(long millis) {
         if (progressWatched || isWritable()) {
             return;
         }
         progressWatched = true;
-        long before = sentBytes();
+        long before = sentBytes() + progressReports;
         network.schedule(millis, () -> {
             progressWatched = false;
             if (!channel.isActive() || isWritable()) {
                 return;
             }
-            if (sentBytes() <= before) {
+            if (sentBytes() + progressReports <= before) {
                 refuse(PeerRefusalReason.STALLED, "takes nothing");
             } else {
                 refuseIfStalledFor(millis);
@@ -313,9 +347,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     // Moving to another socket
 
     /**
-     * Sends a {@link StreamPacket}, and frames from then on.
+     * Switches the output to a resumable stream: sends a {@link StreamPacket}, and wraps all later bytes in frames.
      *
-     * @param onSilence runs whenever the socket has been silent for some heartbeats
+     * @param onSilence runs whenever nothing has been received for several heartbeats
      */
     void sendFrames(long streamId, Runnable onSilence) {
         new StreamPacket(streamId, network.settings().self()).writeTo(out);
@@ -337,7 +371,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             if (isWritable()) {
                 write(framed.acknowledge());
             }
-            // While this member waits for its disk, it reads nothing.
+            // Do not count silence during a move, or while this member has paused reading to wait for its disk.
             if (channel.config().isAutoRead() && leftChannel == null && framed.countSilence()) {
                 onSilence.run();
             }
@@ -350,9 +384,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Reads all bytes after the packet of the peer as frames.
+     * Switches the input to a resumable stream: all bytes after the peer's packet are read as frames.
      *
-     * @throws MalformedRecordException if the packet does not name the stream of this connection, or if it repeats
+     * @throws MalformedRecordException if the packet names another stream, or if the input has already been switched
      */
     void receiveFrames(StreamPacket packet) {
         if (stream == null || stream.id != packet.streamId() || receivesFrames) {
@@ -363,8 +397,8 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Continues on the socket that this member has opened for a further connection. The old socket stays open until the
-     * peer answers, because the peer would take its end as the end of this connection.
+     * Switches to a socket that this member has newly opened. The old socket stays open until the peer answers, because
+     * the peer would otherwise conclude that this connection is closed.
      */
     void moveToCalled(PeerConnection further) {
         if (stream == null || !isOpen()) {
@@ -376,7 +410,9 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         moveTo(further, stream);
     }
 
-    /** Continues on the socket of an accepted connection, if its first packet names this stream. Returns whether so. */
+    /**
+     * Switches to the socket of an accepted connection if its first packet names this stream; returns whether it did.
+     */
     boolean moveToAccepted(PeerConnection further, StreamPacket packet) {
         if (stream == null || stream.id != packet.streamId() || !receivesFrames || !isOpen()) {
             return false;
@@ -393,7 +429,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         channel = further.channel;
         channel.pipeline().replace(further, null, this);
         framed.resume().forEach(this::write);
-        channel.config().setAutoRead(true);
+        updateReading();
         port.onWritabilityChanged(this);
     }
 
@@ -417,13 +453,13 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    // The end
+    // Closing
 
     private boolean isOpen() {
         return !closed && channel.isActive();
     }
 
-    /** Counts and logs why the connection ends, and closes it. */
+    /** Counts and logs the reason, and closes the connection. */
     void refuse(PeerRefusalReason reason, String detail) {
         network.refused(reason, isAnonymous() ? channel.remoteAddress() : peer, detail);
         frames.clear();
@@ -459,7 +495,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
             LOG.debug("{} connection broken peer={} cause={}", port.name, peer, cause.toString());
         } else {
             ServerEventLoop.report(ctx, cause);
-            LOG.error("{} connection ends by a defect peer={}", port.name, peer, cause);
+            LOG.error("closing the {} connection after an internal error peer={}", port.name, peer, cause);
         }
         close();
     }

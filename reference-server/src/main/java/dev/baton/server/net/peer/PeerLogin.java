@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs in at another member, on a connection that this member has opened. The mechanism runs on another thread, because
- * it can block. Bytes that follow the login go to the next handler.
+ * Authenticates to another member, on a connection that this member has opened. The mechanism runs on another thread,
+ * because it can block. Bytes that follow the login go to the next handler.
  *
  * @protocol quorum-wire.md#10-optional-security-layers
  */
@@ -44,7 +44,7 @@ final class PeerLogin extends ByteToMessageDecoder {
     private @Nullable Consumer<String> done;
     private @Nullable Future<?> timer;
 
-    /** Belongs to the other thread while {@link #working} is true. */
+    /** Owned by the worker thread while {@link #working} is true. */
     private @Nullable SaslClient mechanism;
 
     private boolean working;
@@ -53,11 +53,11 @@ final class PeerLogin extends ByteToMessageDecoder {
      * The result of the mechanism's next step.
      *
      * @param token for the other member, or null for none
-     * @param failure the reason of a failure, or an empty text
+     * @param failure the reason for a failure, or an empty string
      */
     private record Step(byte @Nullable [] token, String failure) {}
 
-    /** @param done receives the reason of a failure, or an empty text */
+    /** @param done receives the reason for a failure, or an empty string */
     PeerLogin(
             SocketChannel channel,
             SaslLogin login,
@@ -188,7 +188,7 @@ final class PeerLogin extends ByteToMessageDecoder {
             try {
                 used.dispose();
             } catch (SaslException e) {
-                LOG.debug("SASL mechanism cannot be disposed of cause={}", e.toString());
+                LOG.debug("cannot dispose of the SASL mechanism cause={}", e.toString());
             }
         }
     }

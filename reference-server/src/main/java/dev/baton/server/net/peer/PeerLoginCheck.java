@@ -68,7 +68,7 @@ final class PeerLoginCheck {
     /**
      * Processes the next received packet of the login.
      *
-     * @throws dev.baton.wire.io.MalformedRecordException if the bytes are no login
+     * @throws dev.baton.wire.io.MalformedRecordException if the bytes are not a login packet
      */
     Result take(FrameBuffer frames) {
         if (sasl == null || result != Result.INCOMPLETE || working || frames.readable() < Long.BYTES) {
@@ -130,10 +130,10 @@ final class PeerLoginCheck {
     }
 
     /**
-     * Returns why a Kerberos principal cannot be a member, or an empty text. It must contain the host of a member.
+     * Returns why a Kerberos principal cannot be a member, or an empty string. It must contain the host of a member.
      * Without a host it must be the principal of this member, because each user of the realm has such a principal.
      *
-     * @param own the principal of this member, or null if it does not log in at others
+     * @param own the principal of this member, or null if it does not authenticate to others
      */
     static String objectionTo(String principal, @Nullable String own, PeerSettings members) {
         int slash = principal.indexOf('/');

@@ -39,11 +39,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects a member with the other members through its two ports, and has what both of them need. The thread that
- * starts the server calls {@link #bind}. All other methods belong to the event loop.
+ * Connects a member with the other members through its two ports, and holds the state that they share. The thread that
+ * starts the server calls {@link #bind}. All other methods are confined to the event loop.
  *
- * <p>Blocking work has separate threads, which exist only while there is work. Each lookup of a name and each read of
- * the log for a learner has one. So a slow operation for one member delays no other member.
+ * <p>Blocking work runs on on-demand threads, one for each name lookup and each log read for a learner, so a slow
+ * operation for one member does not delay the others.
  */
 public final class PeerNetwork implements PeerConnections {
     private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
@@ -71,7 +71,7 @@ public final class PeerNetwork implements PeerConnections {
     final SharedArray sharedArray = new SharedArray();
     final @Nullable PeerTls tls;
 
-    /** Logs in at other members. While Kerberos gives this member no ticket, {@link #loginChecks} still works. */
+    /** Authenticates to other members. Separate from {@link #loginChecks}, which must work even if Kerberos hangs. */
     final ProofWorkers logins;
 
     /** Checks the logins of other members. */
@@ -87,14 +87,14 @@ public final class PeerNetwork implements PeerConnections {
     private final RefusalLogLimiter refusalLog = new RefusalLogLimiter();
     private final Map<PeerRefusalReason, Long> refusalCounts = new EnumMap<>(PeerRefusalReason.class);
 
-    /** The settings with the members in the file of this server. */
+    /** The settings at startup, with the members from this server's configuration file. */
     private final PeerSettings startSettings;
 
     private PeerSettings settings;
     private boolean closed;
 
-    /** Whether the members use the addresses in their own files instead of an agreed configuration. */
-    private boolean listsAreFiles;
+    /** Whether membership is static: each member uses the addresses in its own file, not an agreed configuration. */
+    private boolean staticMembership;
 
     /**
      * @param storage source of the log for learners, and target of received snapshots
@@ -144,14 +144,14 @@ public final class PeerNetwork implements PeerConnections {
         quorum = new QuorumPort(this, storage, snapshotBytesPending, workers);
     }
 
-    /** Returns threads that end when they have no work for some time. */
+    /** Returns a thread pool whose threads exit when idle. */
     private static ThreadPoolExecutor threads(
             int min, int max, BlockingQueue<Runnable> queue, ThreadFactory threadFactory) {
         ThreadPoolExecutor threads =
                 new ThreadPoolExecutor(min, max, IDLE_SECONDS_MAX, TimeUnit.SECONDS, queue, threadFactory);
         threads.allowCoreThreadTimeOut(true);
         threads.setRejectedExecutionHandler((work, executor) -> {
-            // This member has ended, so no caller waits for the result.
+            // This member has shut down, so nobody is waiting for the result.
         });
         return threads;
     }
@@ -171,8 +171,8 @@ public final class PeerNetwork implements PeerConnections {
     }
 
     /**
-     * Begins to connect to the other members, and to accept their connections. The state machine receives no event
-     * before. Otherwise it could take its first step before this network can receive the list of members from it.
+     * Starts connecting to the other members and accepting their connections. The state machine gets no events until
+     * then; otherwise it could take its first step before this network is ready to receive the member list from it.
      */
     public void start() {
         accept();
@@ -198,20 +198,21 @@ public final class PeerNetwork implements PeerConnections {
             }
             case CONNECT -> quorum.connect(command.peer(), ((PeerCommand.Connect) command).port());
             case DISCONNECT -> quorum.disconnect(command.peer());
-            case STREAM_LOG, SNAPSHOT_BEGIN, SNAPSHOT_BYTES, SNAPSHOT_END -> quorum.execute(command);
+            case PAUSE_READING, STREAM_LOG, SNAPSHOT_BEGIN, SNAPSHOT_BYTES, SNAPSHOT_END -> quorum.execute(command);
         }
     }
 
     @Override
     public void configure(EnsembleConfigChange change) {
-        listsAreFiles = change.byFiles();
-        // If the two configurations have different addresses for a member, the active one counts.
+        staticMembership = change.byFiles();
+        // If the two configurations have different addresses for a member, the active one wins.
         EnsembleConfig pending = change.pending();
         SortedMap<Long, EnsembleMember> proposed = pending == null ? new TreeMap<>() : pending.members();
         SortedMap<Long, EnsembleMember> both = new TreeMap<>(proposed);
         both.putAll(change.active().members());
-        if (listsAreFiles) {
-            // The own file has the addresses of its members. While the files differ, further members can vote too.
+        if (staticMembership) {
+            // With static membership, the addresses in this server's file take precedence. Members that the file lacks
+            // are added, because they can vote while the members' files differ.
             settings = startSettings.withFurtherMembers(both);
             election.addMembers();
             return;
@@ -229,7 +230,7 @@ public final class PeerNetwork implements PeerConnections {
     }
 
     /**
-     * Listens for observers at these addresses from now on. If one is in use, this member warns and tries again. Observers
+     * Listens for observers at these addresses from now on. If one is in use, this member warns and retries. Observers
      * use other members meanwhile.
      */
     public void listenForObservers(List<Endpoint> where) {
@@ -252,7 +253,7 @@ public final class PeerNetwork implements PeerConnections {
         quorum.snapshotReceived(receiver, ok);
     }
 
-    /** Returns how many connections ended for this reason since the start. */
+    /** Returns how many connections have been closed for this reason since startup. */
     public long refusedCount(PeerRefusalReason reason) {
         return refusalCounts.getOrDefault(reason, 0L);
     }
@@ -289,28 +290,33 @@ public final class PeerNetwork implements PeerConnections {
         }
     }
 
-    /** Shows the quorum port a received vote, which can contain another address of a member in this server's file. */
+    /** Passes a received vote to the quorum port, since it may carry a different address for a listed member. */
     void heard(long peer, Notification vote) {
-        if (listsAreFiles && startSettings.isPeer(peer)) {
+        if (staticMembership && startSettings.isPeer(peer)) {
             quorum.hear(peer, vote.config());
         }
     }
 
-    /** Lets the election port replace its connections in a network that a quorum connection had to leave. */
+    /** Makes the election port replace its connections on a network that a quorum connection had to abandon. */
     void networkFailed(InetAddress ownAddress) {
         election.closeConnectionsAt(ownAddress);
     }
 
     /**
-     * Counts a connection that this member ends, and logs it.
+     * Counts a connection that this member closes, and logs it.
      *
-     * @param who the number of the peer, or its address
+     * @param who the server ID of the peer, or its address
      */
     void refused(PeerRefusalReason reason, Object who, String detail) {
         long total = refusalCounts.merge(reason, 1L, Long::sum);
         if (refusalLog.tryPass(reason, who, System.nanoTime())) {
-            LOG.warn("connection of a member ended reason={} peer={} detail={} total={}", reason, who, detail, total);
+            LOG.warn("member connection closed reason={} peer={} detail={} total={}", reason, who, detail, total);
         }
+    }
+
+    /** Returns the time of the event loop's clock, which a simulation replaces. */
+    long nanoTime() {
+        return eventLoop.nanoTime();
     }
 
     /** Runs a task on the event loop after a time. */

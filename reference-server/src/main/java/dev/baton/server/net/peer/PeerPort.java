@@ -83,7 +83,7 @@ abstract class PeerPort {
                         }));
     }
 
-    // The rules of a port
+    // Port-specific behavior
 
     /** Receives an accepted connection, which is anonymous. */
     abstract void onAccepted(PeerConnection connection);
@@ -91,23 +91,26 @@ abstract class PeerPort {
     /** Receives the connection of a successful {@link #dial}. It may read nothing until its auto-read is on. */
     abstract void onConnected(PeerConnection connection, Address address);
 
-    /** Receives the reason of a failed {@link #dial}, in a few words. */
+    /** Receives a short reason for a failed {@link #dial}. */
     abstract void onConnectFailed(long peer, String reason);
 
     /**
      * Takes the next message from the received bytes, if it is complete. Returns whether another one can follow.
      *
-     * @throws dev.baton.wire.io.MalformedRecordException if the connection must end
+     * @throws dev.baton.wire.io.MalformedRecordException if the connection must be closed
      */
     abstract boolean read(PeerConnection connection, FrameBuffer frames);
 
     /** Reports that {@link PeerConnection#isWritable} may have changed. */
     abstract void onWritabilityChanged(PeerConnection connection);
 
-    /** Reports that TLS ends a connection, for example because the peer refuses the certificate of this member. */
+    /**
+     * Reports that a TLS failure is closing a connection, for example because the peer rejects this member's
+     * certificate.
+     */
     void onTlsFailure(PeerConnection connection, String reason) {}
 
-    /** Reports the end of a connection, whichever side closed it. After {@link #close} there are no reports. */
+    /** Reports that a connection was closed by either side. Not called after {@link #close}. */
     abstract void onClosed(PeerConnection connection);
 
     // Events for the state machine
@@ -157,7 +160,7 @@ abstract class PeerPort {
         open.remove(connection);
     }
 
-    /** Forgets a connection that has ended. */
+    /** Forgets a closed connection. */
     final void remove(PeerConnection connection) {
         open.remove(connection);
         if (!network.isClosed()) {
@@ -173,11 +176,11 @@ abstract class PeerPort {
     }
 
     /**
-     * Opens a connection to a member that this port does not dial yet. Either {@link #onConnected} or
+     * Opens a connection to a member that this port is not already dialing. Either {@link #onConnected} or
      * {@link #onConnectFailed} follows, perhaps before this method returns.
      *
-     * @param addresses of the member, the best one first; none lets the attempt fail in a later task
-     * @param timeoutMillis time limit for each of the steps TCP, TLS and login
+     * @param addresses the member's addresses, best first; if empty, the attempt fails in a later task
+     * @param timeoutMillis timeout for each of the steps TCP, TLS and login
      * @param hello bytes that go before the login, or null
      */
     final void dial(long peer, List<Address> addresses, int timeoutMillis, byte @Nullable [] hello) {
@@ -201,7 +204,10 @@ abstract class PeerPort {
         return !attempts.isEmpty();
     }
 
-    /** Ends the attempt to connect to a member without a report. A login ends at once, the other steps finish first. */
+    /**
+     * Cancels the attempt to connect to a member, without a report. A login is aborted immediately; other steps finish
+     * first.
+     */
     final void cancelDial(long peer) {
         Attempt attempt = attempts.remove(peer);
         if (attempt != null && attempt.loggingIn != null) {
@@ -214,8 +220,9 @@ abstract class PeerPort {
     }
 
     /**
-     * An attempt to open a connection. It calls the addresses of a member one after the other, and does not wait long
-     * for one that is silent (RFC 8305). Only one call at a time goes beyond TCP, because a hello replaces a connection.
+     * An attempt to connect to a member. It dials the member's addresses in turn, without waiting long for an
+     * unresponsive one (Happy Eyeballs, RFC 8305). Only one socket at a time proceeds beyond the TCP handshake, because
+     * each hello message makes the peer replace its previous connection.
      */
     private final class Attempt {
         private final long peer;
@@ -223,10 +230,10 @@ abstract class PeerPort {
         private final int timeoutMillis;
         private final byte @Nullable [] hello;
 
-        /** The host in the Kerberos principal of the member. Apache ZooKeeper also takes the last one. */
+        /** The host in the member's Kerberos principal. As in Apache ZooKeeper, it is the last host in sorted order. */
         private final String principalHost;
 
-        /** The calls that wait for TCP, and the one that has a socket. */
+        /** The addresses being dialed: those still waiting for TCP, and the one that has connected. */
         private final List<Call> calls = new ArrayList<>();
 
         private @Nullable Call connected;
@@ -261,7 +268,7 @@ abstract class PeerPort {
             network.names().find(new Endpoint(address.host(), port), call::connect);
         }
 
-        /** Continues with the other addresses after a failed call, but waits only briefly for silent ones. */
+        /** Tries the remaining addresses after one has failed, but waits only briefly for unresponsive ones. */
         private void onFailure(Call call, String reason) {
             calls.remove(call);
             if (connected == call) {
@@ -271,7 +278,7 @@ abstract class PeerPort {
                 fail(reason);
                 return;
             }
-            // The failed address can work again long before a silent one reaches its time limit.
+            // Give up early, because the failed address may recover long before an unresponsive one times out.
             PeerSettings settings = network.settings();
             network.schedule(settings.replyMillis() + (long) waiting.size() * settings.heartbeatMillis(), () -> {
                 if (connected == null) {
@@ -287,7 +294,7 @@ abstract class PeerPort {
             }
         }
 
-        /** The call of one address. Its steps are: look up the name, TCP, TLS, hello, login. */
+        /** Dials a single address. The steps are name lookup, TCP, TLS, hello and login. */
         private final class Call extends ChannelInboundHandlerAdapter {
             private final Address address;
 
@@ -322,7 +329,8 @@ abstract class PeerPort {
 
             private void secure(SocketChannel channel) {
                 if (connected != null) {
-                    // The attempt calls this address again if the faster call fails.
+                    // Another address of this member has connected first. Close this socket, but queue its address
+                    // again in case TLS or the login fails on the other one.
                     channel.close();
                     calls.remove(this);
                     waiting.add(address);
@@ -366,7 +374,7 @@ abstract class PeerPort {
                 }
             }
 
-            /** Ends the call if the attempt is cancelled or the last step has failed. Returns whether it has ended. */
+            /** Aborts the call if the attempt is cancelled or the last step failed, and returns whether it did. */
             private boolean endsAfter(SocketChannel channel, String failure) {
                 boolean ends = isCancelled() || !failure.isEmpty();
                 if (ends) {
@@ -376,7 +384,7 @@ abstract class PeerPort {
                 return ends;
             }
 
-            /** Closes a channel that fails before it has a further handler. */
+            /** Closes a channel that fails before the next handler has been added to its pipeline. */
             @Override
             public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
                 if (ctx.pipeline().last() == this) {
@@ -388,7 +396,7 @@ abstract class PeerPort {
         }
     }
 
-    /** Returns the reason of a failure to connect as operators see it. */
+    /** Returns the reason for a connection failure, as shown to operators. */
     static String textOf(Throwable cause) {
         if (cause instanceof ConnectTimeoutException) {
             return "no answer";

@@ -1,6 +1,6 @@
 package dev.baton.server.net.peer;
 
-/** The reasons for which this member ends a connection to another member without a command of the state machine. */
+/** The reasons for which this member closes a peer connection on its own, without a command from the state machine. */
 public enum PeerRefusalReason {
     /** The peer is not a member. */
     UNLISTED,
@@ -14,7 +14,7 @@ public enum PeerRefusalReason {
     TOO_MANY,
     /** A learner connected while this member follows a leader. */
     NOT_LEADING,
-    /** A learner wants to continue a connection that has ended. */
+    /** A learner tried to resume a stream that has been closed. */
     UNKNOWN_STREAM,
     /** A received snapshot is incomplete or cannot be used. */
     BAD_SNAPSHOT,
@@ -22,10 +22,10 @@ public enum PeerRefusalReason {
     STALLED,
     /** The peer does not use TLS, but this member requires it. */
     NOT_TLS,
-    /** The TLS handshake failed, mostly because this member does not trust the certificate of the peer. */
+    /** The TLS handshake failed, usually because this member does not trust the certificate of the peer. */
     TLS_HANDSHAKE,
-    /** The certificate of the peer belongs to another host than its server entry. */
+    /** The peer's certificate does not match the host in its server entry. */
     WRONG_CERTIFICATE,
-    /** The peer has not logged in, or as a user that it could not prove, or that is no member. */
+    /** The peer did not log in, failed to authenticate, or authenticated as a user that is not a member. */
     LOGIN_FAILED
 }

@@ -23,7 +23,7 @@ public record PeerSecurity(@Nullable Tls tls, @Nullable Sasl sasl) {
      * @param admitsPlain whether it also accepts connections without TLS
      * @param checksHost whether the certificate must contain the host to which this member connects
      * @param checksCallers whether the certificate of a connecting member must contain the host of its server entry
-     * @param detectionMillis time limit for the first byte of a connection
+     * @param detectionMillis timeout for the first byte of a connection
      */
     public record Tls(
             TlsMaterial material,
@@ -36,7 +36,7 @@ public record PeerSecurity(@Nullable Tls tls, @Nullable Sasl sasl) {
     /**
      * The settings for SASL.
      *
-     * @param login the login of this member at others, or null if it connects without one
+     * @param login the credentials with which this member authenticates to others, or null if it connects without one
      * @param accepted the logins that it accepts
      * @param required whether it refuses members without a login
      */

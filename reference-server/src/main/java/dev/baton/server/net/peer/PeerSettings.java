@@ -8,14 +8,14 @@ import java.util.TreeMap;
 /**
  * The settings of the connections between members.
  *
- * @param self number of this member
- * @param members all members by number, including this member
- * @param connectMillis time limit to open an election connection
- * @param leaderConnectMillis time limit to open a quorum connection
- * @param handshakeMillis time limit for the first message of an accepted connection
- * @param replyMillis time limit for the reply to a vote, and for silence on a resumable stream; afterwards this member
+ * @param self server ID of this member
+ * @param members all members by server ID, including this member
+ * @param connectMillis timeout for opening an election connection
+ * @param leaderConnectMillis timeout for opening a quorum connection
+ * @param handshakeMillis timeout for the first message of an accepted connection
+ * @param replyMillis timeout for the reply to a vote, and for silence on a resumable stream; afterwards this member
  *     opens another socket
- * @param packetBytesMax length of the longest packet on a quorum connection
+ * @param packetBytesMax maximum packet length on a quorum connection
  * @param unlistedAllowed whether members that are not in the list can connect; such a member will join or was removed,
  *     and has no vote
  * @param tcpKeepAlive whether the operating system sends packets on idle election connections
@@ -63,7 +63,7 @@ public record PeerSettings(
                 PeerSecurity.NONE);
     }
 
-    /** Returns a copy with other members. This member keeps its address if it is not among them. */
+    /** Returns a copy with different members. This member keeps its address if it is not among them. */
     PeerSettings withMembers(SortedMap<Long, EnsembleMember> others) {
         SortedMap<Long, EnsembleMember> all = new TreeMap<>(others);
         all.putIfAbsent(self, member(self));
@@ -93,8 +93,8 @@ public record PeerSettings(
     }
 
     /**
-     * Returns whether a member that is not listed can connect with this number. Observers without a number send negative
-     * ones. Sessions of two members whose numbers have the same last byte would have the same ids.
+     * Returns whether an unlisted member may connect with this server ID. Observers without an ID send a negative one.
+     * Two members whose IDs have the same low byte would generate the same session IDs.
      */
     boolean admitsUnlisted(long sid) {
         return unlistedAllowed
@@ -110,7 +110,7 @@ public record PeerSettings(
                 .anyMatch(host::equalsIgnoreCase);
     }
 
-    /** Returns whether the number belongs to another member. */
+    /** Returns whether the server ID belongs to another member. */
     boolean isPeer(long sid) {
         return sid != self && members.containsKey(sid);
     }

@@ -22,7 +22,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** Adds TLS to the connections between members, in both directions. Only the event loop uses this class. */
+/** Adds TLS to the connections between members, in both directions. Confined to the event loop. */
 final class PeerTls {
     private final PeerSecurity.Tls settings;
     private final int handshakeMillis;
@@ -33,7 +33,7 @@ final class PeerTls {
         this.settings = settings;
         this.handshakeMillis = handshakeMillis;
         this.network = network;
-        // Each port limits the connections that have not introduced themselves, so this needs no limit.
+        // Handshakes need no limit of their own, because each port already limits its anonymous connections.
         this.handshakes =
                 new TlsHandshakeLimiter(settings.material(), 0, network.eventLoop.workerThreads("baton-peer-tls"));
     }
@@ -66,7 +66,7 @@ final class PeerTls {
             return handshakeMillis;
         }
 
-        /** Does nothing, because the connection has its handler since the beginning. */
+        /** Does nothing, because the connection has had its handler from the start. */
         @Override
         public void admit(ChannelHandlerContext before, @Nullable SSLSession session) {}
 
@@ -92,7 +92,7 @@ final class PeerTls {
      * Begins TLS on a connection that this member has opened, if the settings say so.
      *
      * @param host the host that the certificate of the other member must contain
-     * @param done receives the reason of a failure, or an empty text
+     * @param done receives the reason for a failure, or an empty string
      */
     void connect(SocketChannel channel, String host, int timeoutMillis, Consumer<String> done) {
         if (!settings.connects()) {
@@ -110,7 +110,7 @@ final class PeerTls {
     private void shakeHands(
             SocketChannel channel, @Nullable SSLEngine engine, int timeoutMillis, Consumer<String> done) {
         if (engine == null || !channel.isActive()) {
-            done.accept(engine == null ? "own certificate unusable" : "connection closed");
+            done.accept(engine == null ? "this member's certificate is unusable" : "connection closed");
             return;
         }
         TlsHandler tls = new TlsHandler(engine, handshakes, timeoutMillis);
@@ -119,7 +119,7 @@ final class PeerTls {
         channel.config().setAutoRead(true);
     }
 
-    /** Returns the reason of a failure in a few words. The first cause is the most exact one. */
+    /** Returns a short reason for a failure, taken from the root cause, which is the most specific. */
     static String textOf(Throwable cause) {
         if (cause instanceof SslHandshakeTimeoutException) {
             return "no answer to the TLS handshake";
@@ -128,7 +128,7 @@ final class PeerTls {
             return "does not use TLS";
         }
         if (cause instanceof ClosedChannelException) {
-            return "closed in the TLS handshake";
+            return "closed during the TLS handshake";
         }
         Throwable first = cause;
         while (first.getCause() != null) {
@@ -137,7 +137,10 @@ final class PeerTls {
         return "TLS: " + first.getMessage();
     }
 
-    /** Returns the cause if TLS ended the connection, for example because the other side refuses the certificate. */
+    /**
+     * Returns the cause if a TLS failure closed the connection, for example because the other side refuses the
+     * certificate.
+     */
     static @Nullable SSLException failureIn(Throwable cause) {
         if (cause instanceof SSLException failure) {
             return failure;
@@ -147,8 +150,8 @@ final class PeerTls {
 
     /**
      * Returns whether the certificate of an accepted connection may belong to this member. It must contain a host of
-     * the member's server entry. An unlisted member has no entry, so each trusted certificate is enough. Without TLS,
-     * and without a certificate, the settings permit the connection.
+     * the member's server entry. An unlisted member has no entry, so any trusted certificate is enough. A connection
+     * without TLS or without a certificate passes, since the settings have already allowed it.
      */
     static boolean mayBelongTo(long sid, SocketChannel channel, PeerSettings members) {
         PeerSecurity.Tls settings = members.security().tls();

@@ -16,7 +16,7 @@ final class PortSockets {
     private final PeerNetwork network;
     private final Supplier<ListeningSocket> factory;
 
-    /** The thread that starts the server sets this field first, and the event loop later. No thread changes a map. */
+    /** Set first by the thread that starts the server and later by the event loop. The maps are never modified. */
     private volatile Map<Endpoint, ListeningSocket> sockets = Map.of();
 
     private boolean accepting;
@@ -28,7 +28,7 @@ final class PortSockets {
 
     /**
      * Binds the endpoints, on the thread that starts the server. The result fails only if all of them fail. Otherwise
-     * each failed socket warns and tries again every second.
+     * each failed socket warns and retries every second.
      */
     CompletableFuture<Void> bind(List<Endpoint> endpoints) {
         Map<Endpoint, ListeningSocket> created = new LinkedHashMap<>();
@@ -51,13 +51,13 @@ final class PortSockets {
                 sockets.values().stream().map(ListeningSocket::unbind).toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Begins to accept connections, also at the addresses that come later. */
+    /** Starts accepting connections, including on addresses that are added later. */
     void accept() {
         accepting = true;
         sockets.values().forEach(ListeningSocket::accept);
     }
 
-    /** Listens at these endpoints from now on. The sockets of those that stay are not interrupted. */
+    /** Changes the endpoints on which this port listens. Sockets whose endpoint is unchanged keep listening. */
     void listenAt(List<Endpoint> endpoints) {
         if (network.isClosed()) {
             return;
@@ -66,7 +66,8 @@ final class PortSockets {
         Map<Endpoint, ListeningSocket> after = new LinkedHashMap<>(sockets);
         after.keySet().retainAll(endpoints);
         before.keySet().removeAll(endpoints);
-        // A socket that moves releases its old address first, which can have the same port as the new one.
+        // Move obsolete sockets to the new endpoints instead of opening new ones. A moving socket releases its old
+        // address first, which could otherwise conflict with a new address on the same port.
         Queue<ListeningSocket> unused = new ArrayDeque<>(before.values());
         endpoints.forEach(
                 where -> after.computeIfAbsent(where, key -> unused.isEmpty() ? factory.get() : unused.remove()));

@@ -35,16 +35,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rules of the quorum port: for the connections of learners to this member, and for the one from this member to its
- * leader. The port always listens, because a learner can finish the election before this member does. While this member
- * follows a leader, it refuses learners. It then accepts observers at a second socket, if it has
- * {@code observerMasterPort}.
+ * Implements the quorum port: the connections from learners to this member, and the one from this member to its leader.
+ * The port always listens, because a learner can finish the election before this member does. While this member follows
+ * a leader, it refuses learners. It then accepts observers at a second socket, if it has {@code observerMasterPort}.
  *
  * <p>A connection begins with the login of the learner. Then it transports packets, and between them the byte stream of
  * a snapshot. Sent packets wait for {@link #flush()}, so each turn of the event loop causes one write.
  *
  * <p>With {@code multiAddress.enabled}, the accepting member puts the connection of a Baton learner into a
- * {@link ResumableStream}. If its socket is silent, the learner opens another one. The state machine sees nothing of it.
+ * {@link ResumableStream}. If its socket is silent, the learner opens another one. This is transparent to the state
+ * machine.
  *
  * @protocol quorum-wire.md#4-quorum-stream-quorumpacket
  */
@@ -70,15 +70,21 @@ final class QuorumPort extends PeerPort {
     private @Nullable PeerConnection toLeader;
     private @Nullable IncomingSnapshot snapshot;
 
+    /** The connection to the leader, if it has already carried a SNAP. */
+    private @Nullable PeerConnection sentSnapshot;
+
+    /** The connection on which a leader has begun to send its history, until UPTODATE. */
+    private @Nullable PeerConnection synchronizing;
+
     /** The list of members in the last vote of each peer. */
     private final Map<Long, String> votedLists = new HashMap<>();
 
-    /** The addresses that peers have for themselves, if they differ from this server's file. */
+    /** The addresses that peers advertise for themselves, where they differ from this server's file. */
     private final Map<Long, List<Address>> otherAddresses = new HashMap<>();
 
     private boolean triesOther;
 
-    /** The port of the follower that takes the place of the leader, or 0. */
+    /** The {@code observerMasterPort} if this observer connects to a follower instead of the leader, or 0. */
     private int observerPort;
 
     /** The address that {@link #toLeader} uses. */
@@ -99,9 +105,10 @@ final class QuorumPort extends PeerPort {
     // The connection to the leader
 
     /**
-     * Connects to a leader. If it has sent another address than the listed one, the attempts alternate between them.
+     * Connects to a leader. If the leader advertises an address that differs from its server entry, successive attempts
+     * alternate between the two.
      *
-     * @param observerPort the port of a follower that takes the place of the leader, or 0
+     * @param observerPort the {@code observerMasterPort} if an observer connects to a follower instead, or 0
      */
     void connect(long leader, int observerPort) {
         cancelDials();
@@ -125,7 +132,7 @@ final class QuorumPort extends PeerPort {
                         .toList();
     }
 
-    /** Opens a further socket to the leader, because the present one is silent. Its address is the last choice. */
+    /** Opens another socket to the leader because the current one is silent. The current address is tried last. */
     private void leaveSilentSocket(long leader) {
         PeerSettings settings = network.settings();
         if (isDialing(leader) || !settings.isPeer(leader)) {
@@ -140,8 +147,8 @@ final class QuorumPort extends PeerPort {
     }
 
     /**
-     * Stores the address that a member has for itself. Each vote contains the list in the file of its sender. After a
-     * member has moved, its own file may be the only correct one.
+     * Stores the address that a member advertises for itself. Each vote contains the member list from its sender's
+     * file. After a member has moved, its own file may be the only correct one.
      */
     void hear(long peer, String list) {
         if (list.equals(votedLists.put(peer, list))) {
@@ -155,8 +162,8 @@ final class QuorumPort extends PeerPort {
         }
         otherAddresses.put(peer, told);
         LOG.warn(
-                "member {} says that it is reached at {}, and this server's file has it at {}. Both are tried;"
-                        + " correct the file",
+                "member {} advertises the address {}, but this server's configuration file has {}."
+                        + " Trying both; correct the file",
                 peer,
                 String.join("|", quorumTexts(told)),
                 String.join("|", listed));
@@ -197,7 +204,8 @@ final class QuorumPort extends PeerPort {
     @Override
     void onConnectFailed(long leader, String reason) {
         if (connectionToLeader(leader) != null) {
-            // The state machine decides how long the leader may be silent.
+            // Only the replacement socket has failed. Keep the existing connection, and leave it to the state machine
+            // to time out a silent leader.
             LOG.warn("connection cannot move peer={} cause={}", leader, reason);
             return;
         }
@@ -238,7 +246,8 @@ final class QuorumPort extends PeerPort {
         connection.assignTo(learner);
         connections.put(learner, connection);
         if (network.settings().multiAddress() && PeerFeatures.has(info.features(), PeerFeatures.RESUMABLE)) {
-            // The number only tells this stream from earlier ones. Certificate and login prove who resumes it.
+            // The stream ID is not a secret; it only distinguishes this stream from earlier ones. A peer that resumes
+            // the stream is authenticated by its certificate and login.
             connection.sendFrames(ThreadLocalRandom.current().nextLong(), () -> {});
         }
         reportUp(learner);
@@ -250,7 +259,10 @@ final class QuorumPort extends PeerPort {
         return connection.checkPeer(learner, settings.isPeer(learner) || settings.admitsUnlisted(learner));
     }
 
-    /** Handles the offer of the leader, the answer of a learner, or the first packet on a learner's further socket. */
+    /**
+     * Handles a packet that starts or resumes a stream: the leader's offer, a learner's acceptance, or the first packet
+     * on a learner's replacement socket.
+     */
     private void onStreamPacket(PeerConnection connection, StreamPacket packet) {
         if (!connection.isAnonymous()) {
             if (connection == toLeader && !connection.sendsFrames()) {
@@ -265,7 +277,10 @@ final class QuorumPort extends PeerPort {
         }
     }
 
-    /** Returns whether this member follows a leader, and the learner cannot take the place of it or of any voter. */
+    /**
+     * Returns whether this member follows a leader, and the learner is an observer that does not claim the ID of that
+     * leader or of any voter.
+     */
     private boolean acceptsObserver(PeerMessage.LearnerInfo info) {
         PeerSettings settings = network.settings();
         boolean voter =
@@ -283,6 +298,7 @@ final class QuorumPort extends PeerPort {
         }
         switch (command.kind()) {
             case SEND -> send(connection, ((PeerCommand.Send) command).message());
+            case PAUSE_READING -> connection.setPaused(((PeerCommand.PauseReading) command).paused());
             case STREAM_LOG -> streamLog(connection, (PeerCommand.StreamLog) command);
             case SNAPSHOT_BEGIN -> send(connection, new PeerMessage.Snap(((PeerCommand.SnapshotBegin) command).zxid()));
             case SNAPSHOT_BYTES -> connection.sendRaw(((PeerCommand.SnapshotBytes) command).bytes());
@@ -301,7 +317,7 @@ final class QuorumPort extends PeerPort {
         }
     }
 
-    /** Sends the packets that wait. */
+    /** Flushes the buffered packets. */
     void flush() {
         while (!unflushed.isEmpty()) {
             unflushed.remove().flush();
@@ -359,6 +375,10 @@ final class QuorumPort extends PeerPort {
         int length =
                 QuorumFrames.packetBytes(frames.array(), frames.position(), frames.position() + frames.readable(), max);
         if (length == QuorumFrames.INCOMPLETE) {
+            if (connection == synchronizing && frames.readable() > 0) {
+                // Report progress, since on a slow link a single large entry can take longer than the timeout.
+                network.report(server -> server.transferProgress(connection.peer()));
+            }
             return false;
         }
         if (StreamPacket.begins(frames.array(), frames.position())) {
@@ -369,7 +389,7 @@ final class QuorumPort extends PeerPort {
         if (isFirst) {
             admit(connection, message);
         } else if (message == null) {
-            LOG.debug("packet of a later version ignored peer={}", connection.peer());
+            LOG.debug("ignoring a packet from a newer version peer={}", connection.peer());
         } else {
             receive(connection, message);
         }
@@ -378,21 +398,29 @@ final class QuorumPort extends PeerPort {
 
     private void receive(PeerConnection connection, PeerMessage message) {
         switch (message.kind()) {
-            case DIFF -> logSynchronising(connection, "DIFF", ((PeerMessage.Diff) message).zxid());
-            case TRUNC -> logSynchronising(connection, "TRUNC", ((PeerMessage.Trunc) message).zxid());
-            case SNAP -> logSynchronising(connection, "SNAP", ((PeerMessage.Snap) message).zxid());
+            case DIFF -> beginSynchronizing(connection, "DIFF", ((PeerMessage.Diff) message).zxid());
+            case TRUNC -> beginSynchronizing(connection, "TRUNC", ((PeerMessage.Trunc) message).zxid());
+            case SNAP -> beginSynchronizing(connection, "SNAP", ((PeerMessage.Snap) message).zxid());
+            case UP_TO_DATE -> synchronizing = connection == synchronizing ? null : synchronizing;
+            case PROGRESS -> connection.onProgressReport();
             default -> {
                 // The other packets need no log line.
             }
         }
-        // The network calls ServerDriver.input with this function.
+        // Hand the message to the state machine, by way of ServerDriver.input.
         network.report(server -> server.received(connection.peer(), message));
-        if (message instanceof PeerMessage.Snap snap && connection == toLeader) {
+        // The state machine rejects a second SNAP, but may close the connection only at the end of the turn. Receiving
+        // it would discard the first snapshot, which the log thread may be about to install.
+        if (message instanceof PeerMessage.Snap snap && connection == toLeader && connection != sentSnapshot) {
+            sentSnapshot = connection;
             snapshot = new IncomingSnapshot(connection, storage.receiveSnapshot(snap.zxid()));
         }
     }
 
-    private static void logSynchronising(PeerConnection connection, String by, long zxid) {
+    private void beginSynchronizing(PeerConnection connection, String by, long zxid) {
+        if (connection == toLeader) {
+            synchronizing = connection;
+        }
         LOG.info("synchronising leader={} by={} zxid=0x{}", connection.peer(), by, Long.toHexString(zxid));
     }
 
@@ -438,14 +466,14 @@ final class QuorumPort extends PeerPort {
         /** Stops reading while the disk is too slow. */
         private void waitForDisk() {
             boolean full = snapshotBytesPending.getAsLong() > SNAPSHOT_BYTES_PENDING_MAX;
-            connection.channel().config().setAutoRead(!full);
+            connection.setWaitsForDisk(full);
             if (full) {
                 network.schedule(SNAPSHOT_RETRY_MILLIS, this::waitForDisk);
             }
         }
     }
 
-    /** Handles the result of the storage's check of a snapshot, unless its connection has ended. */
+    /** Handles the result of the storage's check of a snapshot, unless its connection has been closed. */
     void snapshotReceived(SnapshotReceiver receiver, boolean ok) {
         if (snapshot == null || snapshot.receiver != receiver) {
             return;
@@ -459,14 +487,14 @@ final class QuorumPort extends PeerPort {
         }
     }
 
-    // The end of a connection
+    // Closing a connection
 
-    /** Closes the connection to a peer, or ends the attempt to open it. The state machine receives no event. */
+    /** Closes the connection to a peer, or cancels the attempt to open it. The state machine receives no event. */
     void disconnect(long peer) {
         cancelDial(peer);
         PeerConnection connection = connections.get(peer);
         if (connection != null) {
-            // The peer can still use the packets of earlier commands.
+            // Flush before closing, so that the peer still receives the packets of earlier commands.
             connection.flush();
             forget(connection);
         }
@@ -489,6 +517,8 @@ final class QuorumPort extends PeerPort {
         congested.remove(connection);
         if (toLeader == connection) {
             toLeader = null;
+            synchronizing = null;
+            sentSnapshot = null;
             cancelDial(connection.peer());
         }
         endTransfers(connection);

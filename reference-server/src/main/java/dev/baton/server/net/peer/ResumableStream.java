@@ -13,20 +13,20 @@ import java.util.Queue;
  * One end of a stream of bytes that can continue on another socket. It has no I/O and no clock.
  *
  * <p>The bytes travel in frames. Each frame says where its bytes lie in the stream, and acknowledges the bytes of the
- * other direction. The sender keeps each byte until its acknowledgement, and repeats these bytes on a new socket. The
- * receiver skips bytes that it has, and refuses a gap. So it passes on each byte once and in order.
+ * other direction. The sender keeps each byte until its acknowledgement, and retransmits these bytes on a new socket.
+ * The receiver skips bytes that it already has and rejects a gap, so it delivers each byte exactly once and in order.
  *
  * @protocol quorum-wire.md#resumable-streams
  */
 final class ResumableStream {
-    /** A socket is silent if this end sends so many heartbeats without receiving a byte. */
+    /** A socket is silent if this end sends this many heartbeats without receiving a byte. */
     static final int SILENT_HEARTBEATS_MAX = 4;
 
     private static final int HEADER_BYTES = Long.BYTES + Long.BYTES + Integer.BYTES;
     private static final int ACKNOWLEDGE_BYTES = 1 << 20;
     private static final byte[] NO_BYTES = new byte[0];
 
-    /** The number by which both ends name this stream. */
+    /** The ID by which both ends identify this stream. */
     final long id;
 
     /** The contents of the sent frames that the peer has not acknowledged completely. */
@@ -128,7 +128,7 @@ final class ResumableStream {
         }
     }
 
-    /** Returns whether the peer keeps so many bytes that it should not wait for the next heartbeat. */
+    /** Returns whether enough bytes have been received to acknowledge them now rather than with the next heartbeat. */
     boolean mustAcknowledge() {
         return received - acknowledgedToPeer >= ACKNOWLEDGE_BYTES;
     }
@@ -139,8 +139,8 @@ final class ResumableStream {
     }
 
     /**
-     * Counts the time of one heartbeat. Returns true, and counts again from zero, if the socket is silent. A pause of
-     * this member is only one heartbeat, however long it is.
+     * Counts one heartbeat interval. Returns true, and restarts the count, if the socket is silent. A pause of this
+     * member counts as only one interval, however long it is.
      */
     boolean countSilence() {
         boolean silent = ++silentHeartbeats > SILENT_HEARTBEATS_MAX;

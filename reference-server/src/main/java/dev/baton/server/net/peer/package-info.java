@@ -1,17 +1,17 @@
 /**
  * Connects the members of an ensemble. All members connect to each other's election port, and learners connect to the
  * quorum port of the leader. This package has the sockets and the frames. It decides which member opens a connection
- * and when it tries again. The state machine decides what the members send.
+ * and when it retries. The state machine decides what the members send.
  *
  * <p>Almost everything runs on the event loop of the state machine. Only the lookup of host names and the reading of
  * the log for learners have other threads, because they can block.
  *
- * <p>{@link dev.baton.server.net.peer.PeerNetwork} is the entry. The state machine sees at most one connection on each
- * port to a peer. When a {@link dev.baton.server.net.peer.PeerConnection} is replaced, or closed by a command, the state
- * machine receives no further events from it.
+ * <p>{@link dev.baton.server.net.peer.PeerNetwork} is the entry point. The state machine sees at most one connection on
+ * each port to a peer. When a {@link dev.baton.server.net.peer.PeerConnection} is replaced, or closed by a command, the
+ * state machine receives no further events from it.
  *
- * <p>An accepted connection is anonymous until its first message contains the number of a member. Until then it can use
- * a few kilobytes of memory for a few seconds. Buffers grow with the received bytes, never with an announced length. A
+ * <p>An accepted connection is anonymous until its first message contains a member's server ID. Until then it can use a
+ * few kilobytes of memory for a few seconds. Buffers grow with the received bytes, never with an announced length. A
  * peer that sends malformed data, stalls or disappears costs one connection and one counted log line.
  */
 @NullMarked

@@ -31,7 +31,7 @@ public final class JaasSection {
      * Reads how clients authenticate. The message of an exception continues a sentence that begins with an option's
      * name.
      *
-     * @param names for the users of Kerberos
+     * @param names maps Kerberos principals to user names
      * @param superPassword replaces the password of the user {@code super}, unless it is empty
      * @throws IllegalArgumentException if the file cannot be read or lacks a suitable section
      */
@@ -40,7 +40,7 @@ public final class JaasSection {
     }
 
     /**
-     * Reads how other members authenticate at this one. The user of Kerberos is the whole principal.
+     * Reads how other members authenticate to this one. With Kerberos, the user name is the whole principal.
      *
      * @throws IllegalArgumentException as {@link #read} does
      */
@@ -62,13 +62,13 @@ public final class JaasSection {
             users.put(SUPER_USER, superPassword);
         }
         if (users.isEmpty()) {
-            throw new IllegalArgumentException(where + " has no user. Allowed: options like user_bob=\"secret\"");
+            throw new IllegalArgumentException(where + " has no user. Expected options such as user_bob=\"secret\"");
         }
         return SaslUsers.of(users, accepted);
     }
 
     /**
-     * Reads how this member authenticates at others.
+     * Reads how this member authenticates to others.
      *
      * @param servicePrincipal the Kerberos principal of the other members
      * @throws IllegalArgumentException as {@link #read} does
@@ -86,7 +86,7 @@ public final class JaasSection {
             }
         }
         throw new IllegalArgumentException(
-                where + " has no login. Allowed: the options username=\"...\" and password=\"...\"");
+                where + " has no login. Expected the options username=\"...\" and password=\"...\"");
     }
 
     private static String where(Path file, String section) {
@@ -96,8 +96,8 @@ public final class JaasSection {
     private static boolean usesKerberos(AppConfigurationEntry entry, String where) {
         String module = entry.getLoginModuleName();
         if (!module.equals(KERBEROS_MODULE) && !module.equals(DIGEST_MODULE)) {
-            throw new IllegalArgumentException(where + " names the module '" + module + "'. Allowed: " + DIGEST_MODULE
-                    + " and " + KERBEROS_MODULE);
+            throw new IllegalArgumentException(
+                    where + " names the module '" + module + "'. Expected " + DIGEST_MODULE + " or " + KERBEROS_MODULE);
         }
         return module.equals(KERBEROS_MODULE);
     }
@@ -110,7 +110,7 @@ public final class JaasSection {
         });
     }
 
-    /** Returns the number of the wrong line. Nothing else of the JDK's message, because it can contain a password. */
+    /** Extracts only the line number from the JDK's error message, since the rest may contain a password. */
     private static String placeOf(Throwable error) {
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             Matcher line = LINE.matcher(String.valueOf(cause.getMessage()));
@@ -131,8 +131,7 @@ public final class JaasSection {
             entries = Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()))
                     .getAppConfigurationEntry(section);
         } catch (NoSuchAlgorithmException | SecurityException e) {
-            throw new IllegalArgumentException(
-                    "the file " + file + " cannot be read, since it has a wrong syntax" + placeOf(e));
+            throw new IllegalArgumentException("the file " + file + " has a syntax error" + placeOf(e));
         }
         if (entries == null || entries.length == 0) {
             throw new IllegalArgumentException("there is no section '" + section + "' in " + file);

@@ -22,8 +22,8 @@ import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 
 /**
- * Accepts clients or other members that authenticate by GSSAPI. This needs only the key table: no ticket, and no
- * connection to the key distribution centre. The JDK reads the key table again when it changes.
+ * Accepts clients or other members that authenticate with GSSAPI. This needs only the keytab, not a ticket or a
+ * connection to the KDC. The JDK rereads the keytab when it changes.
  */
 public final class KerberosAcceptor implements SaslMechanism {
     static final String MECHANISM = "GSSAPI";
@@ -46,7 +46,7 @@ public final class KerberosAcceptor implements SaslMechanism {
      *
      * @param where the section and the file that contain the entry
      * @param accepted who authenticates
-     * @throws IllegalArgumentException if the entry or its key table cannot be used
+     * @throws IllegalArgumentException if the entry or its keytab cannot be used
      */
     static KerberosAcceptor of(AppConfigurationEntry entry, String where, SaslService accepted, PrincipalNames names) {
         Subject subject = login(entry, where, accepted);
@@ -65,7 +65,7 @@ public final class KerberosAcceptor implements SaslMechanism {
     }
 
     /**
-     * Reads the principal and its keys, without a connection to the key distribution centre.
+     * Reads the principal and its keys, without contacting the KDC.
      *
      * @return a subject with one principal
      * @throws IllegalArgumentException as {@link #of} does
@@ -73,14 +73,14 @@ public final class KerberosAcceptor implements SaslMechanism {
     static Subject login(AppConfigurationEntry entry, String where, SaslService service) {
         Subject subject = login(entry, where);
         if (subject.getPrincipals(KerberosPrincipal.class).isEmpty()) {
-            throw new IllegalArgumentException(where + " names no principal. Allowed: principal=\""
+            throw new IllegalArgumentException(where + " names no principal. Expected principal=\""
                     + service.kerberosName() + "/host.example.com@EXAMPLE.COM\"");
         }
         KerberosPrincipal own = principalOf(subject);
         Set<KeyTab> keyTabs = subject.getPrivateCredentials(KeyTab.class);
         if (keyTabs.stream().noneMatch(keyTab -> keyTab.getKeys(own).length > 0)) {
-            throw new IllegalArgumentException(where + " names the principal " + own.getName()
-                    + ", for which its key table has no key: " + keyTabs);
+            throw new IllegalArgumentException(
+                    where + " names the principal " + own.getName() + ", for which its keytab has no key: " + keyTabs);
         }
         return subject;
     }
@@ -95,7 +95,7 @@ public final class KerberosAcceptor implements SaslMechanism {
         try {
             return login(entry.getLoginModuleName(), options);
         } catch (LoginException | SecurityException e) {
-            throw new IllegalArgumentException(where + " allows no login with Kerberos: " + e.getMessage(), e);
+            throw new IllegalArgumentException(where + " cannot be used to log in to Kerberos: " + e.getMessage(), e);
         }
     }
 
@@ -130,8 +130,8 @@ public final class KerberosAcceptor implements SaslMechanism {
     }
 
     /**
-     * Names the other side by the principal that it has proved. Clients can ask for another name, and some do, but none
-     * gets it.
+     * Identifies the other side by its authenticated principal. Some clients request a different authorization ID, but
+     * it is never granted.
      */
     private void answer(Callback[] callbacks) throws UnsupportedCallbackException {
         for (Callback callback : callbacks) {
@@ -143,7 +143,7 @@ public final class KerberosAcceptor implements SaslMechanism {
         }
     }
 
-    /** Returns a text without keys. */
+    /** Returns a description without keys. */
     @Override
     public String toString() {
         return "KerberosAcceptor[" + service + "/" + host + "]";

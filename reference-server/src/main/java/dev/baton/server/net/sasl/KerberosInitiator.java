@@ -27,14 +27,14 @@ public final class KerberosInitiator implements SaslLogin {
     private static final Logger LOG = LoggerFactory.getLogger(KerberosInitiator.class);
     private static final Pattern SERVICE = Pattern.compile("([^/@]+)/([^/@]+)(?:@[^/@]+)?");
 
-    /** In the principal of the other members, this text means the host of each member. */
+    /** This placeholder in the service principal stands for each member's host. */
     private static final String ANY_HOST = "_HOST";
 
-    /** This member logs in again when this part of a ticket's lifetime remains. */
+    /** This member logs in again when a ticket's remaining time falls to its lifetime divided by this value. */
     private static final int REST_DIVISOR = 5;
 
     private static final long REPORT_INTERVAL_MILLIS = 60_000;
-    private static final String KEYS = "the key table and the key distribution centre";
+    private static final String KEYS = "the keytab and the key distribution center (KDC)";
 
     private final String module;
     private final Map<String, ?> options;
@@ -53,19 +53,19 @@ public final class KerberosInitiator implements SaslLogin {
         this.serviceHost = service.group(2);
     }
 
-    /** Returns whether a text can be the principal of other members, such as {@code zkquorum/_HOST}. */
+    /** Returns whether a string is a valid service principal for the members, such as {@code zkquorum/_HOST}. */
     public static boolean isService(String principal) {
         return SERVICE.matcher(principal).matches();
     }
 
     /**
-     * Returns the login with the options of a JAAS entry. This method checks the key table, but gets no ticket, so a
-     * member can start before the key distribution centre.
+     * Returns the login with the options of a JAAS entry. This checks the keytab, but gets no ticket, so a member can
+     * start before the KDC.
      *
      * @param where the section and the file that contain the entry
      * @param servicePrincipal the principal of the other members
-     * @throws IllegalArgumentException if the entry or its key table cannot be used; the message continues a sentence
-     *     that begins with an option's name
+     * @throws IllegalArgumentException if the entry or its keytab cannot be used; the message continues a sentence that
+     *     begins with an option's name
      */
     static KerberosInitiator of(AppConfigurationEntry entry, String where, String servicePrincipal) {
         Matcher service = SERVICE.matcher(servicePrincipal);
@@ -105,7 +105,7 @@ public final class KerberosInitiator implements SaslLogin {
         }
     }
 
-    /** Describes a failure. Logs it at most once a minute, because this member tries to connect again and again. */
+    /** Describes a failure. Logs it at most once a minute, because this member keeps retrying the connection. */
     private String report(String missing, Throwable cause, String toCheck) {
         String text = "Kerberos gives " + principal + " " + missing + ": " + SaslExchange.reasonOf(cause) + "; check "
                 + toCheck;
@@ -128,8 +128,8 @@ public final class KerberosInitiator implements SaslLogin {
     }
 
     /**
-     * Returns a subject with a valid ticket. While one thread gets a new ticket, the others use the old one. So a member
-     * can connect until its ticket expires, although the key distribution centre does not answer.
+     * Returns a subject with a valid ticket. While one thread obtains a new ticket, the others use the old one, so a
+     * member can connect until its ticket expires even if the KDC is unresponsive.
      */
     private Subject subject() throws LoginException {
         Login last = latest;
@@ -168,7 +168,7 @@ public final class KerberosInitiator implements SaslLogin {
      */
     private record Login(Subject subject, long renewalMillis, long endMillis) {}
 
-    /** Returns a text without keys. */
+    /** Returns a description without keys. */
     @Override
     public String toString() {
         return "KerberosInitiator[" + principal + " at " + service + "/" + serviceHost + "]";

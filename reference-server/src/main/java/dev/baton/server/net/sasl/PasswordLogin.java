@@ -10,7 +10,7 @@ import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
 
-/** The user name and the password with which this member logs in at other members. */
+/** The user name and the password with which this member authenticates to other members. */
 public final class PasswordLogin implements SaslLogin {
     private final String user;
     private final String password;
@@ -55,7 +55,7 @@ public final class PasswordLogin implements SaslLogin {
         }
     }
 
-    /** Returns a text without the password. */
+    /** Returns a description without the password. */
     @Override
     public String toString() {
         return "PasswordLogin[" + user + "]";

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * rule gives the first part of the user. The host and the realm follow, unless the settings remove them. Immutable.
  *
  * <p>The rules have the form of MIT Kerberos: {@code DEFAULT} keeps the first part of a principal of the default realm.
- * {@code RULE:[2:$1@$0](.+@EXAMPLE\.COM)s/@.+//} builds a text from the realm ($0) and the parts, compares it with a
+ * {@code RULE:[2:$1@$0](.+@EXAMPLE\.COM)s/@.+//} builds a string from the realm ($0) and the parts, compares it with a
  * pattern, and replaces a part of it.
  */
 public final class PrincipalNames {
@@ -50,7 +50,7 @@ public final class PrincipalNames {
         return new PrincipalNames(parse(rules), hostRemoved, realmRemoved, defaultRealm);
     }
 
-    /** Returns the default realm of this machine's Kerberos configuration, or an empty text if it has none. */
+    /** Returns the default realm of this machine's Kerberos configuration, or an empty string if it has none. */
     public static String defaultRealm() {
         try {
             return new KerberosPrincipal("any").getRealm();

@@ -53,7 +53,7 @@ public final class SaslExchange {
         }
     }
 
-    /** Returns why the exchange has failed, or an empty text. */
+    /** Returns why the exchange has failed, or an empty string. */
     public String failure() {
         return failure;
     }
@@ -76,7 +76,7 @@ public final class SaslExchange {
             try {
                 used.dispose();
             } catch (SaslException e) {
-                LOG.debug("SASL mechanism cannot be disposed of cause={}", e.toString());
+                LOG.debug("cannot dispose of the SASL mechanism cause={}", e.toString());
             }
         }
     }

@@ -3,12 +3,12 @@ package dev.baton.server.net.sasl;
 import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
 
-/** The login of this member at other members. Thread-safe. */
+/** The credentials with which this member authenticates to other members. Thread-safe. */
 public sealed interface SaslLogin permits PasswordLogin, KerberosInitiator {
     /**
      * The beginning of an exchange.
      *
-     * @param mechanism makes the further tokens; one thread at a time may call it
+     * @param mechanism produces the subsequent tokens; one thread at a time may call it
      * @param token the first token for the other member; it can be empty
      */
     record Begun(SaslClient mechanism, byte[] token) {}

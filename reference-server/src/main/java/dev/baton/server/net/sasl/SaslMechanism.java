@@ -4,7 +4,7 @@ import java.util.function.Consumer;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 
-/** The mechanism with which clients or other members authenticate at this server. Thread-safe. */
+/** The mechanism with which clients or other members authenticate to this server. Thread-safe. */
 public sealed interface SaslMechanism permits SaslUsers, KerberosAcceptor {
     /**
      * Starts an exchange with one client or member.

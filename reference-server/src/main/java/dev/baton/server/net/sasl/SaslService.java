@@ -2,9 +2,9 @@ package dev.baton.server.net.sasl;
 
 /** The names that both sides of an exchange use. Apache ZooKeeper defines them. */
 enum SaslService {
-    /** Clients log in at a server. */
+    /** Clients authenticate to a server. */
     CLIENTS("zookeeper", "zk-sasl-md5", "zookeeper"),
-    /** Members log in at each other. */
+    /** Members authenticate to each other. */
     MEMBERS("zookeeper-quorum", "zk-quorum-sasl-md5", "zkquorum");
 
     private final String protocol;

@@ -47,7 +47,7 @@ public final class SaslUsers implements SaslMechanism {
         return server;
     }
 
-    /** Answers the questions of the mechanism. A user cannot act in the name of another one. */
+    /** Handles the mechanism's callbacks. A user cannot impersonate another. */
     private static final class Answers implements CallbackHandler {
         private final Map<String, String> passwords;
         private final Consumer<String> claimedUser;
@@ -83,7 +83,7 @@ public final class SaslUsers implements SaslMechanism {
         }
     }
 
-    /** Returns a text without passwords. */
+    /** Returns a description without passwords. */
     @Override
     public String toString() {
         return "SaslUsers" + new TreeSet<>(passwords.keySet());

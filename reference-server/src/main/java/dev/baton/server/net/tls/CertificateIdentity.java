@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the identity that a certificate proves. ACLs contain it. */
+/** Derives the ACL identity of a peer from its certificate. */
 public final class CertificateIdentity {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateIdentity.class);
 
@@ -30,7 +30,7 @@ public final class CertificateIdentity {
                 return List.of(new AclId(SCHEME, IdentityRule.identityOf(own, rule)));
             }
         } catch (SSLPeerUnverifiedException e) {
-            LOG.debug("the client has shown no certificate");
+            LOG.debug("the client presented no certificate");
         }
         return List.of();
     }

@@ -21,7 +21,7 @@ final class HostPattern {
         }
         int dot = name.indexOf('.');
         String parent = wanted.substring(2);
-        // The rest must have at least two labels: "*.com" would match every domain of "com".
+        // The rest must have at least two labels, or "*.com" would match every .com domain.
         return dot > 0
                 && parent.indexOf('.') > 0
                 && parent.indexOf('*') < 0

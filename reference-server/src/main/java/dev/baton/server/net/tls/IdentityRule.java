@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses the identity of a client from its certificate: the subject, or a part of an alternative name, such as the URI
- * of SPIFFE.
+ * Chooses the identity of a client from its certificate: the subject, or part of a subject alternative name, such as a
+ * SPIFFE URI.
  *
  * @param nameType type of the alternative name (RFC 5280, 4.2.1.6), for example 6 for a URI
  * @param selected finds the name; exactly one name of the type must match
@@ -32,7 +32,7 @@ public record IdentityRule(int nameType, Pattern selected, Pattern extracted, in
         String subject = certificate.getSubjectX500Principal().getName();
         String found = rule == null ? subject : rule.find(certificate);
         if (found == null) {
-            LOG.debug("no single alternative name fits, so the subject counts subject={}", subject);
+            LOG.debug("falling back to the subject because no single alternative name matches subject={}", subject);
             return subject;
         }
         return found;

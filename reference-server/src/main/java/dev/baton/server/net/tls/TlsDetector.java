@@ -23,7 +23,7 @@ public final class TlsDetector extends ChannelInboundHandlerAdapter {
 
     private enum State {
         UNDECIDED,
-        /** The other side uses TLS and waits for the engine. */
+        /** The peer has started TLS, and the engine for this connection is still being created. */
         WAITING,
         TLS,
         REFUSED
@@ -163,7 +163,10 @@ public final class TlsDetector extends ChannelInboundHandlerAdapter {
             LOG.debug("connection broken remote={} cause={}", ctx.channel().remoteAddress(), cause.toString());
         } else {
             ServerEventLoop.report(ctx, cause);
-            LOG.error("connection ends by a defect remote={}", ctx.channel().remoteAddress(), cause);
+            LOG.error(
+                    "closing the connection after an internal error remote={}",
+                    ctx.channel().remoteAddress(),
+                    cause);
         }
         ctx.close();
     }

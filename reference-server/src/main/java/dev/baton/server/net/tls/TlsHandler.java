@@ -5,14 +5,14 @@ import io.netty.handler.ssl.SslHandler;
 import javax.net.ssl.SSLEngine;
 
 /**
- * Encrypts and decrypts a connection. Other threads compute its handshake. If the handshake fails after the connection
- * has closed, Netty would log the stack trace, so this class ignores that error.
+ * Encrypts and decrypts a connection. The handshake is computed on worker threads. If the handshake fails after the
+ * connection has closed, Netty would log the stack trace, so this class ignores that error.
  */
 public final class TlsHandler extends SslHandler {
-    /** Time for the last message of a connection to reach the network. */
+    /** The timeout for flushing close_notify. */
     private static final long CLOSE_NOTIFY_MILLIS = 1_000;
 
-    /** @param handshakeMillis time limit for the handshake */
+    /** @param handshakeMillis timeout for the handshake */
     public TlsHandler(SSLEngine engine, TlsHandshakeLimiter limiter, long handshakeMillis) {
         super(engine, false, limiter.workers());
         setHandshakeTimeoutMillis(Math.max(1, handshakeMillis));

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits for the end of a TLS handshake, and then lets the port admit the connection. The other side causes most failures
- * of a handshake, so the log has only one line for each.
+ * Waits for a TLS handshake to complete, and then lets the port admit the connection. Most handshake failures are
+ * caused by the other side, so each is logged as a single line.
  */
 final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(TlsHandshakeHandler.class);
@@ -24,7 +24,7 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
     private final TlsPort port;
     private final Runnable ended;
 
-    /** @param ended runs at the end of the handshake, with or without success */
+    /** @param ended runs when the handshake completes, successfully or not */
     TlsHandshakeHandler(TlsPort port, Runnable ended) {
         this.port = port;
         this.ended = ended;
@@ -52,7 +52,7 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
             port.refuse(TlsRefusal.NOT_TLS, "");
         } else if (cause instanceof ClosedChannelException || isBroken(cause.getCause())) {
             LOG.debug(
-                    "connection ended in its TLS handshake remote={}",
+                    "connection closed during the TLS handshake remote={}",
                     ctx.channel().remoteAddress());
         } else {
             port.refuse(TlsRefusal.HANDSHAKE, String.valueOf(cause.getMessage()));
@@ -64,10 +64,7 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
         return cause instanceof IOException && !(cause instanceof SSLException);
     }
 
-    /**
-     * Closes the connection. The event for the end of the handshake contains the reason, and the server counts it
-     * there.
-     */
+    /** Closes the connection. The failure is counted when the handshake completion event arrives with the reason. */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         ServerEventLoop.report(ctx, cause);

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the number of simultaneous TLS handshakes. It has separate threads for the cryptography and for reading key
- * files, so neither blocks the event loop. Only the event loop uses this class.
+ * Limits the number of concurrent TLS handshakes. It has separate threads for the cryptography and for reading key
+ * files, so neither blocks the event loop. Confined to the event loop.
  */
 public final class TlsHandshakeLimiter {
     private static final Logger LOG = LoggerFactory.getLogger(TlsHandshakeLimiter.class);
@@ -35,7 +35,7 @@ public final class TlsHandshakeLimiter {
         SSLEngine engine() throws TlsMaterialException;
     }
 
-    /** @param handshakesMax largest number of simultaneous handshakes; less than 1 for no limit */
+    /** @param handshakesMax maximum number of concurrent handshakes; less than 1 for no limit */
     public TlsHandshakeLimiter(TlsMaterial material, int handshakesMax, ThreadFactory threads) {
         this.material = material;
         this.handshakesMax = handshakesMax;
@@ -65,7 +65,7 @@ public final class TlsHandshakeLimiter {
         return handshakes;
     }
 
-    /** Records that a handshake has ended, with or without success. */
+    /** Records that a handshake has completed, successfully or not. */
     void end() {
         handshakes--;
     }
@@ -79,7 +79,7 @@ public final class TlsHandshakeLimiter {
     }
 
     /**
-     * Does the same for a connection that this server opens.
+     * Creates an engine in the same way for a connection that this server opens.
      *
      * @param checksHost whether the certificate of the other side must contain this host
      */
@@ -92,7 +92,7 @@ public final class TlsHandshakeLimiter {
         try {
             workers.execute(() -> deliver(loop, made, engineOf(source)));
         } catch (RejectedExecutionException e) {
-            LOG.debug("no engine for a connection, the server ends");
+            LOG.debug("not creating a TLS engine because the server is shutting down");
             made.accept(null);
         }
     }
@@ -101,7 +101,7 @@ public final class TlsHandshakeLimiter {
         try {
             loop.execute(() -> made.accept(engine));
         } catch (RejectedExecutionException e) {
-            LOG.debug("no connection waits for an engine, the server has ended");
+            LOG.debug("dropping a TLS engine because the server has shut down");
         }
     }
 
@@ -109,7 +109,7 @@ public final class TlsHandshakeLimiter {
         try {
             return source.engine();
         } catch (TlsMaterialException | RuntimeException e) {
-            LOG.error("a connection cannot use TLS cause={}", e.toString());
+            LOG.error("cannot set up TLS for a connection cause={}", e.toString());
             return null;
         }
     }

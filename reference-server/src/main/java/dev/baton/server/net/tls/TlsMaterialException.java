@@ -10,11 +10,7 @@ public final class TlsMaterialException extends Exception {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    TlsMaterialException(String message, Throwable cause) {
-        super(message, cause);
-    }
-
-    TlsMaterialException(String message) {
-        super(message);
+    TlsMaterialException(Throwable cause) {
+        super(cause.getMessage(), cause);
     }
 }

@@ -9,7 +9,7 @@ public interface TlsPort {
     /** Returns whether the port also admits connections without TLS. */
     boolean admitsPlain();
 
-    /** Returns the time limit for the first byte of the connection. */
+    /** Returns the timeout for the first byte of the connection. */
     long detectionMillis();
 
     /** Returns the time that is left for the handshake. */

@@ -3,17 +3,19 @@ package dev.baton.server.net.tls;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Detects a second handshake on the same connection. TLS 1.2 lets a client begin one at any time, and most of its cost
- * is on the server. This class reads only the headers of the client's records, which are never encrypted (RFC 8446,
- * 5.1).
+ * Detects renegotiation, that is, a second handshake on the same connection. TLS 1.2 lets a client begin one at any
+ * time, and most of its cost is on the server. This class reads only the headers of the client's records, which are
+ * never encrypted (RFC 8446, 5.1).
  *
- * <p>After a client has changed its cipher, its handshake needs at most one more handshake record. With TLS 1.2, that
- * record ends the handshake. With TLS 1.3, it is the second hello, if the server has refused the key share of the first
- * one. TLS 1.3 marks all later records as application data. So any further handshake record begins a new handshake.
+ * <p>After a client has sent ChangeCipherSpec, its handshake needs at most one more handshake record. With TLS 1.2,
+ * that record ends the handshake. With TLS 1.3, it is the second hello, if the server has refused the key share of the
+ * first one. TLS 1.3 marks all later records as application data. So any further handshake record begins a new
+ * handshake.
  */
 public final class TlsRecords {
     /**
-     * The first byte of a connection with TLS. No frame begins with it, because that frame would have at least 352 MiB.
+     * The first byte of a TLS connection. No plaintext frame starts with it, since its length would be at least 352
+     * MiB.
      */
     public static final int HANDSHAKE = 22;
 

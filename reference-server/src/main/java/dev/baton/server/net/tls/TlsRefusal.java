@@ -1,14 +1,14 @@
 package dev.baton.server.net.tls;
 
-/** The reasons for which a port refuses a connection before its TLS handshake has ended. */
+/** The reasons for which a port refuses a connection before its TLS handshake completes. */
 public enum TlsRefusal {
     /** The first byte did not arrive in time, or the handshake took too long. */
     TIMEOUT,
     /** The connection does not use TLS, but the port requires it. */
     NOT_TLS,
     /**
-     * The handshake failed. A certificate is missing or not trusted, or both sides have no protocol or cipher suite in
-     * common.
+     * The handshake failed. A certificate is missing or not trusted, or the two sides have no protocol or cipher suite
+     * in common.
      */
     HANDSHAKE,
     /** Too many handshakes are in progress. */

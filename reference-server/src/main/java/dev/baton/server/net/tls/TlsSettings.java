@@ -20,7 +20,7 @@ public record TlsSettings(
         List<String> protocols,
         List<String> ciphers,
         Revocation revocation) {
-    /** Says whether clients must send certificates. */
+    /** Whether clients must send certificates. */
     public enum ClientAuth {
         /** The server does not request a certificate. */
         NONE,
@@ -33,13 +33,13 @@ public record TlsSettings(
         NEED
     }
 
-    /** Says how the server finds out whether a certificate was revoked. */
+    /** How the server checks whether a certificate has been revoked. */
     public enum Revocation {
-        /** The server does not check it. */
+        /** Revocation is not checked. */
         UNCHECKED,
         /** Only by revocation lists: those in the trust file, and those that the JDK may download. */
         LISTS,
-        /** By asking the authority (OCSP), and by revocation lists if it does not answer. */
+        /** By querying the OCSP responder, falling back to revocation lists if it does not answer. */
         ONLINE
     }
 

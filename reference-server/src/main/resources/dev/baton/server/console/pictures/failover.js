@@ -1,23 +1,23 @@
-/** Draws a fail-over: a track for each member, and the gap in writes above them. */
+/** Draws a failover: one track per member, below a track that shows when writes were unavailable. */
 
 import { Table, bar, html } from '../components.js';
 import { millis, time } from '../format.js';
 
-const WORDS = { lost: 'lost', stalled: 'waits for the leader', election: 'election', synchronization: 'catches up', following: 'serves', leading: 'serves as leader' };
+const WORDS = { lost: 'lost', stalled: 'waiting for the leader', election: 'election', synchronization: 'catching up', following: 'serving', leading: 'leading' };
 
 /** @param story the result of `failOver` in states.js */
 export function FailOver({ story }) {
   if (!story) {
-    return html`<p class="quiet">This member no longer has the states of that time.</p>`;
+    return html`<p class="quiet">This member no longer has the state changes from that time.</p>`;
   }
   const { gap, from, begin, end, tracks } = story;
   const length = gap && millis(gap.to - gap.from);
-  const sentence = !gap ? 'Writes went on.' : gap.open ? `Clients cannot write, for ${length} so far.` : `Clients could not write for ${length}.`;
+  const sentence = !gap ? 'Writes were not interrupted.' : gap.open ? `Clients have been unable to write for ${length}.` : `Clients could not write for ${length}.`;
   const offset = (moment) => (moment < from ? 'before' : moment === from ? '0' : `+${millis(moment - from)}`);
   const part = (state, word, first, last) => html`<i class=${state} style=${bar(first, last, story)} title=${word}><span>${word}</span></i>`;
   const writes = gap
-    ? [part('following', 'possible', begin, gap.from), part('gap', `gap of ${length}`, gap.from, gap.to), !gap.open && part('following', 'possible', gap.to, end)]
-    : part('following', 'possible', begin, end);
+    ? [part('following', 'available', begin, gap.from), part('gap', `unavailable for ${length}`, gap.from, gap.to), !gap.open && part('following', 'available', gap.to, end)]
+    : part('following', 'available', begin, end);
   const start = (states) => (track) => track.parts.filter((one) => states.includes(one.state) && (one.from >= from || one.to > end))
     .map((one) => offset(one.from)).join(', ') || '–';
   return html`
@@ -37,8 +37,8 @@ export function FailOver({ story }) {
         { title: 'Member', cell: (track) => track.id },
         { title: 'Lost', number: true, cell: start(['lost']) },
         { title: 'Election', number: true, cell: start(['election']) },
-        { title: 'Catches up', number: true, cell: start(['synchronization']) },
-        { title: 'Serves', number: true, cell: start(['following', 'leading']) },
+        { title: 'Catching up', number: true, cell: start(['synchronization']) },
+        { title: 'Serving', number: true, cell: start(['following', 'leading']) },
       ]} />
     </figure>`;
 }

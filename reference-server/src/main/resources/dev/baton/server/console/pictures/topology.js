@@ -5,13 +5,20 @@ import { number } from '../format.js';
 
 const RADIUS = 22;
 
-/** @param rows the members as the table below the picture has them */
-export function Topology({ rows }) {
+/** `reachable` is null if nothing is known about a member. */
+const isMissing = (member) => member.reachable === false;
+const roleOf = (member) => (member.reachable ? member.role ?? 'waiting' : isMissing(member) ? 'missing' : 'unknown');
+
+/**
+ * @param rows the members, as listed in the table below the diagram
+ * @param spare how many voters may fail according to the server, or null if it does not know
+ */
+export function Topology({ rows, spare }) {
   const leader = rows.find((member) => member.reachable && ['leader', 'standalone'].includes(member.role));
   const others = rows.filter((member) => member !== leader);
   const scale = Math.max(1, others.length / 8);
   const [x, y] = [165 * scale, others.length > 2 ? 92 * scale : 0];
-  // Two members stand to the left and the right. More of them leave room for the words below each circle.
+  // Two members go left and right. With more, rotate the ring to leave room for the label below each circle.
   const turn = others.length > 2 && others.length % 4 === 0 ? 0.5 : others.length === 3 ? 0.25 : 0;
   const placed = others.map((member, i) => {
     const angle = Math.PI + (2 * Math.PI * (i + turn)) / others.length;
@@ -19,8 +26,8 @@ export function Topology({ rows }) {
   });
   const top = Math.min(0, ...placed.map((one) => one.y)) - RADIUS - 6;
   const height = Math.max(0, ...placed.map((one) => one.y)) + RADIUS + 26 - top;
-  const missing = rows.filter((member) => !member.reachable).map((member) => member.id ?? member.address);
-  const summary = `${leader ? `Member ${leader.id} leads` : 'No member leads'}. Missing: ${missing.join(', ') || 'none'}.`;
+  const missing = rows.filter(isMissing).map((member) => member.id ?? member.address);
+  const summary = `${leader ? `Member ${leader.id} is the leader` : 'There is no leader'}. Known to be missing: ${missing.join(', ') || 'none'}.`;
   return html`
     <figure class="topology">
       <svg role="img" aria-label=${summary} viewBox="${-x - 45} ${top} ${2 * x + 90} ${height}" width=${2 * x + 90}>
@@ -29,7 +36,7 @@ export function Topology({ rows }) {
         ${leader ? circle({ member: leader, x: 0, y: 0 }) : html`
           <g class="member missing"><circle r=${RADIUS} /><text class="id">?</text><text y=${RADIUS + 14}>no leader</text></g>`}
       </svg>
-      ${rows.length > 1 && places(rows.filter((member) => member.voter))}
+      ${rows.length > 1 && places(rows.filter((member) => member.voter), spare)}
     </figure>`;
 }
 
@@ -38,7 +45,7 @@ function line({ member, x, y }) {
   const words = `lag ${number(lag)}`;
   const known = member.reachable && lag !== null && lag !== undefined;
   return html`
-    <g class=${member.reachable ? 'link' : 'link missing'}>
+    <g class=${member.reachable ? 'link' : `link ${roleOf(member)}`}>
       <line x2=${x} y2=${y} />
       ${known && html`
         <rect x=${x / 2 - 4 * words.length} y=${y / 2 - 9} width=${8 * words.length} height="18" />
@@ -47,24 +54,25 @@ function line({ member, x, y }) {
 }
 
 const circle = ({ member, x, y }) => html`
-  <g class="member ${member.reachable ? member.role ?? 'waits' : 'missing'}" data-member=${member.id} transform="translate(${x} ${y})">
+  <g class="member ${roleOf(member)}" data-member=${member.id} transform="translate(${x} ${y})">
     <circle r=${RADIUS} />
     <text class="id">${member.label}</text>
-    <text y=${RADIUS + 14}>${member.reachable ? member.role ?? 'waits' : 'missing'}</text>
+    <text y=${RADIUS + 14}>${roleOf(member)}</text>
   </g>`;
 
-/** Draws a place for each voter: those that the quorum needs, the free ones, and the missing ones. */
-function places(voters) {
-  const present = voters.filter((member) => member.reachable).length;
-  const needed = Math.floor(voters.length / 2) + 1;
-  const spare = Math.max(0, present - needed);
-  const lost = voters.length - present;
+/** Draws a slot for each voter: those that the quorum needs, the spare ones, the missing ones and the unknown ones. */
+function places(voters, spare) {
+  const present = voters.filter((member) => member.reachable && member.state !== 'joining').length;
+  const lost = voters.filter(isMissing).length;
+  const unknown = voters.filter((member) => member.reachable === null).length;
   const group = (kind, count, words) => html`
     <div class=${kind}><span>${Array.from({ length: count }, () => html`<i></i>`)}</span>${words}</div>`;
+  const known = Number.isInteger(spare) && spare <= present;
   return html`
     <figcaption class="places">
-      ${group('needed', Math.min(present, needed), present < needed ? `${present} of the ${needed} that a quorum needs` : `${needed} needed for a quorum`)}
-      ${present >= needed && group(spare > 0 ? 'free' : 'warning', spare, `${spare || 'none'} ${lost > 0 && spare > 0 ? 'more ' : ''}may fail`)}
+      ${known ? group('needed', present - spare, `${present - spare} needed for a quorum`) : group('needed', present, `${present} of ${voters.length} reachable`)}
+      ${known && group(spare > 0 ? 'free' : 'warning', spare, `${spare || 'none'} ${lost > 0 && spare > 0 ? 'more ' : ''}may fail`)}
       ${lost > 0 && group('missing', lost, `${lost} missing`)}
+      ${unknown > 0 && group('unknown', unknown, `${unknown} unknown`)}
     </figcaption>`;
 }

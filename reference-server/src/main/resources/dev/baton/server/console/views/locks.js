@@ -1,30 +1,31 @@
-/** Shows who holds a lock or leads, and who waits. */
+/** Shows the holders and waiters of all locks and elections. */
 
 import { read } from '../api.js';
 import { Filter, Table, breakable, html, when } from '../components.js';
-import { counted, decoded, number, text, time, word } from '../format.js';
+import { counted, decoded, duration, number, text, time, word } from '../format.js';
 import { confirmChange } from '../identity.js';
 import { Queue } from '../pictures/queue.js';
-import { holderCount, kindOf, ownerOf } from '../queues.js';
+import { heldSince, holderCount, kindOf, ownerOf } from '../queues.js';
 
 let filter = '';
 
 export async function load() {
-  const { locks, read_only: readOnly } = await read('locks');
-  const known = locks.map(({ path, participants }) => {
+  const { locks, participants_left: left } = await read('locks');
+  const known = locks.map(({ path, participants, children_zxid: childrenZxid }) => {
     const all = participants.map((one) => {
       const data = decoded(one.data);
       return { ...one, path: path === '/' ? `/${one.name}` : `${path}/${one.name}`, owner: ownerOf(data && text(data)) };
     });
     const names = participants.map((one) => one.name);
     const holders = holderCount(names);
-    return { path, kind: kindOf(names), holders: all.slice(0, holders), waiters: all.slice(holders) };
+    const withTime = (one) => ({ ...one, held: heldSince(one, childrenZxid) });
+    return { path, kind: kindOf(names), holders: all.slice(0, holders).map(withTime), waiters: all.slice(holders) };
   });
-  return { locks: known, readOnly };
+  return { locks: known, left };
 }
 
-/** The address names the lock whose queue is open. */
-export function View({ locks, readOnly, parameters, reload, redraw }) {
+/** The URL selects the lock whose queue is expanded. */
+export function View({ locks, left, parameters, reload, redraw }) {
   const shown = locks.filter((lock) =>
     JSON.stringify([lock.path, ...[...lock.holders, ...lock.waiters].map((one) => one.owner)]).includes(filter));
   const waiting = locks.reduce((sum, lock) => sum + lock.waiters.length, 0);
@@ -35,22 +36,27 @@ export function View({ locks, readOnly, parameters, reload, redraw }) {
     </a>`;
   const queue = (lock) => html`
     <${Queue} lock=${lock} who=${who} />
-    <p><a href="#/tree?path=${encodeURIComponent(lock.path)}">Show the znodes</a></p>`;
+    <p><a href="#/tree?path=${encodeURIComponent(lock.path)}">Show in the tree</a></p>`;
   return html`
     <h1>Locks and leaders</h1>
-    <p class="quiet">${counted(locks.length, 'holder')}, ${counted(waiting, 'waiting client')}.</p>
+    <p class="quiet">${counted(locks.length, 'lock')} held, ${counted(waiting, 'waiting client')}.</p>
+    ${left > 0 && html`<p class="notice warning">This list is incomplete: it omits ${counted(left, 'participant')} that you do not have permission to read, or that exceed the size limit. <code>baton locks PATH</code> shows all locks below a path.</p>`}
     <${Filter} hint="Filter by path, host or thread" value=${filter} changed=${(value) => { filter = value; redraw(); }} />
-    <${Table} rows=${shown} empty=${locks.length === 0 ? 'No client holds a lock or leads.' : 'No lock matches.'}
+    <${Table} rows=${shown} empty=${locks.length === 0 && !left ? 'No locks are held, and no elections are running.' : 'No locks match.'}
       row=${(lock) => ({ key: lock.path, class: isOpen(lock) ? 'chosen' : null })} below=${(lock) => isOpen(lock) && queue(lock)}
       columns=${[
         { title: 'Path', wide: true, cell: path, sort: (lock) => lock.path },
         { title: 'Kind', cell: (lock) => lock.kind, sort: (lock) => lock.kind },
         { title: 'Holder', wide: true, cell: (lock) => lock.holders.map((one) => html`<div>${who(one)}</div>`) },
-        { title: 'Since', cell: (lock) => when(lock.holders[0].created), sort: (lock) => lock.holders[0].created },
+        { title: 'Time', cell: (lock) => since(lock.holders[0]), sort: (lock) => lock.holders[0].created },
         { title: 'Waiting', number: true, cell: (lock) => number(lock.waiters.length), sort: (lock) => lock.waiters.length },
-        { title: '', number: true, cell: (lock) => html`<button type="button" onClick=${() => release(lock, readOnly, reload)}>Release …</button>` },
+        { title: '', number: true, cell: (lock) => html`<button type="button" onClick=${() => release(lock, reload)}>Release…</button>` },
       ]} />`;
 }
+
+const since = (holder) => (holder.held === null
+  ? html`<span title="It may have waited for most of this time.">Queued since</span> ${when(holder.created)}`
+  : `Held for ${duration(Math.max(0, Date.now() - holder.held))}`);
 
 function who(one) {
   const { service, instance, host, pid, thread, note } = one.owner;
@@ -59,20 +65,20 @@ function who(one) {
   return [name, place].filter(Boolean).join(' · ') || note || `session ${one.session_id}`;
 }
 
-function release({ path, kind, holders, waiters }, readOnly, done) {
+function release({ path, kind, holders, waiters }, done) {
   confirmChange({
     title: `Release ${path}?`,
     facts: [
-      [holders.length === 1 ? 'Holder' : 'Holders', holders.map((one) => html`<div>${who(one)}, since ${time(one.created)}</div>`)],
-      ['Next', waiters.length > 0 ? who(waiters[0]) : 'No client waits.'],
+      [holders.length === 1 ? 'Holder' : 'Holders', holders.map((one) => html`<div>${who(one)}, ${one.held === null ? 'queued' : 'holding'} since ${time(one.created)}</div>`)],
+      ['Next', waiters.length > 0 ? who(waiters[0]) : 'No clients are waiting.'],
     ],
-    consequences: `The holder loses the ${kind}, and the next client gets it at once. The old holder can still be at work:`
-      + ' only resources that check the fencing token are safe from it.',
+    consequences: `The holder loses the ${kind}, and the next client acquires it immediately. The old holder may still be running:`
+      + ' only resources that check the fencing token are protected from it.',
     shell: `baton locks --release ${word(path)}`,
-    order: readOnly ? null : {
+    command: {
       name: 'release_lock',
       parameters: { path, holders: holders.map((one) => one.fencing_token).join(',') },
-      report: ({ released }) => (released === 0 ? 'The holder had left already.' : ''),
+      report: ({ released }) => (released === 0 ? 'The holder had already released it.' : ''),
     },
     done,
   });

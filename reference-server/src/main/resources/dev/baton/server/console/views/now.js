@@ -1,9 +1,10 @@
-/** Answers whether the ensemble is healthy. */
+/** Shows the ensemble's health, members, charts and recent events. */
 
-import { read, readIfPossible } from '../api.js';
+import { read } from '../api.js';
 import { Table, bar, html, when } from '../components.js';
-import { bytes, counted, duration, millis, number, span, time } from '../format.js';
-import { Curves, lastValue } from '../pictures/curves.js';
+import { readIfSupported, supports } from '../ensemble.js';
+import { bytes, clock, counted, duration, millis, number, span, time } from '../format.js';
+import { Charts, lastValue } from '../pictures/charts.js';
 import { FailOver } from '../pictures/failover.js';
 import { Topology } from '../pictures/topology.js';
 import { failOver, toldByLeader } from '../states.js';
@@ -17,10 +18,10 @@ export const reloadMillis = 1000;
 
 export async function load() {
   const [monitor, members, limits, history, trends] = await Promise.all([
-    read('monitor'), ...['members', 'limits', 'events', 'trends'].map((name) => readIfPossible(name))]);
+    read('monitor'), ...['members', 'limits', 'events', 'trends'].map((name) => readIfSupported(name))]);
   const told = trends && members ? toldByLeader(trends, members.self) : [];
   const events = [...(history?.events ?? []), ...told.map(eventOf)].sort((a, b) => a.until - b.until);
-  return { monitor, members: members && withLosses(members, told, trends), limits, events, trends };
+  return { monitor, members, limits, events: history && events, trends };
 }
 
 const eventOf = ({ id, state, time: moment }) => ({
@@ -28,45 +29,42 @@ const eventOf = ({ id, state, time: moment }) => ({
   ...(state === 'lost' ? { severity: 'warning', text: `The leader lost member ${id}.` } : { severity: 'good', text: `Member ${id} is back.` }),
 });
 
-/** Marks the members that the leader has lost. A follower itself does not notice that another follower hangs. */
-function withLosses(members, told, trends) {
-  const checked = (member) => {
-    const last = told.findLast((change) => change.id === member.id && change.current);
-    const lost = last?.state === 'lost' && trends.members.find((one) => one.id === member.id).changes.at(-1).time === last.time;
-    return lost ? { ...member, reachable: false, problem: member.problem ?? 'the leader lost it', since_millis: trends.now - last.time } : member;
-  };
-  return { ...members, members: members.members.map(checked) };
-}
-
-export function View({ monitor, members, limits, events, trends, parameters }) {
+export function View({ monitor, health, members, limits, events, trends, parameters }) {
   const serving = !['not-serving', 'read-only'].includes(monitor.server_state) && members?.ready !== false;
-  const [first, ...others] = findings({ members, limits, events, serving });
+  const [first, ...others] = findings({ health });
   const rows = memberRows({ monitor, members, limits, trends, serving });
+  const reported = (field) => rows.some((member) => Number.isFinite(member[field]));
   return html`
-    <h1 class=${first.severity} role="status">${first.sentence}</h1>
+    <h1 class=${first.severity}>${first.sentence}</h1>
     <p class="quiet">${first.detail}</p>
     ${others.map((other) => html`<p class=${other.severity}>${other.sentence} ${other.detail}</p>`)}
-    <${Topology} rows=${rows} />
-    <${Table} rows=${rows} row=${(member) => ({ class: member.self ? 'self' : null })} columns=${[
+    <${Topology} rows=${rows} spare=${health?.spare_voters} />
+    <${Table} rows=${rows} row=${(member) => ({ class: member.self && rows.length > 1 ? 'self' : null })} columns=${[
       { title: 'Member', cell: (member) => member.label, sort: (member) => member.id },
       { title: 'Role', cell: (member) => (member.reachable && member.role) || '–' },
       { title: 'Address', cell: (member) => member.address ?? '–' },
       { title: 'State', cell: state },
-      { title: 'Lag', number: true, cell: (member) => number(member.reachable ? member.lag_transactions : null) },
-      { title: 'Sync p99', number: true, cell: (member) => millis(member.sync_millis) },
-      { title: 'Connections', number: true, cell: (member) => number(member.connections) },
-      { title: 'Disk free', number: true, cell: (member) => bytes(member.disk_free_bytes) },
+      rows.length > 1 && { title: 'Lag', number: true, cell: (member) => number(member.reachable ? member.lag_transactions : null) },
+      reported('sync_millis') && { title: 'Sync p99', number: true, cell: (member) => millis(member.sync_millis) },
+      reported('connections') && { title: 'Connections', number: true, cell: (member) => number(member.connections) },
+      reported('disk_free_bytes') && { title: 'Disk free', number: true, cell: (member) => bytes(member.disk_free_bytes) },
     ]} />
-    ${trends ? html`<${Curves} trends=${trends} rows=${rows} />` : html`<h2>Curves</h2><p class="quiet">The curves need a leader of Baton whose admin HTTP answers.</p>`}
-    ${timeLine(events, monitor)}
-    ${eventTable(events, members && trends, { ids: rows.map((member) => member.id), voters: rows.filter((member) => member.voter).map((member) => member.id), self: members?.self }, parameters)}`;
+    ${trends ? html`<${Charts} trends=${trends} rows=${rows} />` : unavailable('trends', 'Charts')}
+    ${!supports('trends') && html`<p class="quiet">Apache ZooKeeper keeps no history of metrics or events, so there are no charts.</p>`}
+    ${events ? timeline(events, monitor) : unavailable('events', 'Events')}
+    ${events && eventTable(events, members && trends, { ids: rows.map((member) => member.id), voters: rows.filter((member) => member.voter).map((member) => member.id), self: members?.self }, parameters)}`;
 }
 
-/** Returns all members. The figures that this member lacks come from the last samples of the others. */
+/** A section that the servers do not support is left out. One that failed to load says so. */
+const unavailable = (command, title) => supports(command) && html`
+  <h2>${title}</h2>
+  <p class="quiet">The server did not provide this data. With <code>baton console</code>, the leader's admin HTTP API must be reachable.</p>`;
+
+/** Returns all members. Metrics that this member lacks come from the others' latest samples. */
 function memberRows({ monitor, members, limits, trends, serving }) {
   const leaderSample = serving ? trends?.members.find((one) => one.id === members?.leader) : null;
   const others = (members?.members ?? []).map((member) => ({
-    role: !serving ? null : member.leader ? 'leader' : member.voter ? 'follower' : 'observer',
+    role: !serving || member.state === 'joining' ? null : member.leader ? 'leader' : member.voter ? 'follower' : 'observer',
     sync_millis: lastValue(trends, member, 'sync_p99_millis'),
     connections: lastValue(trends, member, 'connections'),
     ...member,
@@ -76,7 +74,7 @@ function memberRows({ monitor, members, limits, trends, serving }) {
     .sort((a, b) => a.id - b.id);
 }
 
-/** Returns the row of the member that this page comes from. */
+/** Returns the row of the member that served this page. */
 function ownRow(monitor, members, limits, trends, serving) {
   const disk = limits?.limits.find((limit) => limit.limit === 'dataLogDir bytes');
   return {
@@ -86,7 +84,7 @@ function ownRow(monitor, members, limits, trends, serving) {
     role: serving ? monitor.server_state : null,
     address: members?.self_address,
     reachable: true,
-    problem: serving ? null : monitor.server_state === 'read-only' ? 'serves only reads' : 'serves no clients',
+    problem: serving ? null : monitor.server_state === 'read-only' ? 'serving reads only' : 'not serving clients',
     sync_millis: monitor['fsynctime{quantile="0.99"}'],
     connections: monitor.num_alive_connections,
     disk_free_bytes: disk?.max ? disk.max - disk.used : null,
@@ -95,25 +93,31 @@ function ownRow(monitor, members, limits, trends, serving) {
 
 function state(member) {
   const since = member.since_millis === undefined ? '' : ` for ${duration(Math.max(0, member.since_millis))}`;
+  if (member.reachable === null) {
+    return html`<span class="quiet" title=${member.problem}>unknown</span>`;
+  }
+  if (member.state === 'joining') {
+    return `catching up${since}`;
+  }
   if (!member.reachable || (member.self && member.problem)) {
     return html`<span class=${member.self ? 'error' : 'warning'}>${member.problem}${since && `,${since}`}</span>`;
   }
-  return since ? `reachable${since}` : 'serves clients';
+  return since ? `reachable${since}` : 'serving clients';
 }
 
-/** Draws the last 24 hours, or the time since the start of the server. Each event is a mark. */
-function timeLine(events, monitor) {
+/** Draws a mark for each event in the last 24 hours, or since the server started. */
+function timeline(events, monitor) {
   const end = Date.now();
   const covered = Math.min(DAY, monitor.uptime ?? DAY);
   const marks = events.filter((event) => event.until > end - covered).map((event) => html`
     <i class=${event.severity} title="${time(event.since)}: ${event.text}" style=${bar(event.since, event.until, { begin: end - covered, end })}></i>`);
   return html`
-    <h2>Events of the last ${covered === DAY ? 'day' : span(covered)} ${covered < DAY && html`<small>since the start of this member</small>`}</h2>
+    <h2>Events in the last ${covered === DAY ? 'day' : span(covered)} ${covered < DAY && html`<small>since this member started</small>`}</h2>
     <div class="times" role="img" aria-label=${counted(marks.length, 'event')}>${marks}</div>
-    <div class="scale"><span>${duration(covered)} ago</span><span>now</span></div>`;
+    <div class="scale">${[end - covered, end - covered / 2, end].map((moment) => html`<span>${clock(moment)}</span>`)}</div>`;
 }
 
-/** Lists the last events. The address names the one whose fail-over is open. */
+/** Lists the most recent events. The URL selects the one whose failover is expanded. */
 function eventTable(events, trends, ensemble, parameters) {
   const keyOf = (event) => `${event.since}-${event.event}-${event.subject}`;
   const isOpen = (event) => trends && keyOf(event) === parameters.event;
@@ -122,12 +126,12 @@ function eventTable(events, trends, ensemble, parameters) {
         href=${isOpen(event) ? '#/now' : `#/now?event=${encodeURIComponent(keyOf(event))}`}>${event.text}</a>`
     : html`<span class=${event.severity}>${event.text}</span>`);
   return html`
-    <${Table} small rows=${events.filter((event, i) => i >= events.length - EVENTS_SHOWN || isOpen(event)).reverse()} empty="Nothing has happened since the start."
+    <${Table} small rows=${events.filter((event, i) => i >= events.length - EVENTS_SHOWN || isOpen(event)).reverse()} empty="No events since the server started."
       row=${(event) => ({ key: keyOf(event), class: isOpen(event) ? 'chosen' : null })}
       below=${(event) => isOpen(event) && html`<${FailOver} story=${failOver(trends, ensemble, event.until)} />`}
       columns=${[
-        { title: 'When', cell: (event) => when(event.until) },
+        { title: 'Time', cell: (event) => when(event.until) },
         { title: 'Event', wide: true, cell: text },
-        { title: 'Times', number: true, cell: (event) => number(event.count) },
+        { title: 'Count', number: true, cell: (event) => number(event.count) },
       ]} />`;
 }

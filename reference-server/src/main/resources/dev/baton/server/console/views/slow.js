@@ -1,10 +1,10 @@
-/** Shows slow writes by stage, and the clients that send most requests. */
+/** Shows slow writes by stage, and the clients that send the most requests. */
 
 import { read, readIfPossible } from '../api.js';
 import { Table, breakable, html, when } from '../components.js';
 import { millis, number } from '../format.js';
 
-const STAGES = [['queue', 'queue of the server'], ['leader', 'way to the leader'], ['log', 'disk'], ['quorum', 'other members']];
+const STAGES = [['queue', 'server queue'], ['leader', 'forwarding to the leader'], ['log', 'disk'], ['quorum', 'waiting for the quorum']];
 const CLIENTS_SHOWN = 10;
 
 let previous = { at: 0, received: new Map() };
@@ -12,10 +12,10 @@ let previous = { at: 0, received: new Map() };
 export async function load() {
   const [{ writes }, connections] = await Promise.all([read('slow'), readIfPossible('connections')]);
   const all = [...(connections?.connections ?? []), ...(connections?.secure_connections ?? [])];
-  return { writes, clients: rates(all) };
+  return { writes, clients: rates(all), listed: connections !== null };
 }
 
-/** Returns the requests of each connection since the last load, by second. */
+/** Returns each connection's request rate since the last refresh. */
 function rates(connections) {
   const now = performance.now();
   const seconds = (now - previous.at) / 1000;
@@ -29,18 +29,18 @@ function rates(connections) {
   return clients.sort((a, b) => b.rate - a.rate).slice(0, CLIENTS_SHOWN);
 }
 
-export const View = ({ writes, clients }) => html`
-  <h1>Slow and busy</h1>
-  <p class="quiet">Writes that took at least a second, the newest first. The longest stage has the colour.</p>
-  <${Table} rows=${[...writes].reverse()} empty="No write was slow since the start." columns=${[
-    { title: 'When', cell: (write) => when(write.time), sort: (write) => write.time },
+export const View = ({ writes, clients, listed }) => html`
+  <h1>Slow writes</h1>
+  <p class="quiet">Writes that took at least a second, newest first. The slowest stage is highlighted.</p>
+  <${Table} rows=${[...writes].reverse()} empty="No slow writes since the server started." columns=${[
+    { title: 'Time', cell: (write) => when(write.time), sort: (write) => write.time },
     { title: 'Write', wide: true, cell: (write) => [write.operation.toLowerCase(), ' ', breakable(write.path ?? '')], sort: (write) => write.path },
-    { title: 'Took', number: true, cell: (write) => millis(write.total_millis), sort: (write) => write.total_millis },
+    { title: 'Duration', number: true, cell: (write) => millis(write.total_millis), sort: (write) => write.total_millis },
     { title: 'Stages', cell: stages },
-    { title: 'Behind', cell: (write) => (write.members_behind.length ? `member ${write.members_behind.join(', ')}` : '–') },
+    { title: 'Lagging', cell: (write) => (write.members_behind.length ? `member ${write.members_behind.join(', ')}` : '–') },
   ]} />
-  <h2>Busiest clients of this member</h2>
-  <${Table} rows=${clients} empty="No client is connected." columns=${[
+  <h2>Busiest clients on this member</h2>
+  <${Table} rows=${clients} empty=${listed ? 'No clients are connected.' : 'The server did not list its connections.'} columns=${[
     { title: 'Client', cell: (client) => client.address },
     { title: 'Requests/s', number: true, cell: (client) => number(Math.round(client.rate)) },
     { title: 'Average latency', number: true, cell: (client) => millis(client.latency) },

@@ -16,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -32,7 +33,7 @@ class AbandonedRequestsTest {
     private final ServerView view = server.view();
     private boolean waits = true;
     private boolean discarded;
-    private Consumer<Boolean> checked = ok -> {};
+    private Consumer<OptionalLong> checked = ok -> {};
     private final ServerInfo info = fake(
             ServerInfo.class,
             Map.of(
@@ -65,7 +66,7 @@ class AbandonedRequestsTest {
         }
 
         @Override
-        public SnapshotReceiver receive(long zxid, Consumer<Boolean> result) {
+        public SnapshotReceiver receive(long zxid, Consumer<OptionalLong> result) {
             checked = result;
             return new SnapshotReceiver() {
                 @Override
@@ -115,7 +116,7 @@ class AbandonedRequestsTest {
         waits = false;
         runEventLoop();
         assertThat(answer).isCompletedExceptionally();
-        checked.accept(true);
+        checked.accept(OptionalLong.of(1L << 32));
         runEventLoop();
         assertThat(server.out().storageOps()).isEmpty();
     }
@@ -126,7 +127,7 @@ class AbandonedRequestsTest {
         CompletableFuture<CommandAnswer> answer = send("restore");
         runEventLoop();
         waits = false;
-        checked.accept(true);
+        checked.accept(OptionalLong.of(1L << 32));
         runEventLoop();
         assertThat(server.out().storageOps()).isEmpty();
         assertThat(answer).isCompletedExceptionally();
@@ -135,12 +136,12 @@ class AbandonedRequestsTest {
         waits = true;
         send("restore");
         runEventLoop();
-        checked.accept(true);
+        checked.accept(OptionalLong.of(1L << 32));
         runEventLoop();
         assertThat(server.out().storageOps()).singleElement().isInstanceOf(StorageOp.InstallSnapshot.class);
     }
 
-    /** Otherwise many requests at once would keep clients waiting. */
+    /** Otherwise a burst of requests would keep clients waiting. */
     @Test
     void theEventLoopServesClientsBetweenTwoRequests() {
         AdminCommands commands = new AdminCommands(List.of(), eventLoop::add, view, info);

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,11 +110,18 @@ class AdminHttpServerTest {
     }
 
     @Test
-    void aCommandThatChangesSomethingNeedsPostAndAnIdentity() throws IOException {
+    void aCommandThatChangesSomethingNeedsPostAndFromElsewhereCredentials() throws IOException {
         for (String command : List.of("stat_reset", "connection_stat_reset", "expire_session", "shed_connections")) {
             String path = "/commands/" + command + "?id=1&percentage=0";
             assertThat(HttpCalls.get(port, path, ANYBODY).status()).as(command).isEqualTo(405);
-            assertThat(HttpCalls.post(port, path).status()).as(command).isEqualTo(401);
+            assertThat(HttpCalls.post(port, path).status()).as(command).isEqualTo(OK);
+            assertThat(HttpCalls.post(port, path, "X-Forwarded-For: 10.1.2.3").status())
+                    .as(command)
+                    .isEqualTo(401);
+            assertThat(HttpCalls.post(port, path, "Origin: https://evil.example")
+                            .status())
+                    .as(command)
+                    .isEqualTo(403);
             assertThat(HttpCalls.post(port, path, "Authorization: kerberos x").status())
                     .as(command)
                     .isEqualTo(401);
@@ -313,6 +321,7 @@ class AdminHttpServerTest {
     }
 
     @Test
+    @Tag("extended")
     void requestsThatAreTooLongOrNoHttpAreRefused() throws IOException {
         assertThat(HttpCalls.get(port, "/commands/%zz").status()).isEqualTo(400);
         assertThat(HttpCalls.get(port, "/commands/" + "x".repeat(5_000)).status())
@@ -327,7 +336,7 @@ class AdminHttpServerTest {
         assertThat(HttpCalls.get(port, "/commands/ruok").status()).isEqualTo(OK);
     }
 
-    /** An orchestrator restarts a member without an answer. */
+    /** An orchestrator restarts a member that does not respond. */
     @Test
     void healthChecksWorkBesideAnyNumberOfIdleConnections() throws IOException {
         List<Socket> idle = new ArrayList<>();
@@ -367,7 +376,7 @@ class AdminHttpServerTest {
             assertThat(HttpCalls.get(port, "/health/live").status()).isEqualTo(OK);
             restore.getOutputStream().write(new byte[4]);
             assertThat(new String(restore.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
-                    .contains("HTTP/1.1 400", "The body is no complete, uncompressed snapshot file.");
+                    .contains("HTTP/1.1 400", "The body is not a complete, uncompressed snapshot file.");
         } finally {
             for (Socket socket : idle) {
                 socket.close();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.baton.data.Acl;
 import dev.baton.data.AclId;
+import dev.baton.data.CreateMode;
 import dev.baton.data.ErrorCode;
 import dev.baton.server.BatonServer;
 import dev.baton.server.RawClient;
@@ -14,10 +15,12 @@ import dev.baton.server.net.admin.AdminCommand;
 import dev.baton.server.net.admin.AdminCommand.Access;
 import dev.baton.server.net.admin.CommandTable;
 import dev.baton.server.options.AdminOptions;
+import dev.baton.server.options.AuthOptions;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.wire.op.Auth;
 import dev.baton.wire.op.Create;
+import dev.baton.wire.op.Exists;
 import dev.baton.wire.op.SetAcl;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -41,7 +44,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests what protects the HTTP of operators from other machines, from web pages, and from operators without rights. */
+/**
+ * Tests how the admin HTTP API is protected from other machines, from web pages, and from operators without permission.
+ */
 @Timeout(120)
 class AdminSecurityTest {
     private static final String DIGEST = "Authorization: digest a:b";
@@ -96,7 +101,10 @@ class AdminSecurityTest {
                 HttpCalls.Reply refused = fromElsewhere(command, DIGEST);
                 assertThat(refused.status()).as(command.name()).isEqualTo(403);
                 assertThat(refused.json().get("error").asText())
-                        .contains("From another machine", "the super user", "whom the ACL of the root znode names");
+                        .contains(
+                                "From another machine",
+                                "the super user",
+                                "whom the ACL of the root znode explicitly grants");
                 assertThat(fromElsewhere(command, SUPER).status())
                         .as(command.name())
                         .isNotIn(401, 403);
@@ -112,6 +120,50 @@ class AdminSecurityTest {
         assertThat(fromElsewhere(Objects.requireNonNull(CommandTable.find("snapshot")), DIGEST)
                         .status())
                 .isEqualTo(403);
+    }
+
+    @Test
+    void aLoginThatTheClientPortRequiresIsAlsoRequiredOverHttp(@TempDir Path dir) throws IOException {
+        server.close();
+        server = BatonServer.start(TestServers.options(dir)
+                .with(AdminOptions.ENABLED, true)
+                .with(AdminOptions.PORT, 0)
+                .with(AdminOptions.RATE_INTERVAL, 0)
+                .with(AuthOptions.ENFORCED, true)
+                .with(AuthOptions.ENFORCED_SCHEMES, List.of("digest")));
+        port = server.adminPort();
+
+        for (AdminCommand<?> command : CommandTable.all()) {
+            String method = command.access().isCritical() ? "POST" : "GET";
+            String uri = "/commands/" + command.name() + "?path=/";
+            boolean open = command.access() == AdminCommand.Access.OPEN;
+            // The scheme ip accepts every proof, but it is not the one that this server requires.
+            for (String header : List.of("Accept: */*", "Authorization: ip 127.0.0.1")) {
+                int status = HttpCalls.call(port, method, uri, header, "Content-Length: 0")
+                        .status();
+                assertThat(status == 401)
+                        .as("%s with %s: %d", command.name(), header, status)
+                        .isEqualTo(!open);
+            }
+        }
+        assertThat(HttpCalls.call(port, "GET", "/commands/znode?path=/", DIGEST).status())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void pathsThatAClientHasMadeHugeAreNotListed() throws IOException {
+        try (RawClient client = RawClient.session(server.clientPort())) {
+            for (int i = 0; i < 9; i++) {
+                String path = "/" + i + "x".repeat(1_000_000);
+                client.call(new Create.Request(path, null, Acl.OPEN, CreateMode.EPHEMERAL_SEQUENTIAL.flag()));
+                client.call(new Exists.Request(path, true));
+            }
+            for (String command : List.of("dump", "sessions", "locks", "watches", "watches_by_path", "znode?path=/")) {
+                assertThat(HttpCalls.call(port, "GET", "/commands/" + command).status())
+                        .as(command)
+                        .isEqualTo(503);
+            }
+        }
     }
 
     /** Sends a command as a proxy on this machine does for another one. */
@@ -143,7 +195,8 @@ class AdminSecurityTest {
                         .isTrue());
         assertThat(LocalRequests.isLocal(InetAddress.getByName("192.0.2.1"), direct))
                 .isFalse();
-        for (String header : List.of("X-Forwarded-For", "Forwarded", "Via")) {
+        for (String header :
+                List.of("X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-IP", "Forwarded", "Via")) {
             HttpHeaders forwarded = new DefaultHttpHeaders().set(header, "127.0.0.1");
             assertThat(LocalRequests.isLocal(InetAddress.getLoopbackAddress(), forwarded))
                     .as(header)
@@ -236,7 +289,18 @@ class AdminSecurityTest {
                     .map((MatchResult label) -> label.group(1))
                     .forEach(labels::add);
             assertThat(labels)
-                    .isSubsetOf("area", "dir", "gc", "of", "pool", "quantile", "stage", "state", "version", "member");
+                    .isSubsetOf(
+                            "area",
+                            "condition",
+                            "dir",
+                            "gc",
+                            "of",
+                            "pool",
+                            "quantile",
+                            "stage",
+                            "state",
+                            "version",
+                            "member");
         }
     }
 }

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects what a server answers to its operators. */
+/** Collects a server's responses to its admin commands. */
 public final class AllAnswers {
     private static final int WORD_LENGTH = 4;
 

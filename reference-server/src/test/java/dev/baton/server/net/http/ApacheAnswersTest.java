@@ -34,7 +34,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Compares names and types of all answers with those that Apache ZooKeeper 3.9.5 gave on a leader and on a follower.
+ * Compares the field names and types of all responses with those recorded from an Apache ZooKeeper 3.9.5 leader and
+ * follower.
  */
 @Timeout(300)
 class ApacheAnswersTest {
@@ -46,7 +47,7 @@ class ApacheAnswersTest {
             "server_stats.non_mtlsremote_conn_count", "It does not count connections by their kind of TLS.",
             "server_stats.non_mtlslocal_conn_count", "It does not count connections by their kind of TLS.");
 
-    /** Commands whose members have names that depend on the machine or on the data. */
+    /** Commands whose field names depend on the machine or on the data. */
     private static final Set<String> VARIABLE_MEMBERS = Set.of("system_properties", "monitor");
 
     private static final String EMPTY = "empty ";
@@ -119,7 +120,7 @@ class ApacheAnswersTest {
                         && !name.equals(entry.getKey()));
     }
 
-    /** Adds the type of each member. Keys that are numbers or paths count as one name. */
+    /** Adds the type of each field. Keys that are numbers or paths are treated as a single name. */
     private static void describe(String name, JsonNode node, Map<String, String> types) {
         if (node.isObject() || node.isArray()) {
             types.put(name, (node.isEmpty() ? EMPTY : "") + node.getNodeType());
@@ -159,7 +160,7 @@ class ApacheAnswersTest {
                 "learner_handler_.*|inflight_.*|socket_closing_time|netty_queued_buffer_capacity",
                 "Baton has no queue for each learner, and no limit for the number of learners that synchronise."
                         + " `baton_member_lag_transactions` shows how far learners are behind.");
-        reasons.put("om_.*", "Only the leader sends transactions to observers.");
+        reasons.put("om_.*", "Baton does not time how an observer master forwards transactions.");
         reasons.put("(add_)?dead_watcher.*", "Baton removes the watches of a closed connection at once.");
         reasons.put(
                 ".*_per_namespace",
@@ -192,7 +193,7 @@ class ApacheAnswersTest {
         return Stream.of("leader", "follower");
     }
 
-    /** A series of Apache ZooKeeper exists with its type, or the reference page says why it does not. */
+    /** Each of Apache ZooKeeper's series exists with the same type, or the reference page explains why not. */
     @ParameterizedTest
     @MethodSource("roles")
     void seriesHaveTheNamesAndTypesOfApacheZooKeeper(String role) throws IOException {

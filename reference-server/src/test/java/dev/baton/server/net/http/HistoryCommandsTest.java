@@ -137,7 +137,7 @@ class HistoryCommandsTest {
         }
         HttpCalls.Reply refused = HttpCalls.get(port, "/commands/history?path=/a");
         assertThat(refused.status()).isEqualTo(401);
-        assertThat(refused.json().get("error").asText()).contains("files of 65 MiB", "sign in");
+        assertThat(refused.json().get("error").asText()).contains("files total 65 MiB", "sign in");
         assertThat(texts(history("/a", STRANGER).get("changes"))).containsExactly("create");
         String elsewhere = "X-Forwarded-For: 10.1.2.3";
         assertThat(HttpCalls.get(port, "/commands/history?path=/a", STRANGER, elsewhere)
@@ -225,7 +225,8 @@ class HistoryCommandsTest {
         assertThat(HttpCalls.get(port, "/commands/undo?path=/a&zxid=" + first, STRANGER)
                         .status())
                 .isEqualTo(405);
-        assertThat(HttpCalls.post(port, "/commands/undo?path=/a&zxid=" + first).status())
+        assertThat(HttpCalls.post(port, "/commands/undo?path=/a&zxid=" + first, "X-Forwarded-For: 10.1.2.3")
+                        .status())
                 .isEqualTo(401);
         assertThat(undo("path=/a&zxid=" + first + "&modified_zxid=" + first, STRANGER)
                         .status())

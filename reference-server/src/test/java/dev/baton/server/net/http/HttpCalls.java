@@ -39,9 +39,13 @@ final class HttpCalls {
         return send(port, request + (hasHost ? "" : "Host: localhost:" + port + "\r\n") + "\r\n");
     }
 
-    /** Sends a text and returns the whole response. The status is 0 if the server closes without one. */
+    /** Sends a raw request and returns the whole response. The status is 0 if the server closes without responding. */
     static Reply send(int port, String request) throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        return send(InetAddress.getLoopbackAddress(), port, request);
+    }
+
+    static Reply send(InetAddress address, int port, String request) throws IOException {
+        try (Socket socket = new Socket(address, port)) {
             socket.setSoTimeout(READ_MILLIS_MAX);
             socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
             String text = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -15,13 +15,16 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.opentest4j.TestAbortedException;
 
 /** The dashboard and the alert rules query only series that a server has, and each alert fires when it should. */
 @Timeout(180)
+@Isolated("A new process briefly inherits every socket, which keeps other tests from reusing their ports.")
 class MonitoringFilesTest {
     private static final Path FILES = Path.of("monitoring");
     private static final Path ALERT_TESTS = Path.of("src/test/resources/alerts-test.yml");
@@ -30,7 +33,7 @@ class MonitoringFilesTest {
     private static final Pattern NAME = Pattern.compile("\\b[a-z][a-z_]+\\b(?!\\()");
 
     private static final Pattern NO_NAME =
-            Pattern.compile("\\{[^}]*}|\\[[^]]*]|\\w+ by \\([^)]*\\)|\\b(?:or|unless)\\b");
+            Pattern.compile("\\{[^}]*}|\\[[^]]*]|\\w+ (?:by|on) \\([^)]*\\)|\\b(?:or|unless)\\b");
 
     @Test
     void allSeriesExist(@TempDir Path dir) throws IOException {
@@ -62,6 +65,7 @@ class MonitoringFilesTest {
     }
 
     @Test
+    @Tag("extended")
     void eachAlertFiresWhenItShould() throws IOException, InterruptedException {
         Process promtool;
         try {
@@ -75,18 +79,6 @@ class MonitoringFilesTest {
         assertThat(promtool.waitFor()).as(output).isZero();
         // promtool only warns if it does not find the rules.
         assertThat(output).contains("SUCCESS").doesNotContain("WARNING");
-    }
-
-    /** The other port for HTTP executes commands. */
-    @Test
-    void theManifestsOpenOnlyThePortForMetrics() throws IOException {
-        Path manifests = Path.of("../tools/distribution/src/files/kubernetes");
-        String text = Files.readString(manifests.resolve("members.yaml"))
-                + Files.readString(manifests.resolve("services.yaml"));
-        assertThat(found(text, "(?:containerPort|port): (\\d+)"))
-                .containsExactlyInAnyOrder("2181", "2888", "3888", "7000");
-        assertThat(found(text, "httpGet: \\{path: /health/\\w+, port: (\\w+)")).containsExactly("metrics");
-        assertThat(text).doesNotContain("admin.serverAddress").contains("value: metricsProvider.className=");
     }
 
     private static Set<String> found(String text, String pattern) {

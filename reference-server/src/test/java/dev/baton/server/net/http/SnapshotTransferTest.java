@@ -178,7 +178,7 @@ class SnapshotTransferTest {
             long leader = ensemble.awaitServing(1, 2, 3);
             HttpResponse<String> answer = restore(ensemble.server(leader), snapshot);
             assertThat(answer.statusCode()).isEqualTo(503);
-            assertThat(answer.body()).contains("Only a standalone server restores a snapshot");
+            assertThat(answer.body()).contains("Only a standalone server can restore a snapshot");
             assertThat(get(ensemble.server(leader), "snapshot").statusCode()).isEqualTo(200);
         }
     }

@@ -134,7 +134,7 @@ class ZnodeCommandsTest {
         assertThat(participants.get(1).get("data").isNull()).isTrue();
     }
 
-    /** Everyone who can connect may ask for the locks, so the answer must fit into the memory. */
+    /** Anyone who can connect may list the locks, so the response must fit in memory. */
     @Test
     void theAnswerAboutLocksHasLittleData() throws IOException {
         create("/lock", "", Acl.OPEN, 0);

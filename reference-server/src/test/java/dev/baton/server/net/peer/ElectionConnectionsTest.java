@@ -193,12 +193,12 @@ class ElectionConnectionsTest extends PeerSuite {
         one.awaitTold(event(listener -> listener.received(3, vote(3))));
     }
 
-    /** A proxy can report the end of the old connection after the beginning of the new one. */
+    /** A proxy can deliver the close of the old connection after the new one has opened. */
     @Test
     void aMemberThatReplacesItsConnectionIsNoSecondServer() throws IOException {
         TestPeer one = member(1);
         replaceConnections(one, true);
-        one.passMillis(ElectionPort.REPLACED_MILLIS);
+        one.passMillis(2 * ElectionPort.REPLACED_MILLIS);
         assertThat(one.told).noneMatch(event -> event.is("duplicated"));
     }
 
@@ -207,6 +207,48 @@ class ElectionConnectionsTest extends PeerSuite {
         TestPeer one = member(1);
         replaceConnections(one, false);
         one.awaitTold(told -> told.stream().anyMatch(event -> event.is("duplicated")));
+    }
+
+    /** A slow member responds to each request that has piled up, and takes its time to close the old connections. */
+    @Test
+    void connectionsThatThisMemberHasAskedForAreNoSecondServer() throws IOException {
+        played(members.get(3L).electionPort());
+        TestPeer one = member(1).started();
+        replaceConnections(one, false);
+        one.passMillis(2 * ElectionPort.REPLACED_MILLIS);
+        assertThat(one.told).noneMatch(event -> event.is("duplicated"));
+    }
+
+    @Test
+    void requestsOfAMemberThatHasNotYetUsedItsConnectionAreNoSecondServer() throws IOException {
+        TestPeer two = member(2);
+        requestConnections(two, false);
+        two.passMillis(ElectionPort.REPLACED_MILLIS);
+        assertThat(two.told).noneMatch(event -> event.is("duplicated"));
+    }
+
+    @Test
+    void requestsOfAMemberThatVotesOnItsConnectionAreReported() throws IOException {
+        TestPeer two = member(2);
+        requestConnections(two, true);
+        two.awaitTold(told -> told.stream().anyMatch(event -> event.is("duplicated")));
+    }
+
+    /** Asks for four connections as member 1, one after the other, and closes none of them. */
+    private void requestConnections(TestPeer two, boolean votes) throws IOException {
+        ServerSocket one = played(members.get(1L).electionPort());
+        for (int count = 1; count <= 4; count++) {
+            sayHello(2, hello(1));
+            Socket called = kept(one.accept());
+            int ups = count;
+            two.awaitTold(told -> Collections.frequency(told, up(1, PeerConnectionType.ELECTION)) == ups);
+            if (votes) {
+                PeerMessage.Election vote = vote(1, count);
+                called.getOutputStream().write(frame(vote));
+                two.awaitTold(event(listener -> listener.received(1, vote)));
+            }
+            two.passMillis(ElectionPort.SETTLED_MILLIS);
+        }
     }
 
     /** Opens four connections as member 3, one after the other. */

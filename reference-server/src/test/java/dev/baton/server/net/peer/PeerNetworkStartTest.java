@@ -17,6 +17,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -25,33 +26,53 @@ import org.junit.jupiter.api.Timeout;
 class PeerNetworkStartTest {
     private static final int HANDSHAKE_MILLIS = 100;
 
-    /**
-     * The time limit for the first packet begins after the start. So a silent connection stays open before, even for
-     * longer than this limit.
-     */
+    private final PortReservation quorum = PortReservation.open();
+    private final PortReservation election = PortReservation.open();
+    private final PortReservation other = PortReservation.open();
+
+    @AfterEach
+    void releasePorts() {
+        quorum.close();
+        election.close();
+        other.close();
+    }
+
     @Test
-    void connectionsWaitForTheStart() throws IOException {
-        try (PortReservation quorum = PortReservation.open();
-                PortReservation election = PortReservation.open();
-                PortReservation other = PortReservation.open()) {
-            SortedMap<Long, EnsembleMember> members = new TreeMap<>();
-            members.put(1L, EnsembleMember.of(1L, "127.0.0.1", quorum.port(), election.port()));
-            members.put(2L, EnsembleMember.of(2L, "127.0.0.1", other.port(), other.port()));
-            try (TestPeer one = new TestPeer(new PeerSettings(1, members, 5_000, 5_000, HANDSHAKE_MILLIS, 1 << 20));
-                    Socket silentVoter = new Socket(InetAddress.getLoopbackAddress(), election.port());
-                    Socket learner = new Socket(InetAddress.getLoopbackAddress(), quorum.port())) {
-                learner.getOutputStream().write(learnerInfo());
-                silentVoter.setSoTimeout(5 * HANDSHAKE_MILLIS);
-                assertThatThrownBy(() -> silentVoter.getInputStream().read())
-                        .isInstanceOf(SocketTimeoutException.class);
-                assertThat(one.told).isEmpty();
+    void aLearnerWaitsForTheStart() throws IOException {
+        try (TestPeer one = peer(60_000);
+                Socket learner = new Socket(InetAddress.getLoopbackAddress(), quorum.port())) {
+            learner.getOutputStream().write(learnerInfo());
+            assertStaysOpen(learner);
+            assertThat(one.told).isEmpty();
 
-                one.started();
+            one.started();
 
-                one.awaitTold(event(listener -> listener.peerUp(2, PeerConnectionType.QUORUM)));
-                one.awaitRefused(PeerRefusalReason.HANDSHAKE_TIMEOUT);
-            }
+            one.awaitTold(event(listener -> listener.peerUp(2, PeerConnectionType.QUORUM)));
         }
+    }
+
+    @Test
+    void theHandshakeTimeoutBeginsAfterTheStart() throws IOException {
+        try (TestPeer one = peer(HANDSHAKE_MILLIS);
+                Socket silentVoter = new Socket(InetAddress.getLoopbackAddress(), election.port())) {
+            assertStaysOpen(silentVoter);
+
+            one.started();
+
+            one.awaitRefused(PeerRefusalReason.HANDSHAKE_TIMEOUT);
+        }
+    }
+
+    private TestPeer peer(int handshakeMillis) throws IOException {
+        SortedMap<Long, EnsembleMember> members = new TreeMap<>();
+        members.put(1L, EnsembleMember.of(1L, "127.0.0.1", quorum.port(), election.port()));
+        members.put(2L, EnsembleMember.of(2L, "127.0.0.1", other.port(), other.port()));
+        return new TestPeer(new PeerSettings(1, members, 5_000, 5_000, handshakeMillis, 1 << 20));
+    }
+
+    private static void assertStaysOpen(Socket socket) throws IOException {
+        socket.setSoTimeout(3 * HANDSHAKE_MILLIS);
+        assertThatThrownBy(() -> socket.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
     }
 
     private static byte[] learnerInfo() {

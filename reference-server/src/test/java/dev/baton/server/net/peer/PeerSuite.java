@@ -119,8 +119,8 @@ abstract class PeerSuite {
     }
 
     /**
-     * Waits until two members have each other's vote. As in an election, each repeats its vote: one can get lost when the
-     * member with the larger number replaces the first connection.
+     * Waits until two members have each other's vote. As in an election, each resends its vote, because one can be lost
+     * when the member with the higher id replaces the first connection.
      */
     static void exchangeVotes(TestPeer one, TestPeer three) {
         one.awaitTold(up(3, PeerConnectionType.ELECTION));

@@ -249,7 +249,8 @@ class QuorumConnectionsTest extends PeerSuite {
                 size = size % 13 + 1;
                 learner.getOutputStream().write(stream, at, Math.min(size, stream.length - at));
             }
-            one.awaitTold(told -> told.stream().anyMatch(t -> t.detail() instanceof PeerMessage.UpToDate));
+            one.awaitTold(told ->
+                    told.stream().anyMatch(t -> t.is("received") && t.detail() instanceof PeerMessage.UpToDate));
         }
         one.awaitTold(down(3, PeerConnectionType.QUORUM));
         assertThat(one.storage.transfers.get(0).bytes.toByteArray()).isEqualTo(CapturedSnap.body());

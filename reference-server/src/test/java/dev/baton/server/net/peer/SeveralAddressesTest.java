@@ -35,7 +35,7 @@ class SeveralAddressesTest extends PeerSuite {
     private static final PeerMessage.LearnerInfo RESUMABLE = new PeerMessage.LearnerInfo(
             false, 0, 1, PeerMessage.LearnerInfo.PROTOCOL_VERSION, 0, PeerFeatures.RESUMABLE);
 
-    /** A way to the leader. Its connections can lose all further bytes and their end, without a notice. */
+    /** A route to the leader. Its connections can silently drop all further bytes, and the close too. */
     private final class Network {
         final ServerSocket entrance = kept(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
         final List<Socket> working = new CopyOnWriteArrayList<>();
@@ -61,13 +61,17 @@ class SeveralAddressesTest extends PeerSuite {
 
         private void copy(Socket from, Socket to) throws IOException {
             byte[] bytes = new byte[7_001];
-            for (int count = 0;
-                    count >= 0 && working.contains(from);
-                    count = from.getInputStream().read(bytes)) {
-                to.getOutputStream().write(bytes, 0, count);
-            }
-            if (working.contains(from)) {
-                to.close();
+            try {
+                for (int count = 0;
+                        count >= 0 && working.contains(from);
+                        count = from.getInputStream().read(bytes)) {
+                    to.getOutputStream().write(bytes, 0, count);
+                }
+            } finally {
+                // A member that closes with unread bytes resets the connection, which the other end must see too.
+                if (working.contains(from)) {
+                    to.close();
+                }
             }
         }
 
@@ -232,7 +236,7 @@ class SeveralAddressesTest extends PeerSuite {
         join(start(1, addresses), leader);
     }
 
-    /** A leader of Apache ZooKeeper opens its port late. The learner must try again before its time limit. */
+    /** An Apache ZooKeeper leader opens its port late. The learner must retry before it times out. */
     @Test
     void aSilentAddressDoesNotHideThatAnotherOneRefuses() throws IOException {
         ServerSocket full = kept(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));

@@ -148,7 +148,7 @@ class SaslExchangeTest {
     @Test
     void anErrorInTheFileDoesNotRevealAPassword() {
         assertThatThrownBy(() -> users("Server {\n com.example.Any required user_bob \"hidden\"; };", "Server"))
-                .hasMessageContaining("wrong syntax in line 2")
+                .hasMessageContaining("syntax error in line 2")
                 .hasMessageNotContaining("hidden");
     }
 
@@ -156,14 +156,14 @@ class SaslExchangeTest {
     void whatIsNoSuchSectionIsRefused() {
         assertRefused("there is no section 'Server'", "Other { com.example.Any required; };");
         assertRefused(
-                "has no user. Allowed: options like user_bob=\"secret\"",
+                "has no user. Expected options such as user_bob=\"secret\"",
                 "Server { org.apache.zookeeper.server.auth.DigestLoginModule required; };");
         assertRefused("names the module 'com.example.Any'", "Server { com.example.Any required; };");
         assertRefused(
                 "Server",
                 "Server { com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true"
                         + " keyTab=\"/none.keytab\" principal=\"zookeeper/localhost@EXAMPLE.COM\"; };");
-        assertRefused("cannot be read", "Server { nothing that is a module");
+        assertRefused("has a syntax error", "Server { nothing that is a module");
         assertThatThrownBy(() -> JaasSection.read(dir.resolve("none.conf"), "Server", NAMES, ""))
                 .hasMessageContaining("none.conf cannot be read");
     }

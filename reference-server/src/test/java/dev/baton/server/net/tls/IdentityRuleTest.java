@@ -2,7 +2,6 @@ package dev.baton.server.net.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -17,9 +16,9 @@ class IdentityRuleTest {
 
     /** The subject is {@code CN=issued}. The names are 127.0.0.1 and {@code spiffe://example.org/issued}. */
     @BeforeAll
-    static void readCertificate() throws IOException, GeneralSecurityException, TlsMaterialException {
+    static void readCertificate() throws GeneralSecurityException {
         StoreFile file = new StoreFile(Path.of("src/test/resources/tls/issued.pem"), "PEM", "", null);
-        certificate = (X509Certificate) file.keys().store().getCertificate("key");
+        certificate = file.files().identity().chains().get(0).get(0);
     }
 
     @Test

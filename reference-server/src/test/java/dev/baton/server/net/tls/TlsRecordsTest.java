@@ -7,7 +7,7 @@ import io.netty.buffer.Unpooled;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks how a client's records reveal a second handshake, also if the bytes arrive in small parts. */
+/** Checks that a second handshake is detected from a client's records, even if the bytes arrive in small fragments. */
 class TlsRecordsTest {
     private static ByteBuf records(String types) {
         ByteBuf bytes = Unpooled.buffer();

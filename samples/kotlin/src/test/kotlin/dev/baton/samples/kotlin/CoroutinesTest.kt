@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test
 import org.junit.jupiter.api.Timeout
 import org.junit.jupiter.api.assertThrows
 
-/** Runs the code of the page about Kotlin, and checks what the page says about it. */
+/** Runs the examples from the Kotlin guide, and checks what the guide says about them. */
 @BatonTest
 @Timeout(180)
 class CoroutinesTest {

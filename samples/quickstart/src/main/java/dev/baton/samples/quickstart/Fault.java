@@ -4,7 +4,7 @@ import dev.baton.recipes.lock.LockHandle;
 
 /** A fault that hits one worker in one of its turns, while it holds the lock. */
 interface Fault {
-    /** For workers without a fault. */
+    /** A fault that never happens. */
     Fault NONE = new Fault() {
         @Override
         public boolean strikes(int turn) {
@@ -13,12 +13,12 @@ interface Fault {
 
         @Override
         public String begin(LockHandle lock) {
-            throw new IllegalStateException("nothing happens");
+            throw new IllegalStateException("this worker has no fault to begin");
         }
 
         @Override
         public void end() {
-            throw new IllegalStateException("nothing happened");
+            throw new IllegalStateException("this worker has no fault to end");
         }
     };
 

@@ -6,11 +6,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The resource that the lock protects. It can stand for a database table, a file store or a device.
+ * The resource that the lock protects. It stands in for a database table, a file store or a device.
  *
- * <p>The ledger remembers the largest fencing token and rejects smaller ones. So it is safe from a writer that has lost
- * its lock and does not know it yet. A database needs one more condition for this: {@code UPDATE ... SET fence = ?
- * WHERE fence <= ?}.
+ * <p>The ledger remembers the largest fencing token and rejects smaller ones, which protects it from a writer that has
+ * lost its lock and does not know it yet. The workers only append. A worker that reads first would have to present
+ * its token before the read, as {@code JdbcFence} does for a database.
  */
 final class Ledger {
     private final List<Entry> entries = new ArrayList<>();
@@ -20,7 +20,7 @@ final class Ledger {
     /** One line of the ledger. */
     record Entry(long token, String text) {}
 
-    /** The ledger rejects a write, because another holder has written with a larger fencing token. */
+    /** Thrown when the ledger rejects a write because another holder has written with a larger fencing token. */
     static final class StaleTokenException extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -1,5 +1,6 @@
 package dev.baton.samples.quickstart;
 
+import dev.baton.client.ClientOptions;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.testing.InProcessEnsemble;
 import java.io.PrintStream;
@@ -7,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -19,8 +21,8 @@ import java.util.concurrent.Future;
  * <p>Without arguments the program starts an embedded ensemble of three members, with logs in a temporary directory. It
  * kills the leader while a worker holds the lock.
  *
- * <p>With {@code --connect host:port,...} it uses any ensemble that speaks the ZooKeeper protocol. It ends with an
- * exception if a guarantee did not hold.
+ * <p>With {@code --connect host:port,...} it uses any ensemble that speaks the ZooKeeper protocol. It throws an
+ * exception if a guarantee is violated.
  */
 public final class Quickstart {
     private static final List<String> NAMES = List.of("alice", "bob", "carol", "dave");
@@ -32,6 +34,9 @@ public final class Quickstart {
     private static final int MEMBERS = 3;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
+    /** The session timeout behind the stalled link. It is short, because the sample waits for it to elapse. */
+    private static final Duration SHORT_SESSION = Duration.ofSeconds(6);
+
     private final PrintStream out;
     private final Ledger ledger = new Ledger();
 
@@ -39,7 +44,7 @@ public final class Quickstart {
         this.out = out;
     }
 
-    /** Runs the program, as the class describes. */
+    /** Runs the program. */
     public static void main(String[] args) throws InterruptedException, ExecutionException {
         System.getProperties().putIfAbsent("logback.configurationFile", "quickstart-logback.xml");
         if (args.length == 2 && args[0].equals("--connect")) {
@@ -52,13 +57,12 @@ public final class Quickstart {
     }
 
     void runEmbedded() throws InterruptedException, ExecutionException {
-        try (InProcessEnsemble ensemble = InProcessEnsemble.start(MEMBERS)) {
-            out.println("An ensemble of " + MEMBERS + " Baton servers serves at " + ensemble.connectString()
-                    + ", each with a log on disk; member "
-                    + ensemble.leader().orElseThrow() + " leads");
+        try (InProcessEnsemble ensemble = InProcessEnsemble.startEmpty(MEMBERS, 0, options -> options)) {
+            out.println("An ensemble of " + MEMBERS + " Baton servers is running at " + ensemble.connectString()
+                    + ", each with a log on disk; member " + ensemble.leader().orElseThrow() + " is the leader");
             run(
                     ensemble.connectString(),
-                    ensemble.connectString(),
+                    ClientOptions.of(ensemble.connectString()),
                     Map.of(UNLUCKY, new ExpiredByTheServer(ensemble), WITNESS, new LeaderKilled(ensemble)));
         }
     }
@@ -72,21 +76,25 @@ public final class Quickstart {
         try (StalledLink link = new StalledLink(first.substring(0, colon), portOf(first.substring(colon + 1)))) {
             out.println(
                     "Using the ensemble at " + servers + "; " + UNLUCKY + " reaches it over a link that will stall");
-            run(servers, link.connectString(), Map.of(UNLUCKY, new CutOffByTheNetwork(link)));
+            run(
+                    servers,
+                    ClientOptions.of(link.connectString()).withSessionTimeout(SHORT_SESSION),
+                    Map.of(UNLUCKY, new CutOffByTheNetwork(link)));
         }
     }
 
-    /** Returns the port. A chroot can follow it. */
+    /** Parses a port, which may be followed by a chroot. */
     private static int portOf(String text) {
         return Integer.parseInt(text.split("/", 2)[0]);
     }
 
-    private void run(String servers, String serversOfUnlucky, Map<String, Fault> faults)
+    private void run(String servers, ClientOptions optionsOfUnlucky, Map<String, Fault> faults)
             throws InterruptedException, ExecutionException {
         Story story = new Story(out);
+        CountDownLatch cutOff = new CountDownLatch(1);
         long start = System.nanoTime();
-        out.println(NAMES.size() + " workers with a session each write to a ledger, " + TURNS
-                + " times each, one at a time.");
+        out.println(NAMES.size() + " workers, each with its own session, take turns writing to a ledger, " + TURNS
+                + " times each.");
         out.println();
         ExecutorService threads = Executors.newFixedThreadPool(NAMES.size());
         try {
@@ -94,11 +102,12 @@ public final class Quickstart {
             for (String name : NAMES) {
                 workers.add(threads.submit(new Worker(
                         name,
-                        name.equals(UNLUCKY) ? serversOfUnlucky : servers,
+                        name.equals(UNLUCKY) ? optionsOfUnlucky : ClientOptions.of(servers),
                         TURNS,
                         ledger,
                         story,
-                        faults.getOrDefault(name, Fault.NONE))));
+                        faults.getOrDefault(name, Fault.NONE),
+                        cutOff)));
             }
             for (Future<Void> worker : workers) {
                 worker.get();
@@ -125,7 +134,7 @@ public final class Quickstart {
         out.printf("  hand-overs              %s%n", story.handOvers());
         out.printf("  time                    %.1f s%n", seconds);
         if (!ordered || entries.size() != expected || ledger.refusedCount() != 1) {
-            throw new IllegalStateException("the ledger is not as it must be");
+            throw new IllegalStateException("the ledger does not contain the expected entries");
         }
     }
 
@@ -148,7 +157,7 @@ public final class Quickstart {
         }
     }
 
-    /** The leader stops while a worker holds the lock. The other members keep the session, and so the lock. */
+    /** The leader stops while a worker holds the lock. The session survives, and so does the lock. */
     private record LeaderKilled(InProcessEnsemble ensemble) implements Fault {
         @Override
         public boolean strikes(int turn) {
@@ -167,7 +176,7 @@ public final class Quickstart {
             ensemble.kill(killed);
             long next = ensemble.awaitServing(PATIENCE);
             return String.format(
-                    "sees the leader killed, member %d; member %d leads after %.0f ms",
+                    "sees the leader killed, member %d; member %d takes over after %.0f ms",
                     killed, next, (System.nanoTime() - before) / 1e6);
         }
 
@@ -187,7 +196,7 @@ public final class Quickstart {
         @Override
         public String begin(LockHandle lock) {
             link.stall();
-            return "is cut off: its network stalls; the servers will expire its session in some seconds";
+            return "is cut off: its network stalls; the servers will expire its session in a few seconds";
         }
 
         @Override

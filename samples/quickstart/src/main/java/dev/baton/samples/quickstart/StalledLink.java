@@ -10,8 +10,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 
 /**
- * A relay to a server that can stop forwarding. Both ends then keep their connection and receive nothing, as behind a
- * failing switch. So the program can make a session expire on servers that it does not control.
+ * A relay to a server that can stop forwarding. Both ends then stay connected but receive nothing, as with a
+ * failing switch. This lets the program expire a session on servers that it does not control.
  */
 final class StalledLink implements AutoCloseable {
     private static final int BUFFER_BYTES = 8_192;

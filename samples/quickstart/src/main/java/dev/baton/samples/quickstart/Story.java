@@ -26,7 +26,7 @@ final class Story {
 
     /** A worker has acquired the lock. */
     synchronized void acquired(String who, int turn, long token) {
-        String handOver = "first of all";
+        String handOver = "as the first holder";
         if (free) {
             long nanos = System.nanoTime() - freeSinceNanos;
             handOver =
@@ -55,7 +55,7 @@ final class Story {
         freeSinceNanos = System.nanoTime();
     }
 
-    /** Returns the median and the longest time between a release and the start of the next holder. */
+    /** Returns the median and the maximum time between a release and the next acquisition. */
     synchronized String handOvers() {
         if (handOversNanos.isEmpty()) {
             return "none";

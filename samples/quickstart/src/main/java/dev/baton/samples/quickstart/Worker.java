@@ -7,6 +7,7 @@ import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -15,33 +16,44 @@ import java.util.concurrent.TimeoutException;
 final class Worker implements Callable<Void> {
     private static final String LOCK = "/quickstart/ledger-lock";
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(6);
     private static final long WORK_MILLIS = 40;
     private static final long MISHAP_SECONDS_MAX = 30;
     private static final long POLL_MILLIS = 5;
 
     private final String name;
-    private final String servers;
+    private final ClientOptions options;
     private final int turns;
     private final Ledger ledger;
     private final Story story;
     private final Fault fault;
+    private final CountDownLatch cutOff;
 
-    Worker(String name, String servers, int turns, Ledger ledger, Story story, Fault fault) {
+    Worker(
+            String name,
+            ClientOptions options,
+            int turns,
+            Ledger ledger,
+            Story story,
+            Fault fault,
+            CountDownLatch cutOff) {
         this.name = name;
-        this.servers = servers;
+        this.options = options;
         this.turns = turns;
         this.ledger = ledger;
         this.story = story;
         this.fault = fault;
+        this.cutOff = cutOff;
     }
 
     @Override
     public Void call() throws InterruptedException, ExecutionException, TimeoutException, Ledger.StaleTokenException {
-        ClientOptions options = ClientOptions.of(servers).withSessionTimeout(SESSION_TIMEOUT);
         try (BatonClient client = BatonClient.connect(options)) {
             Mutex mutex = Mutex.on(client, LOCK);
             for (int turn = 1; turn <= turns; turn++) {
+                // The worker that is cut off needs a successor, so the others keep their last turn for it.
+                if (turn == turns && !cutOff.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+                    throw new TimeoutException("no worker was cut off within " + PATIENCE.toSeconds() + " s");
+                }
                 try (LockHandle lock = mutex.acquire(PATIENCE)) {
                     story.acquired(name, turn, lock.fencingToken());
                     boolean struck = fault.strikes(turn);
@@ -67,7 +79,7 @@ final class Worker implements Callable<Void> {
     }
 
     /**
-     * Waits out a fault of the servers. The worker continues when the client can prove again that it holds the lock.
+     * Waits out a server failure. The worker continues once the client can again prove that it holds the lock.
      */
     private void outlast(LockHandle lock) throws InterruptedException {
         story.tell(name, fault.begin(lock));
@@ -85,13 +97,14 @@ final class Worker implements Callable<Void> {
             throws InterruptedException, ExecutionException, TimeoutException {
         story.tell(name, fault.begin(lock));
         story.cutOff();
+        cutOff.countDown();
         LostReason reason = lock.lost().get(MISHAP_SECONDS_MAX, TimeUnit.SECONDS);
         story.tell(name, "learns from its client that the lock is lost (" + reason + "); isHeld() is " + lock.isHeld());
         ledger.awaitNewer(lock.fencingToken(), MISHAP_SECONDS_MAX);
-        story.tell(name, "ignores that, as a process would that was paused all the while, and writes");
+        story.tell(name, "ignores that, as a paused process would, and writes anyway");
         try {
             ledger.append(lock.fencingToken(), name + ", turn " + turn + ", too late");
-            throw new IllegalStateException("the ledger took a stale token");
+            throw new IllegalStateException("the ledger accepted a stale token");
         } catch (Ledger.StaleTokenException refused) {
             story.tell(name, "is REFUSED by the ledger: " + refused.getMessage());
         }

@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ class QuickstartIT {
     }
 
     @Test
+    @Tag("extended")
     void onAnEnsembleThatIsGiven(@TempDir Path dir) throws Exception {
         ServerOptions options = ServerOptions.DEFAULT.withDataDir(dir).withClientPort(0);
         try (BatonServer server = BatonServer.start(options)) {

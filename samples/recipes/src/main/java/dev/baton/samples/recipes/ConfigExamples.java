@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The code of the page about configuration, between the tags. */
-@SuppressWarnings({"UnusedVariable", "CheckReturnValue"}) // the pages show what comes back
+/** Examples for the configuration page, which shows the code between the tags. */
+@SuppressWarnings({"UnusedVariable", "CheckReturnValue"}) // the examples show the return values
 final class ConfigExamples {
     private final BatonClient client;
 
@@ -26,7 +26,7 @@ final class ConfigExamples {
         this.client = client;
     }
 
-    void config() throws InterruptedException {
+    void config() {
         // tag::config[]
         ConfigStore store = ConfigStore.on(client, "/config/shop");
         ConfigVersion version =
@@ -38,7 +38,7 @@ final class ConfigExamples {
         view.close();
     }
 
-    void configHistory() throws InterruptedException {
+    void configHistory() {
         // tag::configHistory[]
         ConfigStore store = ConfigStore.on(client, "/config/shop");
         List<Long> numbers = store.versionNumbers(); // oldest first
@@ -51,7 +51,7 @@ final class ConfigExamples {
 
     private record Shop(int tax, List<String> countries) {}
 
-    void typedConfig(DataCodec<Shop> shopCodec) throws InterruptedException {
+    void typedConfig(DataCodec<Shop> shopCodec) {
         // tag::typedConfig[]
         ConfigType<Shop> type = ConfigType.of(shopCodec); // for example JacksonCodec.of(mapper, Shop.class)
         ConfigStore store = ConfigStore.on(client, "/config/shop").withValidator(type::validate);
@@ -66,7 +66,7 @@ final class ConfigExamples {
         // tag::rollOut[]
         ConfigStore store = ConfigStore.on(client, "/config/shop");
         ConfigInstance self = new ConfigInstance("pod-7", Set.of("canary"));
-        ConfigSubscriber subscriber = store.subscribe(self, version -> check(version.values())); // each instance
+        ConfigSubscriber subscriber = store.subscribe(self, version -> check(version.values())); // on each instance
 
         RolloutPlan plan =
                 RolloutPlan.percentages(Duration.ofMinutes(2), 5, 25, 100).withAppliedFraction(0.95);

@@ -18,8 +18,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The code of the page about service discovery, between the tags. */
-@SuppressWarnings({"UnusedVariable", "CheckReturnValue"}) // the pages show what comes back
+/** Examples for the service discovery page, which shows the code between the tags. */
+@SuppressWarnings({"UnusedVariable", "CheckReturnValue"}) // the examples show the return values
 final class DiscoveryExamples {
     private final BatonClient client;
     private final ServiceDiscovery discovery;
@@ -30,7 +30,7 @@ final class DiscoveryExamples {
         this.discovery = ServiceDiscovery.on(client, "/services");
     }
 
-    void discovery() throws InterruptedException {
+    void discovery() {
         // tag::discovery[]
         ServiceDiscovery discovery = ServiceDiscovery.on(client, "/services");
         ServiceRegistration mine = discovery.register(ServiceInstance.of("orders", "orders-1", "10.0.0.7", 8080));
@@ -47,7 +47,7 @@ final class DiscoveryExamples {
         // end::asynchronousCall[]
     }
 
-    void zones(ServiceView payments) throws InterruptedException {
+    void zones(ServiceView payments) {
         // tag::zones[]
         LoadBalancingPolicy near = LoadBalancingPolicy.zoneAware("eu-1a", 2, LoadBalancingPolicy.powerOfTwoChoices());
         OutlierOptions strict =
@@ -78,11 +78,11 @@ final class DiscoveryExamples {
         // end::drain[]
     }
 
-    void permanent() throws InterruptedException {
+    void permanent() {
         // tag::permanent[]
         ServiceInstance database = ServiceInstance.of("database", "main", "10.0.0.9", 5432);
         discovery.put(database.withType(ServiceType.PERMANENT));
-        List<ServiceInstance> all = discovery.queryForInstances("database"); // asks a server; a view sends no request
+        List<ServiceInstance> all = discovery.queryForInstances("database"); // queries a server, unlike a view
         discovery.remove("database", "main");
         // end::permanent[]
         System.out.println(all);
@@ -91,14 +91,14 @@ final class DiscoveryExamples {
     void viewOptions(Path file) {
         // tag::viewOptions[]
         ServiceViewOptions careful = ServiceViewOptions.DEFAULT
-                .withSnapshotFile(file) // for a start without a connection
+                .withSnapshotFile(file) // lets the application start while disconnected
                 .withMassExpiry(0.3, Duration.ofSeconds(10), Duration.ofMinutes(2));
         ServiceView payments = discovery.view("payments", careful);
         // end::viewOptions[]
         payments.close();
     }
 
-    void payload(DataCodec<Machine> machineCodec, ServiceView payments) throws InterruptedException {
+    void payload(DataCodec<Machine> machineCodec, ServiceView payments) {
         // tag::payload[]
         ServiceInstance large = ServiceInstance.of("payments", "payments-7", "10.0.0.8", 8080)
                 .withPayload(new Machine(32), machineCodec); // for example JacksonCodec.of(mapper, Machine.class)

@@ -4,17 +4,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 // tag::fencedStore[]
-/** A resource that rejects requests of earlier holders. */
+/** A resource that rejects requests from earlier lock holders. */
 final class FencedStore {
     private final List<String> entries = new ArrayList<>();
     private long newestToken;
 
+    /** Reading raises the fence too, so no earlier holder can change what the caller has read. */
+    synchronized List<String> read(long token) {
+        raiseFence(token);
+        return List.copyOf(entries);
+    }
+
     synchronized void write(long token, String entry) {
+        raiseFence(token);
+        entries.add(entry);
+    }
+
+    private void raiseFence(long token) {
         if (token < newestToken) {
             throw new IllegalStateException("token " + token + " is older than " + newestToken);
         }
         newestToken = token;
-        entries.add(entry);
     }
     // end::fencedStore[]
 

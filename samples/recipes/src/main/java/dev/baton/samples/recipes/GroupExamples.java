@@ -12,6 +12,7 @@ import dev.baton.recipes.group.PartitionAssignerOptions;
 import dev.baton.recipes.group.PartitionListener;
 import dev.baton.recipes.group.ProcessGroup;
 import dev.baton.recipes.scheduler.DistributedScheduler;
+import dev.baton.recipes.scheduler.JobInspector;
 import dev.baton.recipes.scheduler.JobRun;
 import dev.baton.recipes.scheduler.JobSpec;
 import dev.baton.recipes.scheduler.ScheduledJob;
@@ -21,8 +22,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The code of the pages about groups, partitions and scheduled jobs, between the tags. */
-@SuppressWarnings({"UnusedVariable", "CheckReturnValue"}) // the pages show what comes back
+/** Examples for the pages on groups, partitions and scheduled jobs, which show the code between the tags. */
+@SuppressWarnings({"UnusedVariable", "CheckReturnValue"}) // the examples show the return values
 final class GroupExamples {
     private final BatonClient client;
 
@@ -71,7 +72,7 @@ final class GroupExamples {
         assigner.close();
     }
 
-    void scheduler() throws InterruptedException {
+    void scheduler() {
         // tag::scheduler[]
         DistributedScheduler scheduler = DistributedScheduler.on(client, "/jobs", "pod-7");
         JobSpec nightly = JobSpec.of("nightly-report", "0 3 * * *", ZoneId.of("Europe/Berlin"));
@@ -81,7 +82,17 @@ final class GroupExamples {
         });
         List<JobRun> latestFirst = job.history();
         // end::scheduler[]
-        job.close();
+        // A pause creates the job's state, even if the scheduler has not written it yet.
+        job.pause();
+        // tag::operate[]
+        JobInspector jobs = JobInspector.on(client); // a ScheduledJob has the same methods, without the path
+        jobs.runNow("/jobs/nightly-report");
+        jobs.pause("/jobs/nightly-report");
+        jobs.resume("/jobs/nightly-report");
+        // end::operate[]
+        // tag::shutdown[]
+        job.close(Duration.ofSeconds(30)); // before you close the client
+        // end::shutdown[]
     }
 
     private static void start(String what, long fencingToken) {

@@ -17,6 +17,7 @@ import dev.baton.recipes.barrier.DistributedDoubleBarrier;
 import dev.baton.recipes.barrier.DoubleBarrierEntry;
 import dev.baton.recipes.node.NodeValue;
 import dev.baton.recipes.node.PersistentNode;
+import dev.baton.recipes.queue.DeadLetter;
 import dev.baton.recipes.queue.QueueOrder;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.recipes.queue.WorkItem;
@@ -24,12 +25,11 @@ import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueConsumer;
 import dev.baton.recipes.queue.WorkQueueOptions;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The code of the pages in {@code docs/recipes} about nodes and their children, between the tags. */
-@SuppressWarnings("UnusedVariable") // the pages show what comes back
+/** Examples for the pages in {@code docs/recipes} on recipes that store data in znodes. */
+@SuppressWarnings("UnusedVariable") // the examples show the return values
 final class NodeRecipeExamples {
     private final BatonClient client;
 
@@ -37,14 +37,14 @@ final class NodeRecipeExamples {
         this.client = client;
     }
 
-    void counter() throws InterruptedException {
+    void counter() {
         // tag::counter[]
         DistributedCounter orders = DistributedCounter.on(client, "/counters/orders");
         long number = orders.addAndGet(1);
         // end::counter[]
     }
 
-    void nodeValue() throws InterruptedException {
+    void nodeValue() {
         // tag::nodeValue[]
         NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.utf8());
         ListenerRegistration changes = banner.addListener(text -> show(text.orElse("")));
@@ -54,7 +54,7 @@ final class NodeRecipeExamples {
         changes.close();
     }
 
-    void compareAndSet() throws InterruptedException {
+    void compareAndSet() {
         // tag::compareAndSet[]
         NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.utf8());
         NodeValue.Versioned<String> read = banner.getVersioned();
@@ -63,7 +63,7 @@ final class NodeRecipeExamples {
         // end::compareAndSet[]
     }
 
-    void ids() throws InterruptedException {
+    void ids() {
         // tag::ids[]
         IdAllocator ids = IdAllocator.on(client, "/ids/invoices");
         long id = ids.next();
@@ -80,7 +80,7 @@ final class NodeRecipeExamples {
     void rate() throws InterruptedException {
         // tag::rate[]
         DistributedRateLimiter mails = DistributedRateLimiter.on(client, "/rates/mails", Rate.perSecond(100));
-        mails.acquire(Duration.ofSeconds(2)); // at most 100 each second, all clients together
+        mails.acquire(Duration.ofSeconds(2)); // at most 100 per second across all clients
         // end::rate[]
     }
 
@@ -105,9 +105,8 @@ final class NodeRecipeExamples {
 
     void latch() throws InterruptedException {
         // tag::latch[]
-        DistributedCountDownLatch loaded = DistributedCountDownLatch.on(client, "/latches/loaded");
-        loaded.setCount(3);
-        loaded.countDown(); // each of three clients
+        DistributedCountDownLatch loaded = DistributedCountDownLatch.on(client, "/latches/loaded", 3);
+        loaded.countDown(); // each of three instances runs these lines
         boolean open = loaded.await(Duration.ofMinutes(1));
         // end::latch[]
     }
@@ -131,14 +130,14 @@ final class NodeRecipeExamples {
         // end::bound[]
     }
 
-    void consumer() throws InterruptedException {
+    void consumer() {
         // tag::consumer[]
         WorkQueue<String> mails = WorkQueue.on(client, "/queues/mails", DataCodec.utf8());
         mails.put("welcome");
         WorkQueueConsumer consumer = mails.consume(4, item -> send(item.value())); // four at a time
         // end::consumer[]
         // tag::consumerClose[]
-        consumer.close(Duration.ofSeconds(20)); // when the service stops: waits for running handlers
+        consumer.close(Duration.ofSeconds(20)); // on shutdown; waits for running handlers
         // end::consumerClose[]
     }
 
@@ -166,24 +165,32 @@ final class NodeRecipeExamples {
 
     WorkQueueConsumer retries() {
         // tag::retries[]
-        QueueOrder<String> dueAtOnce = QueueOrder.delay(mail -> Instant.now());
-        WorkQueue<String> mails = WorkQueue.on(client, "/queues/retried", DataCodec.utf8(), dueAtOnce);
-        WorkQueue<String> failed = WorkQueue.on(client, "/queues/failed", DataCodec.utf8());
+        WorkQueueOptions<Object> options =
+                WorkQueueOptions.DEFAULT.withMaxAttempts(5).withBackoff(Duration.ofMillis(100), Duration.ofMinutes(5));
+        WorkQueue<String> mails = WorkQueue.on(client, "/queues/retried", DataCodec.utf8(), options);
         WorkQueueConsumer consumer = mails.consume(4, mail -> {
-            String[] parts = mail.value().split(":", 2); // the number of failures, and the text
-            try {
-                send(parts[1]);
-            } catch (IllegalStateException failure) {
-                int failures = Integer.parseInt(parts[0]) + 1;
-                if (failures < 5) {
-                    mail.postpone(failures + ":" + parts[1], Instant.now().plusSeconds(1L << failures));
-                } else {
-                    failed.put(failures + ":" + parts[1]); // for a person to look at
-                }
-            }
+            System.out.println("attempt " + mail.attempt()); // counted from 1
+            send(mail.value());
         });
         // end::retries[]
         return consumer;
+    }
+
+    void delayed(WorkQueue<String> mails) {
+        // tag::delayed[]
+        mails.put("reminder", Duration.ofHours(1));
+        // end::delayed[]
+    }
+
+    void deadLetters(WorkQueue<String> mails) {
+        // tag::deadLetters[]
+        for (DeadLetter<String> letter : mails.deadLetters()) {
+            if (letter.lastError().contains("ConnectException")) {
+                mails.requeueDeadLetter(letter.id());
+            }
+        }
+        mails.purgeDeadLetters();
+        // end::deadLetters[]
     }
 
     private static void send(String mail) {

@@ -25,7 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The code of the pages in {@code docs/recipes}, between the tags. */
+/** Examples for the pages in {@code docs/recipes}, which show the code between the tags. */
 final class RecipeExamples {
     private final BatonClient client;
     private final FencedStore store = new FencedStore();
@@ -69,14 +69,14 @@ final class RecipeExamples {
         System.out.println(written);
     }
 
-    void guardedTransaction(LockHandle lock) throws InterruptedException {
+    void guardedTransaction(LockHandle lock) {
         // tag::guard[]
         Transaction change = client.transaction().setData("/ledger/head", new byte[] {7});
         lock.fence(change).commit(); // fails as a whole if this client no longer holds the lock
         // end::guard[]
     }
 
-    void options() throws InterruptedException {
+    void options() {
         // tag::options[]
         LockOptions options = LockOptions.DEFAULT
                 .withOwner(LockOwner.of("billing", "pod-7"))
@@ -152,12 +152,12 @@ final class RecipeExamples {
         MultiLock both =
                 MultiLock.of(List.of(Mutex.on(client, "/locks/accounts/17"), Mutex.on(client, "/locks/accounts/4")));
         try (LockHandle lock = both.acquire(Duration.ofSeconds(10))) {
-            store.write(lock.fencingToken(), "a transfer");
+            store.write(lock.fencingToken("/locks/accounts/17"), "a transfer from account 17");
         }
         // end::multi[]
     }
 
-    void survey() throws InterruptedException {
+    void survey() {
         // tag::survey[]
         LockInspector inspector = LockInspector.on(client, "/locks");
         for (LockInspector.LockStatus lock : inspector.locks()) {
@@ -166,7 +166,7 @@ final class RecipeExamples {
         // end::survey[]
     }
 
-    void forcedUnlock(String path) throws InterruptedException {
+    void forcedUnlock(String path) {
         // tag::force[]
         LockInspector inspector = LockInspector.on(client, path);
         for (LockParticipant holder : inspector.locks().get(0).holders()) {
@@ -214,7 +214,7 @@ final class RecipeExamples {
         // end::leaderTask[]
     }
 
-    void leaderOptions(LeaderTask task) throws InterruptedException {
+    LeaderLatch leaderOptions(LeaderTask task) {
         // tag::leaderOptions[]
         LeaderOptions options = LeaderOptions.of("pod-7")
                 .withHealthCheck(HealthCheck.polling(store::isReachable, Duration.ofSeconds(1)))
@@ -223,8 +223,14 @@ final class RecipeExamples {
         for (Participant participant : latch.participants()) {
             System.out.println(participant.id() + " has the token " + participant.fencingToken());
         }
-        latch.resign(Duration.ofMinutes(1)); // lets another participant lead
         // end::leaderOptions[]
+        return latch;
+    }
+
+    void resign(LeaderLatch latch) {
+        // tag::resign[]
+        latch.resign(Duration.ofMinutes(1)); // lets another participant lead
+        // end::resign[]
     }
 
     void publish(LeaderLatch latch) {

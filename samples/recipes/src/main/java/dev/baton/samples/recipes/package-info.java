@@ -1,6 +1,6 @@
 /**
- * The examples of the pages in {@code docs/recipes}, between tags that name them. One test compares them with the
- * pages, and another one runs them.
+ * The examples for the pages in {@code docs/recipes}, marked by named tags. One test compares them with the pages, and
+ * another runs them.
  */
 @NullMarked
 package dev.baton.samples.recipes;

@@ -2,9 +2,11 @@ package dev.baton.samples.recipes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.DataCodec;
+import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
@@ -15,14 +17,12 @@ import dev.baton.recipes.leader.Leadership;
 import dev.baton.recipes.leader.Participant;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
-import dev.baton.recipes.queue.QueueOrder;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueConsumer;
 import dev.baton.samples.recipes.DiscoveryExamples.Machine;
 import dev.baton.testing.BatonTest;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -104,8 +104,11 @@ class ExamplesTest {
     @Test
     void aLeaderTaskWithOptions(BatonClient client) throws Exception {
         CompletableFuture<Leadership> leading = new CompletableFuture<>();
-        new RecipeExamples(client).leaderOptions(leading::complete);
-        assertThat(leading.get(60, TimeUnit.SECONDS).fencingToken()).isPositive();
+        RecipeExamples examples = new RecipeExamples(client);
+        try (var latch = examples.leaderOptions(leading::complete)) {
+            assertThat(leading.get(60, TimeUnit.SECONDS).fencingToken()).isPositive();
+            examples.resign(latch);
+        }
     }
 
     @Test
@@ -116,7 +119,10 @@ class ExamplesTest {
         examples.compareAndSet();
         examples.ids();
         examples.once();
-        examples.rate();
+        // On a busy machine, the server can take longer than the example waits.
+        await().atMost(Duration.ofSeconds(60))
+                .ignoreExceptionsInstanceOf(DeadlineExceededException.class)
+                .untilAsserted(examples::rate);
     }
 
     @Test
@@ -128,13 +134,16 @@ class ExamplesTest {
     }
 
     @Test
-    void anItemThatAlwaysFailsIsPostponedAndThenMoved(BatonClient client) throws Exception {
-        try (WorkQueue<String> mails = WorkQueue.on(
-                        client, "/queues/retried", DataCodec.utf8(), QueueOrder.delay(mail -> Instant.EPOCH));
-                WorkQueue<String> failed = WorkQueue.on(client, "/queues/failed", DataCodec.utf8());
-                WorkQueueConsumer consumer = new NodeRecipeExamples(client).retries()) {
-            mails.put("3:");
-            assertThat(failed.take(Duration.ofSeconds(90)).value()).isEqualTo("5:");
+    void anItemThatAlwaysFailsBecomesADeadLetter(BatonClient client) {
+        NodeRecipeExamples examples = new NodeRecipeExamples(client);
+        try (WorkQueue<String> mails = WorkQueue.on(client, "/queues/retried", DataCodec.utf8());
+                WorkQueueConsumer consumer = examples.retries()) {
+            mails.put("");
+            examples.delayed(mails);
+            await().atMost(Duration.ofSeconds(90)).until(() -> mails.size() == 1);
+            assertThat(mails.deadLetters().get(0).attempts()).isEqualTo(5);
+            examples.deadLetters(mails);
+            assertThat(mails.deadLetters()).isEmpty();
             assertThat(consumer).isNotNull();
         }
     }

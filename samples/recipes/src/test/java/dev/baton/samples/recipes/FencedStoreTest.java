@@ -16,4 +16,12 @@ class FencedStoreTest {
                 .isInstanceOf(IllegalStateException.class);
         assertThat(store.read()).hasSize(3);
     }
+
+    @Test
+    void rejectsALateWriteBetweenTheReadAndTheWriteOfTheNextHolder() {
+        FencedStore store = new FencedStore();
+        assertThat(store.read(7)).isEmpty();
+        assertThatThrownBy(() -> store.write(5, "the first holder's, after a pause"))
+                .isInstanceOf(IllegalStateException.class);
+    }
 }

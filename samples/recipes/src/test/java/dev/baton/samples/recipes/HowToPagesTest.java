@@ -44,7 +44,7 @@ class HowToPagesTest {
         });
     }
 
-    /** Returns the page without the imports of its snippets, which {@code ImportsTest} checks. */
+    /** Returns the page without the imports of its snippets. */
     private static String read(Path page) throws IOException {
         return Files.readString(page).replaceAll("(?m)^import .*\n\n?", "");
     }

@@ -92,7 +92,7 @@ class RecipePagesTest {
         return examples.stream();
     }
 
-    /** Returns the page without the imports of its snippets, which {@code ImportsTest} checks. */
+    /** Returns the page without the imports of its snippets. */
     private static String read(Path page) throws IOException {
         return Files.readString(page).replaceAll("(?m)^import .*\n\n?", "");
     }

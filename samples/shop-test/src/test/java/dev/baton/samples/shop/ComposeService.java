@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * A Java service of {@code compose.yaml}, for a start without containers.
+ * A Java service from {@code compose.yaml}, parsed so that it can be started without containers.
  *
  * @param arguments the command without {@code java}
  * @param environment the environment variables

@@ -52,7 +52,7 @@ final class Instance implements AutoCloseable {
         this.log = folder.resolve(name + ".log");
     }
 
-    /** Starts the process and returns at once. */
+    /** Starts the process and returns immediately. */
     Instance start() {
         Map<String, String> environment = new HashMap<>(service.environment());
         environment.put("SERVER_PORT", "0");
@@ -94,6 +94,11 @@ final class Instance implements AutoCloseable {
                         && one.path("state").asText().equals("HELD"));
     }
 
+    /** Returns whether a listener is working on a queue item. */
+    boolean processes(String item) {
+        return state().path("consumers").path(0).path("items").toString().contains(item);
+    }
+
     boolean leads() {
         return state().path("leaderships").path(0).path("leader").asBoolean();
     }
@@ -120,7 +125,7 @@ final class Instance implements AutoCloseable {
         return process;
     }
 
-    /** Kills the process if it still runs. */
+    /** Kills the process if it is still running. */
     @Override
     public void close() {
         if (process != null) {

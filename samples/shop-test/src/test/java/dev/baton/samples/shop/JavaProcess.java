@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** A separate JVM that writes its output to a file. It ends with this JVM at the latest. */
+/** A separate JVM that writes its output to a file. It never outlives this JVM. */
 final class JavaProcess implements AutoCloseable {
     private static final List<String> OPTIONS = List.of("-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
@@ -21,7 +21,7 @@ final class JavaProcess implements AutoCloseable {
         this.output = output;
     }
 
-    /** Starts the process and returns at once. */
+    /** Starts the process and returns immediately. */
     static JavaProcess start(Path output, Map<String, String> environment, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -57,7 +57,7 @@ final class JavaProcess implements AutoCloseable {
         signal("-STOP");
     }
 
-    /** Continues the process with SIGCONT. */
+    /** Resumes the process with SIGCONT. */
     void resume() {
         signal("-CONT");
     }
@@ -79,13 +79,13 @@ final class JavaProcess implements AutoCloseable {
         }
     }
 
-    /** Sends SIGTERM and waits for the end of the process. */
+    /** Sends SIGTERM and waits for the process to exit. */
     void terminate() {
         process.destroy();
         await();
     }
 
-    /** Sends SIGKILL, which also ends a frozen process. */
+    /** Sends SIGKILL, which kills even a frozen process. */
     @Override
     public void close() {
         process.destroyForcibly();

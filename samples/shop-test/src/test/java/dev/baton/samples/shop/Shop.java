@@ -5,11 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
+import dev.baton.server.PortReservation;
 import dev.baton.testing.EmbeddedEnsemble;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,14 +22,15 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A copy of {@code samples/shop}, built and started as its users do, but without containers. */
+/** A copy of {@code samples/shop}, built and started the way a user would, but without containers. */
 final class Shop implements AutoCloseable {
     private static final Path CHECKOUT = Path.of("..", "..").toAbsolutePath().normalize();
     private static final List<String> INSTANCES = List.of("inventory-1", "inventory-2", "orders-1", "orders-2");
     private static final String CONFIGURATION = "/config/inventory/";
 
     private final EmbeddedEnsemble servers = EmbeddedEnsemble.start(3);
-    private final int databasePort = freePort();
+    private final PortReservation reservation = PortReservation.open();
+    private final int databasePort = reservation.port();
     private final JavaProcess database;
     private final Map<String, Instance> instances = new LinkedHashMap<>();
 
@@ -107,14 +106,6 @@ final class Shop implements AutoCloseable {
         }
     }
 
-    private static int freePort() {
-        try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return probe.getLocalPort();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     EmbeddedEnsemble servers() {
         return servers;
     }
@@ -124,7 +115,7 @@ final class Shop implements AutoCloseable {
     }
 
     /** Changes a property of the inventory, and waits until both instances have applied it. */
-    void configure(String property, String value) throws InterruptedException {
+    void configure(String property, String value) {
         String path = CONFIGURATION + property;
         byte[] data = value.getBytes(StandardCharsets.UTF_8);
         Map<Instance, Integer> before = refreshes();
@@ -149,7 +140,7 @@ final class Shop implements AutoCloseable {
         return refreshes;
     }
 
-    /** Returns the rows of a query of one column. */
+    /** Runs a single-column query and returns its rows. */
     <T> List<T> query(String schema, Class<T> type, String sql) throws SQLException {
         try (Connection connection = connect(schema);
                 ResultSet rows = connection.createStatement().executeQuery(sql)) {
@@ -158,6 +149,12 @@ final class Shop implements AutoCloseable {
                 values.add(rows.getObject(1, type));
             }
             return values;
+        }
+    }
+
+    void update(String schema, String sql) throws SQLException {
+        try (Connection connection = connect(schema)) {
+            connection.createStatement().executeUpdate(sql);
         }
     }
 
@@ -179,6 +176,7 @@ final class Shop implements AutoCloseable {
     public void close() {
         instances.values().forEach(Instance::close);
         database.close();
+        reservation.close();
         servers.close();
     }
 }

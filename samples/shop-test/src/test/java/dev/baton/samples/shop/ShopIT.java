@@ -3,11 +3,15 @@ package dev.baton.samples.shop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.baton.client.BatonClient;
+import dev.baton.client.DataCodec;
+import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.samples.shop.Instance.Answer;
 import dev.baton.testing.TestMember;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -19,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Builds a copy of the shop outside of this repository, and lets instances and servers fail while customers order. */
+/** Builds a copy of the shop outside this repository, and kills instances and servers while customers order. */
 @Timeout(1800)
 @TestMethodOrder(MethodOrderer.MethodName.class) // the first test kills an instance that the others do not need
 @EnabledIfSystemProperty(named = "baton.full", matches = "true")
@@ -56,7 +60,7 @@ class ShopIT {
         try (customers) {
             customers.awaitOrders(10);
 
-            // an instance stops in order, and starts again
+            // an instance shuts down gracefully and restarts
             inventory1.process().terminate();
             customers.awaitOrders(40);
             inventory1.start().awaitReady();
@@ -71,7 +75,7 @@ class ShopIT {
             shop.configure("inventory.picking-time", "5ms");
             customers.awaitOrders(20);
 
-            // the instance that ships the orders pauses, and continues when another one leads
+            // the instance that records the shipments pauses, and resumes after another has become the leader
             leader.process().pause();
             await("another leader").atMost(Instance.PATIENCE).until(other::leads);
             customers.awaitOrders(10);
@@ -80,7 +84,7 @@ class ShopIT {
         }
         accepted.addAll(noFailures(customers));
 
-        // the instance that ships the orders is killed
+        // the instance that records the shipments is killed
         Customers next = new Customers(leader);
         try (next) {
             next.awaitOrders(10);
@@ -107,7 +111,7 @@ class ShopIT {
         return customers.orders();
     }
 
-    /** Each run has a larger number than the last committed one, so the numbers have the order of the runs. */
+    /** Each run has a larger number than the last committed one, so the numbers give the order of the runs. */
     private static void noJobRanWithAnOldToken(Instance lastLeader) throws Exception {
         assertThat(shop.query("orders", Long.class, "select token from shipments order by number"))
                 .isSorted();
@@ -123,6 +127,44 @@ class ShopIT {
                 .filter(one -> one.leads() == leads)
                 .findFirst()
                 .orElse(null);
+    }
+
+    @Test
+    void noOrderIsLostWhenItsConsumerIsKilled() throws Exception {
+        List<Instance> consumers = List.of(shop.instance("orders-1"), shop.instance("orders-2"));
+        for (Instance consumer : consumers) {
+            if (!consumer.process().isAlive()) {
+                consumer.start().awaitReady();
+            }
+        }
+        try (BatonClient client = BatonClient.connect(shop.servers().connectString());
+                WorkQueue<String> queue = WorkQueue.on(client, "/queues/orders", DataCodec.utf8())) {
+            await("an empty queue").atMost(Instance.PATIENCE).until(() -> queue.size() == 0);
+            shop.update("orders", "insert into orders(id, item, quantity) values ('large', 'tea', 1500)");
+            String large = queue.put("{\"id\": \"large\", \"item\": \"tea\", \"quantity\": 1500}");
+            await("the large order")
+                    .atMost(Instance.PATIENCE)
+                    .until(
+                            () -> consumers.stream()
+                                    .filter(one -> one.processes(large))
+                                    .findAny(),
+                            Optional::isPresent)
+                    .orElseThrow()
+                    .process()
+                    .close();
+            String poison = queue.put("{\"id\": \"unknown\", \"item\": \"tea\", \"quantity\": 1}");
+
+            await("an outcome for both").atMost(Instance.PATIENCE).until(() -> queue.size() == 0);
+            assertThat(shop.query("orders", Integer.class, "select attempt from orders where id = 'large'"))
+                    .containsExactly(2);
+            assertThat(shop.query("orders", String.class, "select id from orders where attempt is null"))
+                    .isEmpty();
+            assertThat(queue.deadLetters()).singleElement().satisfies(letter -> {
+                assertThat(letter.id()).isEqualTo(poison);
+                assertThat(letter.attempts()).isEqualTo(3);
+                assertThat(letter.lastError()).contains("there is no order unknown");
+            });
+        }
     }
 
     @Test
@@ -160,8 +202,8 @@ class ShopIT {
             inventory1.process().resume();
         }
         Answer refused = late.get(90, TimeUnit.SECONDS);
-        assertThat(refused.status()).as("%s", refused).isEqualTo(409);
-        assertThat(refused.body()).isEqualTo("another instance has changed coffee under a newer lock");
+        assertThat(refused.status()).as("%s", refused).isEqualTo(503);
+        assertThat(refused.body()).contains("is stale: the table baton_fence has the newer token");
         assertThat(stock("coffee")).isEqualTo(before - 1);
         shop.configure("inventory.picking-time", "0s");
     }

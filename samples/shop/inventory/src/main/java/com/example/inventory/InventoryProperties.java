@@ -4,7 +4,7 @@ import java.time.Duration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.stereotype.Component;
 
-/** Follows the configuration in the ensemble. This class has setters, because a record cannot change. */
+/** Updated when the configuration in the ensemble changes. It needs setters for that, so it cannot be a record. */
 @Component
 @ConfigurationProperties("inventory")
 public class InventoryProperties {

@@ -1,27 +1,27 @@
 package com.example.inventory;
 
 import dev.baton.spring.annotation.ClusterLock;
-import dev.baton.spring.annotation.CurrentLease;
 import java.util.List;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Service;
-import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 
-/** The items in the warehouse. Each item has its own lock, so different items change at the same time. */
+/** The items in the warehouse. Each item has its own lock, so different items can change concurrently. */
 @Service
 class Stock {
     private final JdbcClient database;
+    private final TransactionTemplate transactions;
     private final InventoryProperties properties;
 
-    Stock(JdbcClient database, InventoryProperties properties) {
+    Stock(JdbcClient database, TransactionTemplate transactions, InventoryProperties properties) {
         this.database = database;
+        this.transactions = transactions;
         this.properties = properties;
     }
 
-    /** An item, with the fencing token of the lock under which it was changed last. */
-    record Item(String item, int quantity, long token) {}
+    record Item(String item, int quantity) {}
 
-    /** The stock stays as it was. */
+    /** Thrown when a request is rejected. The stock is unchanged. */
     static class RefusedException extends RuntimeException {
         RefusedException(String message) {
             super(message);
@@ -29,24 +29,26 @@ class Stock {
     }
 
     List<Item> items() {
-        return database.sql("select item, quantity, token from stock order by item")
+        return database.sql("select item, quantity from stock order by item")
                 .query(Item.class)
                 .list();
     }
 
     @ClusterLock(name = "stock", key = "#item") // one caller at a time for each item, on all instances
-    @Transactional
     void take(String item, int quantity) throws InterruptedException {
-        if (quantityOf(item) < quantity) {
-            throw new RefusedException("there is not enough " + item);
-        }
-        Thread.sleep(properties.getPickingTime().toMillis()); // slow work, during which this instance can lose the lock
-        int rows = database.sql("update stock set quantity = quantity - ?, token = ? where item = ? and token <= ?")
-                .params(quantity, CurrentLease.fencingToken(), item, CurrentLease.fencingToken())
-                .update();
-        if (rows == 0) {
-            throw new RefusedException("another instance has changed " + item + " under a newer lock");
-        }
+        // Slow work stays outside the transaction, where a pause would also block the next holder of the lock.
+        Thread.sleep(properties.getPickingTime().toMillis());
+
+        // With baton.fence.enabled, the database rejects this transaction if another instance has taken over meanwhile.
+        transactions.executeWithoutResult(status -> {
+            int available = quantityOf(item);
+            if (available < quantity) {
+                throw new RefusedException("there is not enough " + item);
+            }
+            database.sql("update stock set quantity = ? where item = ?")
+                    .params(available - quantity, item)
+                    .update();
+        });
     }
 
     private int quantityOf(String item) {

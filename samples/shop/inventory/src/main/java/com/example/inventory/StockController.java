@@ -4,6 +4,7 @@ import dev.baton.recipes.LockLostException;
 import dev.baton.spring.annotation.LockNotAcquiredException;
 import java.util.List;
 import org.springframework.http.HttpStatus;
+import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.web.bind.annotation.CrossOrigin;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -38,7 +39,7 @@ class StockController {
         return refused.getMessage();
     }
 
-    @ExceptionHandler({LockNotAcquiredException.class, LockLostException.class})
+    @ExceptionHandler({LockNotAcquiredException.class, LockLostException.class, CannotCreateTransactionException.class})
     @ResponseStatus(HttpStatus.SERVICE_UNAVAILABLE)
     String noLock(RuntimeException reason) {
         return reason.getMessage();

@@ -3,26 +3,52 @@ package com.example.inventory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.baton.client.BatonClient;
+import dev.baton.recipes.lock.LockHandle;
+import dev.baton.spring.annotation.CurrentLease;
 import dev.baton.testing.BatonTest;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
-import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.boot.test.context.TestConfiguration;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
 
 /** {@code @BatonTest} starts a server for the locks, and the application of {@code @SpringBootTest} uses it. */
 @BatonTest
 @SpringBootTest
 class StockTest {
+    /** Runs once, while the next sale picks its item. */
+    private static final AtomicReference<Runnable> WHILE_PICKING = new AtomicReference<>(() -> {});
+
     @Autowired
     private Stock stock;
 
     @Autowired
-    private JdbcClient database;
+    private BatonClient client;
+
+    @TestConfiguration
+    static class Picking {
+        @Bean
+        @Primary
+        InventoryProperties interruptedPicking() {
+            return new InventoryProperties() {
+                @Override
+                public Duration getPickingTime() {
+                    WHILE_PICKING.getAndSet(() -> {}).run();
+                    return Duration.ZERO;
+                }
+            };
+        }
+    }
 
     @Test
     void noSaleIsLost() throws Exception {
@@ -40,12 +66,22 @@ class StockTest {
 
     @Test
     void theDatabaseRefusesAStaleWriter() {
-        // Another instance has changed the coffee under a newer lock.
-        database.sql("update stock set token = ? where item = 'coffee'")
-                .param(Long.MAX_VALUE)
-                .update();
-        assertThatThrownBy(() -> stock.take("coffee", 1)).hasMessageContaining("newer lock");
-        assertThat(quantityOf("coffee")).isEqualTo(1000);
+        WHILE_PICKING.set(() -> {
+            String holder = ((LockHandle) CurrentLease.get()).path();
+            CompletableFuture.runAsync(() -> takeOverAndSell(holder)).join();
+        });
+        assertThatThrownBy(() -> stock.take("coffee", 7)).hasMessageContaining("is stale");
+        assertThat(quantityOf("coffee")).isEqualTo(999);
+    }
+
+    /** Deletes the znode of the lock's holder, as the expiry of its session would, and sells under a newer lock. */
+    private void takeOverAndSell(String holder) {
+        try {
+            client.delete(holder);
+            stock.take("coffee", 1);
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private int quantityOf(String item) {

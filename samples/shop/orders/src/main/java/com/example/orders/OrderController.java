@@ -1,5 +1,6 @@
 package com.example.orders;
 
+import dev.baton.spring.queue.QueueTemplate;
 import java.net.ConnectException;
 import java.util.List;
 import java.util.UUID;
@@ -21,13 +22,15 @@ import org.springframework.web.client.RestClientResponseException;
 class OrderController {
     private final JdbcClient database;
     private final RestClient inventory;
+    private final QueueTemplate queues;
 
-    OrderController(JdbcClient database, RestClient.Builder services) {
+    OrderController(JdbcClient database, RestClient.Builder services, QueueTemplate queues) {
+        this.queues = queues;
         this.database = database;
         this.inventory = services.baseUrl("http://inventory").build();
     }
 
-    /** Takes the items from the stock, and then stores the order. Returns the id of the order. */
+    /** Takes the items from the stock, stores the order, and queues it for shipping. Returns the id of the order. */
     @PostMapping("/orders")
     @ResponseStatus(HttpStatus.CREATED)
     String create(@RequestParam String item, @RequestParam(defaultValue = "1") int quantity) {
@@ -44,6 +47,7 @@ class OrderController {
         database.sql("insert into orders(id, item, quantity) values (?, ?, ?)")
                 .params(id, item, quantity)
                 .update();
+        queues.put("orders", new Warehouse.Order(id, item, quantity));
         return id;
     }
 
@@ -55,7 +59,7 @@ class OrderController {
                 .toBodilessEntity();
     }
 
-    @CrossOrigin // for the page, if another instance has served it
+    @CrossOrigin // for the web page, which another instance may have served
     @GetMapping("/shipments")
     List<Shipping.Shipment> latestShipments() {
         return database.sql("select number, orders, instance, token from shipments order by number desc limit 5")
@@ -63,7 +67,7 @@ class OrderController {
                 .list();
     }
 
-    /** Passes on what the inventory answers, for example that there is not enough tea. */
+    /** Forwards the inventory's error response, for example that there is not enough tea. */
     @ExceptionHandler
     ResponseEntity<String> refused(RestClientResponseException answer) {
         return ResponseEntity.status(answer.getStatusCode()).body(answer.getResponseBodyAsString());

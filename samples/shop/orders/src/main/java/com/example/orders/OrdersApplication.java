@@ -16,7 +16,7 @@ public class OrdersApplication {
         SpringApplication.run(OrdersApplication.class, args);
     }
 
-    /** Builds clients that find other services by name. The timeout ends calls of an instance that was killed. */
+    /** Builds clients that find other services by name. The timeout aborts calls to an instance that was killed. */
     @Bean
     @LoadBalanced
     RestClient.Builder services() {

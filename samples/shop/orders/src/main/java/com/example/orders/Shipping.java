@@ -9,7 +9,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Ships all new orders once a second. Only one instance does this. */
+/** Once a second, records the orders that the warehouse has shipped as one numbered shipment. Only one instance does this. */
 @Component
 class Shipping {
     private final JdbcClient database;
@@ -20,21 +20,21 @@ class Shipping {
         this.self = self;
     }
 
-    /** A shipment, with the instance that led and its fencing token. */
+    /** A shipment, with the instance that recorded it and its fencing token. */
     record Shipment(int number, int orders, String instance, long token) {}
 
     @LeaderOnly("shipping")
     @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS)
     @Transactional
-    void ship() {
+    void recordShipment() {
         int number = database.sql("select coalesce(max(number), 0) + 1 from shipments")
                 .query(Integer.class)
                 .single();
-        int orders = database.sql("update orders set shipment = ? where shipment is null")
+        int orders = database.sql("update orders set shipment = ? where shipment is null and attempt > 0")
                 .param(number)
                 .update();
         if (orders > 0) {
-            // The number is the primary key. So the database refuses a former leader that still runs this method.
+            // The token is stored only for display. The fence is what keeps a former leader out.
             database.sql("insert into shipments(number, orders, instance, token) values (?, ?, ?, ?)")
                     .params(number, orders, self.getInstanceId(), CurrentLease.fencingToken())
                     .update();

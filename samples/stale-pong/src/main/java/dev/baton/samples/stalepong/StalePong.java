@@ -14,21 +14,21 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Shows the danger of a stale pong. A follower that is cut off from its leader answers the pings of its clients until
- * it gives the leader up. The leader receives nothing from these clients, expires their sessions, and admits other
+ * it gives up on the leader. The leader receives nothing from these clients, expires their sessions, and admits other
  * clients to their locks. A client that trusts the pong still sees a healthy connection.
  *
  * <p>The program starts an embedded ensemble of three members. A participant with Curator and one with Baton hold a
  * lock each, and are connected to a follower. The next participant of each kind is connected to the leader. Then the
  * program cuts the follower off.
  *
- * <p>The program ends with an exception if Baton's first participant still believes that it holds the lock when the
+ * <p>The program throws an exception if Baton's first participant still believes that it holds the lock when the
  * second one acquires it.
  */
 public final class StalePong {
     private static final Duration SESSION = Duration.ofSeconds(4);
 
     /**
-     * The follower gives its leader up after this number of ticks of half a second: more than twice the session
+     * The follower gives up on its leader after this many half-second ticks: more than twice the session
      * timeout.
      */
     private static final int SYNC_LIMIT_TICKS = 24;
@@ -42,7 +42,7 @@ public final class StalePong {
         this.out = out;
     }
 
-    /** Runs the program, as the class describes. */
+    /** Runs the program. */
     public static void main(String[] args) throws InterruptedException, ExecutionException, TimeoutException {
         System.getProperties().putIfAbsent("logback.configurationFile", "stale-pong-logback.xml");
         new StalePong(System.out).run();
@@ -51,8 +51,8 @@ public final class StalePong {
     /**
      * The measured times of one library, in milliseconds after the cut.
      *
-     * @param toldMillis when the first participant stopped to believe; -1 if it still believed when the next one was
-     *     admitted
+     * @param toldMillis when the first participant learned that it might have lost the lock; -1 if that was not before
+     *     the next one was admitted
      * @param nextMillis when the next participant was admitted
      */
     record Seen(long toldMillis, long nextMillis) {
@@ -74,8 +74,8 @@ public final class StalePong {
                     .orElseThrow();
             String near = ensemble.connectString(follower);
             String far = ensemble.connectString(leader);
-            out.println("Three servers; member " + leader + " leads. The holders are connected to member " + follower
-                    + ", the next in line to the leader.");
+            out.println("Three servers; member " + leader + " is the leader. The holders are connected to member "
+                    + follower + ", the waiters to the leader.");
             ExecutorService threads = Executors.newCachedThreadPool();
             try (Participant curator = new CuratorParticipant(near, "/lock/curator", SESSION);
                     Participant nextCurator = new CuratorParticipant(far, "/lock/curator", SESSION);
@@ -95,7 +95,7 @@ public final class StalePong {
                 tell("Curator", result.curator());
                 tell("Baton", result.baton());
                 if (result.baton().bothHeld()) {
-                    throw new IllegalStateException("two of Baton's believed to hold");
+                    throw new IllegalStateException("two Baton clients believed that they held the lock");
                 }
                 return result;
             } finally {
@@ -104,7 +104,7 @@ public final class StalePong {
         }
     }
 
-    /** Checks the first participant again and again until the next one has the lock. */
+    /** Polls the first participant until the next one has the lock. */
     private static Seen handOver(Participant first, Participant next, long cutNanos, ExecutorService threads)
             throws ExecutionException, InterruptedException {
         Future<Admission> admitted = threads.submit(() -> {
@@ -119,25 +119,27 @@ public final class StalePong {
             LockSupport.parkNanos(LOOK_NANOS);
         }
         Admission admission = admitted.get();
-        long told = toldNanos == 0 ? admission.nanos() : toldNanos; // it stopped between two checks
+        // The holder may have stopped between two checks, and the last check may have come after the admission.
+        long told = toldNanos == 0 || toldNanos - admission.nanos() > 0 ? admission.nanos() : toldNanos;
         return new Seen(
                 admission.bothHold() ? -1 : TimeUnit.NANOSECONDS.toMillis(told - cutNanos),
                 TimeUnit.NANOSECONDS.toMillis(admission.nanos() - cutNanos));
     }
 
     /**
-     * The time at which the next participant was admitted, and whether the first one still believed to hold the lock.
+     * When the next participant was admitted, and whether the first one still believed that it held the lock.
      */
     private record Admission(long nanos, boolean bothHold) {}
 
     private void tell(String kind, Seen seen) {
         if (seen.bothHeld()) {
             out.printf(
-                    "%-8s the next one was admitted after %d ms, and the first one still believes to hold: TWO HOLDERS%n",
+                    "%-8s the waiter acquired the lock after %d ms, while the first holder still believes it has it:"
+                            + " TWO HOLDERS%n",
                     kind, seen.nextMillis());
         } else {
             out.printf(
-                    "%-8s the first one stopped to hold after %d ms, the next one was admitted after %d ms%n",
+                    "%-8s the first holder gave the lock up after %d ms, the waiter acquired it after %d ms%n",
                     kind, seen.toldMillis(), seen.nextMillis());
         }
     }

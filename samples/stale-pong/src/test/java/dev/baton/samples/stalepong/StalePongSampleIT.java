@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Checks that the program shows the effect that it describes. */
 @Timeout(240)
+@Tag("extended")
 class StalePongSampleIT {
     private static final int ROUNDS_MAX = 3;
 
@@ -27,6 +29,6 @@ class StalePongSampleIT {
         assertThat(result.baton().bothHeld()).isFalse();
         assertThat(result.baton().toldMillis())
                 .isLessThanOrEqualTo(result.baton().nextMillis());
-        assertThat(bytes.toString(StandardCharsets.UTF_8)).contains("TWO HOLDERS", "stopped to hold after");
+        assertThat(bytes.toString(StandardCharsets.UTF_8)).contains("TWO HOLDERS", "gave the lock up after");
     }
 }

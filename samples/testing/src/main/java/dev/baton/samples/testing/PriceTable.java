@@ -6,7 +6,8 @@ public interface PriceTable {
     void update(int price);
 
     /**
-     * Runs {@code update prices set price = ?, token = ? where token <= ?}.
+     * Runs {@code update prices set price = ?, token = ? where token <= ?}. One statement is enough only because the
+     * caller has read nothing. Otherwise it would have to store its token before the read.
      *
      * @throws StaleTokenException if the statement changes no row, because a later leader has written
      */
@@ -18,7 +19,7 @@ public interface PriceTable {
 
         /** Creates an exception that names both tokens. */
         public StaleTokenException(long token, long newest) {
-            super(String.format("token %d is older than %d: another instance leads now", token, newest));
+            super(String.format("token %d is older than %d: another instance is now the leader", token, newest));
         }
     }
 }

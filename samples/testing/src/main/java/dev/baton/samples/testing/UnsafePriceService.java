@@ -3,8 +3,8 @@ package dev.baton.samples.testing;
 import dev.baton.recipes.leader.LeaderLatch;
 
 /**
- * Changes the price after a look at the latch. This is wrong: the process can pause between the two lines. Then another
- * instance leads, and this one overwrites its price.
+ * Checks the latch and then changes the price. This is a bug: if the process pauses between the two lines, another
+ * instance can become the leader, and this one then overwrites its price.
  */
 public final class UnsafePriceService implements PriceService {
     private final LeaderLatch latch;

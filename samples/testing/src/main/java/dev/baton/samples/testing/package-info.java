@@ -1,6 +1,6 @@
 /**
- * A service whose instances elect a leader, in two versions. {@link dev.baton.samples.testing.UnsafePriceService} has an
- * error that appears only when the leader pauses at the wrong moment. Its test shows how to find such an error. {@link
+ * A service whose instances elect a leader, in two versions. {@link dev.baton.samples.testing.UnsafePriceService} has a
+ * bug that appears only when the leader pauses at the wrong moment. Its test shows how to find such a bug. {@link
  * dev.baton.samples.testing.SafePriceService} is correct.
  */
 @NullMarked

@@ -1,6 +1,6 @@
 package dev.baton.samples.testing;
 
-/** A table in memory. It stands for the database that all instances share. */
+/** An in-memory table that stands in for the database that all instances share. */
 final class InMemoryPriceTable implements PriceTable {
     private int price;
     private long newestToken;

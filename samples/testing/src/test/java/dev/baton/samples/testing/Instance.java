@@ -37,7 +37,7 @@ final class Instance implements PriceTable, AutoCloseable {
         this.history = history;
     }
 
-    /** Returns when this instance leads. */
+    /** Waits until this instance is the leader. */
     void awaitElection() {
         latch.elected().join();
     }
@@ -46,12 +46,12 @@ final class Instance implements PriceTable, AutoCloseable {
         return CompletableFuture.supplyAsync(() -> service.changePrice(price), thread);
     }
 
-    /** Delays the changes of this instance on their way to the table, as a pause of the process does. */
+    /** Delays this instance's writes on their way to the table, as a process pause would. */
     void delayChanges() {
         network = new CompletableFuture<>();
     }
 
-    /** Returns when the first change is on its way. */
+    /** Waits until the first write is on its way. */
     void awaitChange() {
         sent.join();
     }
@@ -60,7 +60,7 @@ final class Instance implements PriceTable, AutoCloseable {
         network.complete(null);
     }
 
-    /** Receives the change of the unsafe service. It has no token, so the test takes that of the leadership. */
+    /** Receives a write from the unsafe service. It has no token, so the test uses the leadership's. */
     @Override
     public void update(int price) {
         send(latch.leadership().orElseThrow().fencingToken(), () -> table.update(price));

@@ -22,7 +22,7 @@ import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Lets a leader pause between its decision and its change, while another instance becomes the leader. */
+/** Pauses a leader between its check and its write, while another instance becomes the leader. */
 @BatonTest(members = 3)
 @Timeout(300)
 class PriceServiceTest {

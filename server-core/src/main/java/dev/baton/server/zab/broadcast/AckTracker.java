@@ -14,12 +14,12 @@ public final class AckTracker {
     private final Supplier<QuorumVerifier> quorum;
     private final SortedMap<Long, Long> durable = new TreeMap<>();
 
-    /** The quorum for which {@code committed} was calculated, or null if a voter has changed since then. */
+    /** The quorum for which {@code committed} was computed, or null if a voter's position has changed since. */
     private @Nullable QuorumVerifier countedFor;
 
     private long committed = QuorumVerifier.NOTHING;
 
-    /** @param quorum returns the present quorum */
+    /** @param quorum supplies the current quorum */
     public AckTracker(Supplier<QuorumVerifier> quorum) {
         this.quorum = quorum;
     }
@@ -48,7 +48,7 @@ public final class AckTracker {
     public long committed() {
         QuorumVerifier now = quorum.get();
         if (countedFor != now) {
-            committed = now.highestBacked(this::of);
+            committed = now.highestOnQuorum(this::of);
             countedFor = now;
         }
         return committed;

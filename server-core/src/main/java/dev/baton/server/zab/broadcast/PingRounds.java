@@ -10,15 +10,15 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Confirms that this leader still led after a {@code sync} arrived. In a round, the leader sends a PING to each serving
- * learner. A learner replies to its pings in order, and only while it follows this leader. So its reply to a later ping
- * proves that it had not followed a later leader before. With such replies from a quorum, no other leader can have
- * committed anything.
+ * Confirms that this member was still the leader after a {@code sync} arrived. In each round, the leader sends a PING
+ * to every serving learner. A learner answers pings in order, and only while it follows this leader, so a reply to a
+ * ping sent after the request proves that the learner had not moved on to a newer leader. Given such replies from a
+ * quorum, no other leader can have committed anything.
  *
- * <p>Only one round runs at a time. Requests that arrive during a round share the next one. They are confirmed in the
- * order of their arrival.
+ * <p>Only one round runs at a time. Requests that arrive during a round share the next one, and are confirmed in
+ * arrival order.
  *
- * @param <R> the request, which this class never reads
+ * @param <R> the request type, which is opaque to this class
  */
 public final class PingRounds<R> {
     /**
@@ -40,7 +40,7 @@ public final class PingRounds<R> {
     private final ArrayDeque<Confirmed<R>> waiting = new ArrayDeque<>();
     private final ArrayDeque<Confirmed<R>> running = new ArrayDeque<>();
 
-    /** @param quorum returns the present quorum */
+    /** @param quorum supplies the current quorum */
     public PingRounds(Supplier<QuorumVerifier> quorum, long self) {
         this.quorum = quorum;
         this.self = self;
@@ -52,18 +52,15 @@ public final class PingRounds<R> {
     }
 
     /**
-     * Adds a learner that begins to serve. The current round begins again with it. Without this learner there may be no
-     * quorum, and the round might never end.
+     * Adds a learner that has started serving, and restarts the current round to include it. Without this learner there
+     * might be no quorum, and the round would never finish.
      */
     public void onLearner(long sid) {
         learners.put(sid, new Pings());
         beginAgain();
     }
 
-    /**
-     * Removes a learner whose connection has closed. The current round begins again, because it may have counted the
-     * learner.
-     */
+    /** Removes a disconnected learner, and restarts the current round because it may have counted that learner. */
     public void onGone(long sid) {
         if (learners.remove(sid) != null) {
             beginAgain();
@@ -84,7 +81,7 @@ public final class PingRounds<R> {
     /**
      * Handles the reply to a ping.
      *
-     * @return false if the learner had no ping to reply to
+     * @return false if no ping to this learner was outstanding
      */
     public boolean onPong(long sid) {
         Pings pings = learners.get(sid);
@@ -110,6 +107,7 @@ public final class PingRounds<R> {
         running.addAll(waiting);
         waiting.clear();
         for (Pings pings : learners.values()) {
+            // Only the reply to the ping just sent counts. Earlier pings may predate the requests.
             pings.wanted = pings.sent;
         }
     }

@@ -5,17 +5,19 @@ import dev.baton.server.zab.log.Zxid;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /**
- * The leader's part in the agreement on an epoch:
+ * The leader's side of the agreement on an epoch:
  *
  * <ol>
- *   <li>A quorum of voters reports which epochs they have accepted. The new epoch is the largest of these plus one.
- *   <li>A quorum promises to accept no older epoch.
+ *   <li>A quorum of voters reports the epochs that they have accepted. The new epoch is the highest of these plus one.
+ *   <li>A quorum promises not to accept an older epoch.
  * </ol>
  *
- * <p>Two quorums share a voter, and a voter promises an epoch only once. So each epoch has only one leader. Each
- * promise contains the end of the voter's history. So no history in that quorum is longer than the leader's.
+ * <p>Any two quorums share a voter, and a voter promises each epoch only once, so an epoch has at most one leader. Each
+ * promise includes the end of the voter's history, which lets the leader ensure that no history in its quorum is ahead
+ * of its own.
  *
  * @protocol quorum-wire.md#5-phases-0-1-discovery
  */
@@ -26,8 +28,7 @@ public final class EpochAgreement {
         /** The reply is not from a voter, or contains no promise. */
         NOT_COUNTED,
         /**
-         * The learner's history is longer than the leader's. It must not follow before a quorum has committed without
-         * it.
+         * The learner's history is ahead of the leader's. It must not follow until a quorum has committed without it.
          */
         AHEAD
     }
@@ -42,7 +43,7 @@ public final class EpochAgreement {
     private final long self;
     private final long currentEpoch;
     private final long lastZxid;
-    private final LongPredicate counts;
+    private final Predicate<LongPredicate> suffice;
     private final SortedSet<Long> connected = new TreeSet<>();
     private final SortedSet<Long> promised = new TreeSet<>();
     private long highestAccepted;
@@ -51,10 +52,10 @@ public final class EpochAgreement {
     /**
      * Creates the agreement for a new leader.
      *
-     * @param highestAccepted latest epoch that any member is known to have accepted
-     * @param currentEpoch epoch of its history
-     * @param lastZxid end of its history
-     * @param counts returns false for a voter that may have lost transactions, so that its promise proves nothing
+     * @param highestAccepted the highest epoch that any member is known to have accepted
+     * @param currentEpoch the epoch of the leader's history
+     * @param lastZxid the end of the leader's history
+     * @param suffice tests whether a set of voters is sufficient. A quorum may not be if its members have lost data
      */
     public EpochAgreement(
             QuorumVerifier quorum,
@@ -62,13 +63,13 @@ public final class EpochAgreement {
             long highestAccepted,
             long currentEpoch,
             long lastZxid,
-            LongPredicate counts) {
+            Predicate<LongPredicate> suffice) {
         this.quorum = quorum;
         this.self = self;
         this.highestAccepted = highestAccepted;
         this.currentEpoch = currentEpoch;
         this.lastZxid = lastZxid;
-        this.counts = counts;
+        this.suffice = suffice;
     }
 
     /** Adds a connected learner, and the epoch that it has accepted. */
@@ -84,7 +85,12 @@ public final class EpochAgreement {
 
     /** Returns whether enough voters are connected to choose the epoch. */
     public boolean canChoose() {
-        return quorum.isQuorum(sid -> sid == self || connected.contains(sid));
+        return suffice.test(this::isConnected);
+    }
+
+    /** Returns whether a voter is the leader or one of its connected learners. */
+    public boolean isConnected(long sid) {
+        return sid == self || connected.contains(sid);
     }
 
     /** Returns the new epoch. It is larger than all epochs that the leader and its learners have accepted. */
@@ -109,15 +115,21 @@ public final class EpochAgreement {
         return Outcome.COUNTED;
     }
 
-    /** Returns whether a quorum has promised the epoch. */
+    /** Returns whether enough voters have promised the epoch. */
     public boolean isAgreed() {
-        return quorum.isQuorum(sid -> sid == self ? selfPromised : promised.contains(sid) && counts.test(sid));
+        return suffice.test(this::hasPromised);
+    }
+
+    /** Returns whether a voter has promised the epoch. */
+    public boolean hasPromised(long sid) {
+        // The leader's own promise counts only once it is durable, like any other.
+        return sid == self ? selfPromised : promised.contains(sid);
     }
 
     /**
-     * Returns whether a learner's history is longer than the leader's. Some members report only the beginning of an
-     * epoch, which means the history with which that epoch began. The leader also has that history, if its own is of
-     * the same or a later epoch.
+     * Returns whether a learner's history is ahead of the leader's. Some members report only the start of an epoch,
+     * meaning that epoch's initial history. The leader has that history too if its own is from the same or a later
+     * epoch.
      */
     private boolean isAhead(long learnerEpoch, long learnerZxid) {
         if (learnerEpoch != currentEpoch) {

@@ -1,30 +1,36 @@
 package dev.baton.server.zab.election;
 
 import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.quorum.JointQuorum;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.zab.log.Zxid;
-import java.util.Collections;
+import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fast leader election of one member. It also replies to members that look for a leader while this member has one.
+ * One member's side of fast leader election. While this member has a leader, it also answers members that are looking
+ * for one.
  *
- * <p>While this member looks for a leader, it has a round and a proposal. A better vote of the same round replaces the
- * proposal, and a later round replaces the round. When a quorum shares the proposal, the member waits for
- * {@link ElectionSettings#finalizeWaitNanos()}. If no better vote arrives, the proposal becomes the {@link #result()}.
+ * <p>While looking for a leader, a member has a round and a proposal. A better vote in the same round replaces the
+ * proposal, and a vote from a later round moves the member to that round. When a quorum agrees with the proposal, the
+ * member waits for {@link ElectionSettings#finalizeWaitNanos()}. If no better vote arrives, the proposal becomes the
+ * {@link #result()}.
  *
- * <p>A new member can also join a settled ensemble without a new election. For this, a quorum must name the same
- * leader, and that leader must report that it leads.
+ * <p>A member can also join an established ensemble without a new election, provided that a quorum names the same
+ * leader and that leader confirms that it is leading.
  *
- * <p>Members without data are careful ({@link #awaitVoters}). They do not elect a member without data before they have
- * heard every voter, or while they hear a voter with data. If that voter has reported transactions, they wait for it.
+ * <p>A quorum is not always enough. If its members may be missing data that another voter has, this member holds back
+ * the result; see {@link ReportedHistories} for the rule and {@link #hold()} for the current reason.
  *
- * <p>This class is not thread-safe. Rounds continue from one election to the next. A restart loses them, which is
- * harmless.
+ * <p>This class is not thread-safe. Round numbers carry over from one election to the next. They are lost on restart,
+ * which is harmless.
  *
  * @protocol quorum-wire.md#3-fast-leader-election
  */
@@ -33,6 +39,12 @@ public final class Election {
     public static final long NEVER = Long.MAX_VALUE;
 
     private static final long UNUSABLE_ZXID = -1;
+
+    /** The maximum resend interval while the result is held back, as a multiple of the minimum interval. */
+    private static final int HELD_PAUSES_MAX = 10;
+
+    /** A member is considered running until it has left this many resent votes unanswered. */
+    private static final int UNANSWERED_MAX = 2;
 
     private final long self;
     private EnsembleConfig config;
@@ -43,41 +55,36 @@ public final class Election {
     private final ReceivedVotes settled = new ReceivedVotes();
     private final SortedSet<Long> reachable = new TreeSet<>();
 
-    /** Voters from which no better vote can come. They are silent, or have reported that they have no candidate. */
+    /** Voters that are not expected to send a better vote, because they are silent or have no candidate. */
     private final SortedSet<Long> abstaining = new TreeSet<>();
 
-    /** Voters that have sent anything since this member started. */
-    private final SortedSet<Long> heard = new TreeSet<>();
+    /** The time of the last notification of each voter since this member started. */
+    private final SortedMap<Long, Long> heardAt = new TreeMap<>();
 
-    /** Until this time, members without data can be elected only if every voter was heard and none has data. */
-    private long votersAwaitedUntil = Long.MIN_VALUE;
+    /**
+     * How long to wait for voters not yet heard from before electing a candidate with or without data, respectively.
+     */
+    private long awaitedWithDataUntil = Long.MIN_VALUE;
 
-    private long patienceNanos;
+    private long awaitedWithoutDataUntil = Long.MIN_VALUE;
+
+    /** Whether any voter has named a candidate with data since this member started. */
     private boolean dataHeard;
 
-    /** Voters whose last vote for themselves had transactions. */
-    private final SortedSet<Long> withTransactions = new TreeSet<>();
+    private @Nullable Hold hold;
 
-    private boolean awaiting;
+    /** Whether the last election was decided unanimously. */
+    private boolean unanimous;
 
-    /** Whether this member has heard no voter yet, and so does not send its proposal. */
+    /** Whether this member is withholding its proposal until it hears from a voter. */
     private boolean unheard;
 
     /** Whether this member ignores votes and sends none, until the next {@link #start}. */
     private boolean abstains;
 
-    /**
-     * Whether this member gives no vote in the present round, but follows a leader that others have elected. It has
-     * less than it had before.
-     */
-    private boolean joinsOnly;
-
     private final ReportedHistories histories;
 
-    /** The end of this member's history at the beginning of the election. */
-    private HistoryEnd own = HistoryEnd.NONE;
-
-    /** Whether the list of members in a leader's notification counts. False if all members have the same list. */
+    /** Whether to trust the member list in a leader's notification. False if all members have the same list. */
     private boolean believesListsOfLeaders;
 
     private PeerState state = PeerState.LOOKING;
@@ -107,8 +114,8 @@ public final class Election {
     }
 
     /**
-     * Sends the histories of the voters to all members that understand them. These notifications contain no vote. A
-     * member that has just lost its leader could otherwise take a late one for the proof that the leader still leads.
+     * Sends the voters' marks to all members that understand them. These notifications carry no vote, because a member
+     * that has just lost its leader could otherwise take a delayed one as proof that the leader is still leading.
      */
     public void sendReports() {
         Notification report = new Notification(PeerState.OBSERVING, Vote.ofNonVoter(round), "");
@@ -116,28 +123,29 @@ public final class Election {
     }
 
     /**
-     * Makes members without a vote pass on the best vote that they have heard. Otherwise they would report that they
-     * have no vote. Another member may know a later configuration in which this member votes, and may wait for it.
-     * Members without such a configuration ignore the vote.
+     * Makes this member relay the best vote that it has heard even if it is not a voter, instead of reporting no vote.
+     * Another member may know a later configuration in which this one is a voter, and may be waiting for it. Members
+     * without such a configuration ignore the vote.
      */
     public void relayVotes() {
         echoing = true;
     }
 
     /**
-     * Makes this member accept a leader if a quorum of the leader's list follows it. While an operator restarts the
-     * members with a new list, their lists differ. A member that is not in the leader's list follows it without a vote.
+     * Makes this member accept a leader that is followed by a quorum of the leader's own member list, since lists
+     * differ during a rolling restart. A member that is not in the leader's list follows it as a non-voter.
      */
-    public void believeListsOfLeaders() {
+    public void trustLeadersMembership() {
         believesListsOfLeaders = true;
     }
 
     /**
-     * Changes the configuration. If this member looks for a leader, the caller must call {@link #start} afterwards.
+     * Changes the configuration. If this member is looking for a leader, the caller must call {@link #start}
+     * afterwards.
      *
-     * @param inForce the configuration that this member reports. Only its voters can be elected, because members that
-     *     do not know a later one would not vote for others
-     * @param deciding the quorum whose votes count: voters of the configuration in force, and of a pending one
+     * @param inForce the active configuration, which this member reports. Only its voters can be elected, because
+     *     members that do not know a later configuration would not vote for anyone else
+     * @param deciding the quorum whose votes count, covering the active and any pending configuration
      */
     public void configure(EnsembleConfig inForce, QuorumVerifier deciding) {
         config = inForce;
@@ -145,58 +153,88 @@ public final class Election {
         histories.configure(deciding);
     }
 
-    /** Takes over the leader that a reconfiguration has named, without an election. Returns the vote for it. */
+    /** Adopts a designated leader without an election, and returns the vote for it. */
     public Vote adoptLeader(PeerState role, long leader, long lastZxid, long currentEpoch) {
         state = role;
         current = new Vote(leader, lastZxid, round, currentEpoch);
         result = null;
+        unanimous = false;
         finalizeAt = NEVER;
         return current;
     }
 
     /**
-     * Protects existing data. No member without data is elected before every voter was heard, or while a voter with
-     * data is heard.
+     * Makes a member that has just started wait for the voters that it has not heard from. They may be the only ones
+     * that know that this member and the rest of its quorum have lost data. It still follows a leader that another
+     * member has settled on, because that member has already waited.
      *
-     * @param patience how long to wait for a voter, from now on or from the last message of a voter with data
+     * @param withDataUntil the deadline if the candidate has data
+     * @param withoutDataUntil the deadline if the candidate would start a new, empty ensemble
      */
-    public void awaitVoters(long nowNanos, long patience) {
-        patienceNanos = patience;
-        votersAwaitedUntil = nowNanos + patience;
+    public void awaitVoters(long withDataUntil, long withoutDataUntil) {
+        awaitedWithDataUntil = withDataUntil;
+        awaitedWithoutDataUntil = withoutDataUntil;
     }
 
-    /**
-     * Returns whether this member has waited for every voter as long as {@link #awaitVoters} says. A member also
-     * accepts a leader that others have elected, and they have waited themselves.
-     */
-    public boolean hasAwaitedVoters(long nowNanos) {
-        return nowNanos >= votersAwaitedUntil;
-    }
-
-    /**
-     * Returns the voters that had transactions when this member last heard them, if it has no candidate with data now.
-     * It then gives no vote. Otherwise the members could begin without these transactions.
-     */
-    public SortedSet<Long> awaitedTransactions() {
-        return isUndecided() && isWithoutData(proposal) ? withTransactions : Collections.emptySortedSet();
-    }
-
-    /**
-     * Returns the voters without which no leader can be elected, because others have returned with less than they had.
-     * It is empty in the first moments of an election.
-     */
-    public SortedSet<Long> neededVoters() {
-        return isUndecided() && repeatIntervalNanos > settings.notifyMinNanos()
-                ? histories.awaited()
-                : Collections.emptySortedSet();
+    /** Returns why this member is holding back the result even though a quorum agrees, or null if it is not. */
+    public @Nullable Hold hold() {
+        return isUndecided() ? hold : null;
     }
 
     /** Returns the voters that have sent nothing since this member started. */
     public SortedSet<Long> unheardVoters() {
         SortedSet<Long> unheard = new TreeSet<>(quorum.voters());
-        unheard.removeAll(heard);
+        unheard.removeAll(heardAt.keySet());
         unheard.remove(self);
         return unheard;
+    }
+
+    /**
+     * Returns the reachable voter with the latest history among those that are also looking for a leader. Ignores
+     * Apache ZooKeeper members and members that have no transactions from an ensemble.
+     */
+    public OptionalLong bestLookingVoter() {
+        OptionalLong best = OptionalLong.empty();
+        HistoryEnd latest = HistoryEnd.NONE;
+        for (long voter : reachable) {
+            Notification last = isUndecided() && isOtherVoter(voter) ? looking.of(voter) : null;
+            HistoryReport report = last != null && last.state() == PeerState.LOOKING ? last.report() : null;
+            if (report != null
+                    && Zxid.epoch(report.present().zxid()) > 0
+                    && report.present().compareTo(latest) > 0) {
+                best = OptionalLong.of(voter);
+                latest = report.present();
+            }
+        }
+        return best;
+    }
+
+    /** Returns whether any voter has named a candidate with data since this member started. */
+    public boolean hasHeardOfData() {
+        return dataHeard;
+    }
+
+    /**
+     * Returns whether a voter has been heard from recently. The connection state is not a reliable indicator: a
+     * connection can outlive a machine, and a running leader closes it when it drops a silent follower.
+     */
+    public boolean isAnswering(long voter, long nowNanos) {
+        Long last = heardAt.get(voter);
+        return last != null && nowNanos - last <= UNANSWERED_MAX * resendIntervalWhileHeldNanos();
+    }
+
+    /**
+     * Returns whether this member may give its promise to the leader that it has chosen.
+     *
+     * @param leaderExchangesMarks whether that leader exchanges marks. If not, it counts every promise, even
+     *     from a member that has lost data
+     */
+    public boolean mayPromise(boolean leaderExchangesMarks) {
+        return isIntact() || !histories.isDiverged() && (leaderExchangesMarks || unanimous || histories.isForced());
+    }
+
+    private boolean isIntact() {
+        return !histories.hasLostData(self) && !histories.isDiverged();
     }
 
     /**
@@ -210,15 +248,15 @@ public final class Election {
     }
 
     /**
-     * Begins a new round as a member that has heard no other member for a long time. Perhaps it can send, but not
-     * receive. Then the others could elect it, and it would never know. So it is no candidate before it has heard a
-     * voter.
+     * Starts a new round after this member has not heard from the others for a long time. It may be able to send but
+     * not receive, in which case the others could elect it and it would never know. It therefore does not stand as a
+     * candidate until it hears from a voter.
      */
     public void startWithoutVote(long nowNanos, long lastZxid, long currentEpoch) {
         start(nowNanos, lastZxid, currentEpoch, true);
     }
 
-    /** Looks for a leader, but ignores the election until {@link #start}. */
+    /** Enters the looking state, but stays out of the election until {@link #start}. */
     public void abstain() {
         abstains = true;
         state = PeerState.LOOKING;
@@ -226,8 +264,10 @@ public final class Election {
     }
 
     private void start(long nowNanos, long lastZxid, long currentEpoch, boolean doubtful) {
-        own = new HistoryEnd(currentEpoch, lastZxid);
-        histories.beginElection(own);
+        histories.show(self, new HistoryEnd(currentEpoch, lastZxid));
+        // A diverged member must not win even if its history is the latest, because it would spread its bad data.
+        boolean candidate = config.isVoter(self) && !histories.isDiverged();
+        initial = candidate ? new Vote(self, lastZxid, round, currentEpoch) : Vote.ofNonVoter(round);
         unheard = doubtful;
         beginRound(nowNanos);
     }
@@ -237,9 +277,7 @@ public final class Election {
         abstaining.clear();
         state = PeerState.LOOKING;
         round++;
-        joinsOnly = !histories.counts(self);
-        boolean candidate = config.isVoter(self) && !joinsOnly;
-        initial = candidate ? new Vote(self, own.zxid(), round, own.epoch()) : Vote.ofNonVoter(round);
+        initial = initial.inRound(round);
         proposal = initial;
         ensemble = EnsembleId.NONE;
         result = null;
@@ -249,10 +287,11 @@ public final class Election {
         repeatIntervalNanos = settings.notifyMinNanos();
         repeatAt = nowNanos + repeatIntervalNanos;
         sendToAll();
+        // A sole voter is already a quorum.
         reconsider(nowNanos);
     }
 
-    /** Expects nothing from this voter in the present round, until it sends something. */
+    /** Stops waiting for this voter in the current round, until it sends something. */
     public void markSilent(long nowNanos, long peer) {
         if (isUndecided() && quorum.isVoter(peer)) {
             abstaining.add(peer);
@@ -286,20 +325,32 @@ public final class Election {
     }
 
     /**
-     * Returns whether an elected member will lead, but perhaps does not accept learners yet. It is reachable, and its
-     * last vote is the one that this member gave for it. A leader that has begun an epoch sends another vote.
+     * Returns whether an elected member is about to lead but may not be accepting learners yet: it is reachable, and
+     * its last vote matches this member's vote for it. A leader that has established an epoch sends a different vote.
      */
     public boolean isAboutToLead(long elected) {
         return reachable.contains(elected) && proposal.leader() == elected && agrees(elected);
     }
 
-    /** Returns whether a member has begun a later election than the one that this member has finished. */
-    public boolean hasLaterRound(long member) {
-        Notification last = looking.of(member);
-        return last != null && last.vote().round() > current.round();
+    /**
+     * Sends the vote that elected a member to that member again, which makes it reply with its current vote. A member
+     * that has joined another leader or has left the election says so only in reply to such a notification.
+     */
+    public void repeatVoteTo(long elected) {
+        out.send(elected, new Notification(PeerState.LOOKING, proposal, config.text()).of(ensemble));
     }
 
-    /** Returns whether the last vote of a member is the one that this member gave. */
+    /**
+     * Returns whether a vote is newer than the one that decided this member's last election. It is if it belongs to a
+     * later round, or names a better candidate in the same round, since votes only improve within a round.
+     */
+    public boolean isSupersededBy(Vote vote) {
+        return vote.round() == current.round()
+                ? vote.leader() != current.leader() && beats(vote, current)
+                : vote.round() > current.round();
+    }
+
+    /** Returns whether a member's last vote matches this member's proposal. */
     public boolean agrees(long member) {
         Notification last = looking.of(member);
         return last != null && last.vote().equals(proposal);
@@ -308,19 +359,21 @@ public final class Election {
     /** Handles a new election connection to a member. That member may have missed earlier messages. */
     public void onReachable(long nowNanos, long peer) {
         reachable.add(peer);
-        if (isUndecided() && isAsked(peer)) {
+        if (isUndecided() && isOtherVoter(peer)) {
             send(peer);
             reconsider(nowNanos);
         } else if (state != PeerState.LOOKING) {
-            // A member that may use SASL sends nothing before it knows whether this one logs in.
+            // Send the settled vote unasked. A peer that allows SASL sends nothing until it has seen from the first
+            // bytes whether this member authenticates.
             send(peer);
         }
     }
 
-    /** Handles the end of the election connection to a member. */
+    /** Handles a closed election connection. */
     public void onUnreachable(long nowNanos, long peer) {
         reachable.remove(peer);
         if (isUndecided()) {
+            // The lost peer may be the last one whose vote this member was waiting for.
             reconsider(nowNanos);
         }
     }
@@ -330,51 +383,60 @@ public final class Election {
         if (!isUndecided()) {
             return;
         }
-        if (nowNanos >= finalizeAt && isHeldBack(nowNanos)) {
-            finalizeAt = votersAwaitedUntil;
-        } else if (nowNanos >= finalizeAt) {
+        if (nowNanos >= finalizeAt) {
             decide(proposal);
         } else if (nowNanos >= repeatAt) {
-            repeatIntervalNanos = Math.min(repeatIntervalNanos * 2, settings.notifyMaxNanos());
+            long longest = hold == null ? settings.notifyMaxNanos() : resendIntervalWhileHeldNanos();
+            repeatIntervalNanos = Math.min(repeatIntervalNanos * 2, longest);
             repeatAt = nowNanos + repeatIntervalNanos;
+            // Notifications can be lost, so resend with exponential backoff.
             sendToAll();
         }
     }
 
-    /** Handles a notification of another member. */
+    /** Handles a notification from another member. */
     public void onNotification(long nowNanos, long from, Notification notification) {
         if (from == self) {
             return;
         }
-        heard.add(from);
-        histories.hear(from, notification);
-        if (isUndecided() && joinsOnly == histories.counts(self)) {
-            beginRound(nowNanos);
+        if (quorum.isVoter(from)) {
+            heardAt.put(from, nowNanos);
+            dataHeard |= notification.vote().zxid() > Zxid.NONE
+                    || notification.vote().peerEpoch() > 0;
         }
-        if (notification.state() != PeerState.LOOKING && notification.vote().leader() == Vote.NOBODY) {
+        SortedSet<Long> knownLosses = histories.votersWithLostData();
+        histories.hear(from, notification);
+        boolean newLoss = !knownLosses.containsAll(histories.votersWithLostData());
+        boolean hid = hidesVote();
+        count(nowNanos, from, notification);
+        if (hid && !hidesVote()) {
+            // Resend the vote now that it is no longer hidden: Apache ZooKeeper members have seen only an empty one.
+            sendToAll();
+        } else if (newLoss && isUndecided()) {
+            // Tell the other voters about the data loss, since they may have counted a vote without knowing of it.
+            histories.reporters().stream().filter(this::isOtherVoter).forEach(this::send);
+        }
+        // Even a notification without a valid vote can add or remove a reason to hold back the result.
+        if (isUndecided() && (newLoss || hold != null || isWithoutData(proposal))) {
+            reconsider(nowNanos);
+        }
+    }
+
+    private void count(long nowNanos, long from, Notification notification) {
+        long leader = notification.vote().leader();
+        // Ignore a notification that only reports marks (see sendReports) and carries no vote.
+        if (notification.state() != PeerState.LOOKING && leader == Vote.NOBODY) {
             return;
         }
         answer(from, notification);
         if (!isUndecided() || !quorum.isVoter(from)) {
+            // The vote doesn't count, but agrees() needs the latest one even after the decision.
             looking.replace(from, notification);
             return;
         }
-        if (notification.vote().leader() != Vote.NOBODY && !isWithoutData(notification.vote())) {
-            dataHeard = true;
-            votersAwaitedUntil = nowNanos + patienceNanos;
-        }
-        if (notification.vote().leader() == from) {
-            if (Zxid.counter(notification.vote().zxid()) != 0) {
-                withTransactions.add(from);
-            } else {
-                withTransactions.remove(from);
-            }
-        }
-        long leader = notification.vote().leader();
-        boolean counts = notification.state() != PeerState.LOOKING
-                || histories.counts(from) && (leader == Vote.NOBODY || histories.counts(leader));
-        heard(from, counts && leader != Vote.NOBODY);
-        if (!counts || !quorum.isVoter(leader)) {
+        heard(from, leader != Vote.NOBODY);
+        if (!quorum.isVoter(leader)) {
+            // The vote is unusable, but its sender may have just abstained, which can complete the election.
             reconsider(nowNanos);
             return;
         }
@@ -389,7 +451,9 @@ public final class Election {
 
     /** Handles a notification from a member of another ensemble. It gets a reply, but its vote does not count. */
     public void onForeignNotification(long nowNanos, long from, Notification notification) {
-        heard.add(from);
+        if (quorum.isVoter(from)) {
+            heardAt.put(from, nowNanos);
+        }
         answer(from, notification);
         if (isUndecided()) {
             reconsider(nowNanos);
@@ -409,33 +473,43 @@ public final class Election {
     }
 
     /**
-     * Replies to a member that looks for a leader, whether or not its vote counts. Other members get no reply. A member
-     * without a vote does not correct the round of a voter: the voter would reply, and the replies would never end.
+     * Replies to a member that is looking for a leader, whether or not its vote counts. Other members get no reply. A
+     * non-voter does not correct a voter's round, because the voter would reply in turn and the exchange would never
+     * end.
      */
     private void answer(long from, Notification notification) {
         if (notification.state() != PeerState.LOOKING) {
             return;
         }
         boolean behind = config.isVoter(self) && notification.vote().round() < round;
-        if (state != PeerState.LOOKING || !quorum.isVoter(from) || behind) {
+        // The sender may have elected this member, which has since given up. Only this reply tells it so.
+        boolean withdrawn = abstains
+                && notification.vote().leader() == self
+                && notification.vote().round() == round;
+        if (state != PeerState.LOOKING || !quorum.isVoter(from) || behind || withdrawn) {
             send(from);
         }
     }
 
     private void onVote(long nowNanos, long from, Notification notification) {
-        if (joinsOnly) {
+        if (histories.isDiverged()) {
             return;
         }
         Vote vote = notification.vote();
-        // No member follows the rounds of a member that gives no vote. So that member must take over a round of the
-        // others. If voters that do not reach each other have different rounds, it stays in the first one it has
-        // joined.
+        // Nobody adopts the round of a non-voter, so a relaying non-voter must adopt a voter's round, even an earlier
+        // one. If partitioned voters are in different rounds, it stays in the first one that it joined.
         boolean joins = echoing && !config.isVoter(self) && vote.round() != round && looking.isEmpty();
-        joins = joins || vote.round() < round && !awaitedTransactions().isEmpty() && !isWithoutData(vote);
         if (vote.zxid() == UNUSABLE_ZXID || vote.round() < round && !joins) {
             return;
         }
+        if (vote.leader() == self && initial.leader() == self && vote.beats(initial)) {
+            // The others are still relaying a vote from before this member lost data. Only a later round clears it.
+            round = vote.round();
+            beginRound(nowNanos);
+            return;
+        }
         if (vote.round() > round || joins) {
+            // Votes from different rounds cannot be combined, so start over from this member's own candidacy.
             round = vote.round();
             looking.clear();
             boolean better = beats(vote, initial);
@@ -443,7 +517,8 @@ public final class Election {
         } else if (beats(vote, proposal)) {
             propose(vote, notification.ensemble());
         } else if (beats(proposal, vote)) {
-            // The sender may have missed the proposal while it still had a leader, or while it waited for its disk.
+            // Resend the better proposal. The sender may have missed it while it still had a leader or was waiting for
+            // its disk.
             send(from);
         }
         looking.put(from, notification);
@@ -455,24 +530,33 @@ public final class Election {
         settled.put(from, notification);
         if (vote.round() == round) {
             looking.put(from, notification);
-            if (isShared(looking, notification)) {
+            // These votes don't prove that the leader is established, so they must pass the same checks as a proposal.
+            if (hasSettledQuorum(looking, notification) && objection(vote, supporters(looking, notification)) == null) {
                 decide(vote);
                 return;
             }
         }
-        if (isShared(settled, notification)) {
+        // A quorum has already settled on a leader that confirms it. Join it, whatever the round.
+        if (hasSettledQuorum(settled, notification)) {
             round = vote.round();
             decide(vote);
         }
     }
 
-    private boolean isShared(ReceivedVotes votes, Notification settledVote) {
+    private boolean hasSettledQuorum(ReceivedVotes votes, Notification settledVote) {
         Vote vote = settledVote.vote();
-        boolean selfAgrees = votes == looking && proposal.equals(vote);
-        // Others can still name this member as their leader after it has returned with less than it had.
-        boolean confirmed =
-                vote.leader() == self ? vote.round() == round && !joinsOnly : votes.leaderConfirms(vote.leader());
-        return confirmed && votes.quorumFor(settledVote, quorumOf(vote.leader()), self, selfAgrees);
+        // Accept votes for this member only if they match its own vote or it has lost no data. Others may still name it
+        // as their leader after it has restarted with less data than it had.
+        boolean confirmed = vote.leader() == self
+                ? vote.round() == round && (proposal.equals(vote) || isIntact())
+                : votes.leaderConfirms(vote.leader());
+        return confirmed && quorumOf(vote.leader()).isQuorum(supporters(votes, settledVote));
+    }
+
+    /** Returns a predicate that matches the voters that have cast the wanted vote. */
+    private LongPredicate supporters(ReceivedVotes votes, Notification wanted) {
+        boolean selfAgrees = votes == looking && proposal.equals(wanted.vote());
+        return voter -> voter == self ? selfAgrees : votes.hasGiven(voter, wanted);
     }
 
     private QuorumVerifier quorumOf(long leader) {
@@ -492,28 +576,70 @@ public final class Election {
         sendToAll();
     }
 
-    private boolean isHeldBack(long nowNanos) {
-        return isWithoutData(proposal)
-                && !hasAwaitedVoters(nowNanos)
-                && (dataHeard || !unheardVoters().isEmpty());
+    /** Returns why the votes of a quorum do not elect their candidate, or null if they do. */
+    private Hold.@Nullable Cause objection(Vote vote, LongPredicate supporters) {
+        if (histories.isForced()) {
+            return null;
+        }
+        if (isWithoutData(vote) && settings.mustNotBeginEmpty()) {
+            return Hold.Cause.MUST_NOT_BEGIN_EMPTY;
+        }
+        if (!histories.suffice(supporters)) {
+            return Hold.Cause.LOST_DATA;
+        }
+        if (isWithoutData(vote)
+                && settings.emptyStart() == ElectionSettings.EmptyStart.ALL_VOTERS
+                && !histories.includeAllVoters(supporters)) {
+            return Hold.Cause.NEW_ENSEMBLE;
+        }
+        // Marks alone don't reveal this case: members that have never had data have none, for example when one server
+        // grows to three. So check whether any voter has named a candidate with data.
+        return isWithoutData(vote) && dataHeard && !histories.includeAllVoters(supporters)
+                ? Hold.Cause.DATA_ELSEWHERE
+                : null;
     }
 
     /** Starts, continues or cancels the wait for a better vote. */
     private void reconsider(long nowNanos) {
         Notification wanted = new Notification(PeerState.LOOKING, proposal, "");
-        if (proposal.leader() == Vote.NOBODY || !looking.quorumFor(wanted, quorum, self, quorum.isVoter(self))) {
+        LongPredicate supporters = supporters(looking, wanted);
+        if (hold != null) {
+            hold = null;
             finalizeAt = NEVER;
-        } else if (!awaitedTransactions().isEmpty()) {
+        }
+        if (proposal.leader() == Vote.NOBODY || !quorum.isQuorum(supporters)) {
             finalizeAt = NEVER;
-        } else if (isHeldBack(nowNanos)) {
-            finalizeAt = votersAwaitedUntil;
-            awaiting = true;
+            // With a quorum in only one of two configurations, record the reason so that the operator can see it.
+            if (quorum instanceof JointQuorum both
+                    && (both.present().isQuorum(supporters) || both.next().isQuorum(supporters))
+                    && proposal.leader() != Vote.NOBODY) {
+                holdBack(nowNanos, new Hold(Hold.Cause.OTHER_LIST, histories.missingFrom(supporters)), NEVER);
+            }
+            return;
+        }
+        Hold.Cause cause = objection(proposal, supporters);
+        long awaitedUntil = isWithoutData(proposal) ? awaitedWithoutDataUntil : awaitedWithDataUntil;
+        if (cause != null) {
+            holdBack(nowNanos, new Hold(cause, histories.missingFrom(supporters)), NEVER);
+        } else if (nowNanos < awaitedUntil && !unheardVoters().isEmpty()) {
+            holdBack(nowNanos, new Hold(Hold.Cause.UNHEARD, unheardVoters()), awaitedUntil);
         } else if (allPeersReplied(wanted)) {
+            // No better vote is expected, so skip the finalize wait.
             decide(proposal);
-        } else if (finalizeAt == NEVER || awaiting) {
-            awaiting = false;
+        } else if (finalizeAt == NEVER) {
             finalizeAt = nowNanos + settings.finalizeWaitNanos();
         }
+    }
+
+    private void holdBack(long nowNanos, Hold reason, long untilNanos) {
+        hold = reason;
+        finalizeAt = untilNanos;
+        // Keep resending often: a former leader that has just lost its quorum doesn't vote until it hears a vote.
+        repeatAt = Math.min(repeatAt, nowNanos + resendIntervalWhileHeldNanos());
+    }
+
+    private long resendIntervalWhileHeldNanos() {
+        return Math.min(HELD_PAUSES_MAX * settings.notifyMinNanos(), settings.notifyMaxNanos());
     }
 
     /** Returns whether the candidate of a vote has no transaction and was never part of an ensemble. */
@@ -521,11 +647,10 @@ public final class Election {
         return vote.zxid() == Zxid.NONE && vote.peerEpoch() == 0;
     }
 
-    /** Returns whether all voters that could still send a better vote have given the wanted one. */
+    /** Returns whether all voters that could still send a better vote have cast the wanted one. */
     private boolean allPeersReplied(Notification wanted) {
         for (long voter : quorum.voters()) {
-            Notification given = looking.of(voter);
-            boolean agrees = voter == self || given != null && ReceivedVotes.same(given, wanted);
+            boolean agrees = voter == self || looking.hasGiven(voter, wanted);
             boolean silent = !reachable.contains(voter) || abstaining.contains(voter);
             boolean skipped = settings.decideWhenReachableAgree() && silent;
             if (!agrees && !skipped) {
@@ -544,11 +669,13 @@ public final class Election {
         }
         state = role;
         current = vote;
+        unanimous = histories.includeAllVoters(supporters(looking, new Notification(PeerState.LOOKING, vote, "")));
         finalizeAt = NEVER;
         result = new ElectionResult(role, vote);
     }
 
     private boolean beats(Vote challenger, Vote holder) {
+        // A member with zero weight can never be elected.
         return quorum.weight(challenger.leader()) != 0 && challenger.beats(holder);
     }
 
@@ -556,32 +683,42 @@ public final class Election {
         return state == PeerState.LOOKING && result == null && !abstains;
     }
 
-    private boolean isAsked(long peer) {
+    private boolean isOtherVoter(long peer) {
         return peer != self && quorum.isVoter(peer);
     }
 
     private void sendToAll() {
         for (long voter : quorum.voters()) {
-            if (isAsked(voter)) {
+            if (isOtherVoter(voter)) {
                 send(voter);
             }
         }
     }
 
     private void send(long to) {
-        out.send(to, mine());
+        out.send(to, mine(to));
     }
 
     /**
-     * Returns the notification for other members. An observer that looks for a leader sends no vote, unless it
-     * {@linkplain #relayVotes relays} those of others. A member that may be unable to receive also sends none.
+     * Returns whether this member hides its vote from Apache ZooKeeper members, because it has lost data and not all
+     * voters are present. Such a member would count the vote, wait for this member until {@code initLimit}, and
+     * meanwhile ignore the voter that has the data.
      */
-    private Notification mine() {
-        boolean speaks = !unheard
-                        && !abstains
-                        && (echoing || quorum.isVoter(self))
-                        && awaitedTransactions().isEmpty()
-                || state != PeerState.LOOKING;
+    private boolean hidesVote() {
+        return isUndecided()
+                && histories.hasLostData(self)
+                && !histories.isForced()
+                && !histories.includeAllVoters(voter -> voter == self || looking.of(voter) != null);
+    }
+
+    /**
+     * Returns the notification to send to another member. While looking for a leader, an observer sends no vote unless
+     * it {@linkplain #relayVotes relays} the votes of others. Neither does a member that may be unable to receive.
+     */
+    private Notification mine(long to) {
+        boolean hidden = hidesVote() && !histories.reporters().contains(to);
+        boolean speaks =
+                !unheard && !abstains && !hidden && (echoing || quorum.isVoter(self)) || state != PeerState.LOOKING;
         Vote ownVote = speaks ? vote() : Vote.ofNonVoter(round);
         return new Notification(state, ownVote, config.text()).of(ensemble);
     }

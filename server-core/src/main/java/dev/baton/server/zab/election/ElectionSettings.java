@@ -1,17 +1,31 @@
 package dev.baton.server.zab.election;
 
 /**
- * The time limits of elections, in nanoseconds.
+ * Election settings. Times are in nanoseconds.
  *
- * @param finalizeWaitNanos how long a quorum of equal votes waits for a better one before it counts
- * @param notifyMinNanos the first pause before a member repeats its vote. Each later pause is twice as long
- * @param notifyMaxNanos the longest pause
- * @param decideWhenReachableAgree whether an election ends once all connected voters have given the same vote. All
- *     members must be Baton servers. Apache ZooKeeper always waits, so a member that decided 200 ms earlier would find
- *     no leader
+ * @param finalizeWaitNanos how long a member waits for a better vote once a quorum agrees
+ * @param notifyMinNanos the initial interval at which a member resends its vote, which doubles each time
+ * @param notifyMaxNanos the maximum resend interval
+ * @param decideWhenReachableAgree whether an election finishes as soon as all connected voters agree. All members must
+ *     be Baton servers: Apache ZooKeeper always waits, so a member that decided 200 ms earlier would find no leader
+ * @param emptyStart when this member elects a candidate without data
  */
 public record ElectionSettings(
-        long finalizeWaitNanos, long notifyMinNanos, long notifyMaxNanos, boolean decideWhenReachableAgree) {
+        long finalizeWaitNanos,
+        long notifyMinNanos,
+        long notifyMaxNanos,
+        boolean decideWhenReachableAgree,
+        EmptyStart emptyStart) {
+    /** Who must agree before the members begin a new, empty ensemble. */
+    public enum EmptyStart {
+        /** A quorum, once it has waited in vain for the other voters. */
+        QUORUM,
+        /** All voters. New members then never mistake an ensemble that they cannot reach for one that does not exist. */
+        ALL_VOTERS,
+        /** The member never begins an empty ensemble, even if all voters agree. */
+        NEVER
+    }
+
     private static final long MILLI = 1_000_000;
 
     /** The settings of Apache ZooKeeper. */
@@ -20,12 +34,35 @@ public record ElectionSettings(
 
     public ElectionSettings {
         if (finalizeWaitNanos < 0 || notifyMinNanos <= 0 || notifyMaxNanos < notifyMinNanos) {
-            throw new IllegalArgumentException("election times out of order");
+            throw new IllegalArgumentException(
+                    "invalid election timeouts: the finalize wait must not be negative, and the notification"
+                            + " interval needs 0 < min <= max");
         }
+    }
+
+    /** Creates the settings of a member that may begin a new ensemble. */
+    public ElectionSettings(
+            long finalizeWaitNanos, long notifyMinNanos, long notifyMaxNanos, boolean decideWhenReachableAgree) {
+        this(finalizeWaitNanos, notifyMinNanos, notifyMaxNanos, decideWhenReachableAgree, EmptyStart.QUORUM);
+    }
+
+    /** Returns whether this member never elects a candidate without data. */
+    public boolean mustNotBeginEmpty() {
+        return emptyStart == EmptyStart.NEVER;
+    }
+
+    /** Returns a copy with {@link #mustNotBeginEmpty()}. */
+    public ElectionSettings neverBeginningEmpty() {
+        return withEmptyStart(EmptyStart.NEVER);
+    }
+
+    /** Returns a copy with another {@link #emptyStart()}. */
+    public ElectionSettings withEmptyStart(EmptyStart rule) {
+        return new ElectionSettings(finalizeWaitNanos, notifyMinNanos, notifyMaxNanos, decideWhenReachableAgree, rule);
     }
 
     /** Returns a copy with {@link #decideWhenReachableAgree()}. */
     public ElectionSettings decidingWhenReachableAgree() {
-        return new ElectionSettings(finalizeWaitNanos, notifyMinNanos, notifyMaxNanos, true);
+        return new ElectionSettings(finalizeWaitNanos, notifyMinNanos, notifyMaxNanos, true, emptyStart);
     }
 }

@@ -6,17 +6,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a member reports about the histories of voters, in each notification. Members of Apache ZooKeeper report nothing.
+ * What a member reports about the voters' histories in each notification. Apache ZooKeeper members report nothing.
  *
- * @param present the end of the history that the sender has now
- * @param reported the latest end that each voter has had, including the receiver of the notification
+ * @param present the end of the sender's current history
+ * @param reported the mark of each voter, including the recipient; see {@link ReportedHistories}
  */
 public record HistoryReport(HistoryEnd present, SortedMap<Long, HistoryEnd> reported) {
     public HistoryReport {
         reported = Collections.unmodifiableSortedMap(new TreeMap<>(reported));
     }
 
-    /** Returns whether the sender says that it has less than it had. */
+    /** Returns whether the sender reports that it has less data than it once had. */
     public boolean isIncomplete(long sender) {
         return present.compareTo(reported.getOrDefault(sender, HistoryEnd.NONE)) < 0;
     }

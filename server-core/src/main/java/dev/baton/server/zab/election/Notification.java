@@ -7,15 +7,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A message between members during and after an election.
  *
- * @param state the sender's present role
+ * @param state the sender's current role
  * @param vote its current vote
- * @param version format of the message. Version 1 added the epochs of settled votes, and version 2 added the
- *     configuration
- * @param config the sender's last seen configuration, empty if the format has none
- * @param inForce the list of members in force with its version, if each member has a separate list in {@code config};
- *     else empty
- * @param ensemble which ensemble the history behind the vote belongs to; members of Apache ZooKeeper do not send it
- * @param report what the sender knows about the histories of voters; null from members that report nothing
+ * @param version the message format. Version 1 added the epoch to settled votes, and version 2 added the configuration
+ * @param config the last configuration that the sender has seen, or empty if the format has none
+ * @param inForce the active member list with its version, if {@code config} holds the list from the sender's own file;
+ *     otherwise empty
+ * @param ensemble the ensemble that the candidate's history belongs to; Apache ZooKeeper members do not send it
+ * @param report what the sender knows about the voters' histories, or null if it reports nothing
  */
 public record Notification(
         PeerState state,
@@ -54,7 +53,7 @@ public record Notification(
         return new Notification(state, vote, version, config, inForce, known, report);
     }
 
-    /** Returns a copy from a member whose file has another list than the one in force. */
+    /** Returns a copy with the member list from the sender's file and the active list. */
     public Notification withLists(String ofFile, String listInForce) {
         return new Notification(state, vote, version, ofFile, listInForce, ensemble, report);
     }

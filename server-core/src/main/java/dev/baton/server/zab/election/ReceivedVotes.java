@@ -1,6 +1,5 @@
 package dev.baton.server.zab.election;
 
-import dev.baton.server.quorum.QuorumVerifier;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +20,7 @@ final class ReceivedVotes {
         latest.put(voter, notification);
     }
 
-    /** Keeps a notification only if there is an earlier one of the same voter. */
+    /** Stores a notification only if there already is one from the same voter. */
     void replace(long voter, Notification notification) {
         latest.replace(voter, notification);
     }
@@ -31,23 +30,15 @@ final class ReceivedVotes {
         return latest.get(voter);
     }
 
-    /**
-     * Returns whether a quorum gave the vote in {@code wanted}. If {@code selfAgrees}, the member {@code self} counts
-     * too.
-     */
-    boolean quorumFor(Notification wanted, QuorumVerifier quorum, long self, boolean selfAgrees) {
-        return quorum.isQuorum(voter -> {
-            if (voter == self) {
-                return selfAgrees;
-            }
-            Notification given = latest.get(voter);
-            return given != null && same(given, wanted);
-        });
+    /** Returns whether the last vote of a voter is the one in {@code wanted}. */
+    boolean hasGiven(long voter, Notification wanted) {
+        Notification given = latest.get(voter);
+        return given != null && same(given, wanted);
     }
 
     /**
-     * Returns whether the leader of a settled vote reports that it leads. Other members may not have noticed that it
-     * has stopped.
+     * Returns whether the leader named in a settled vote itself reports that it is leading. Its followers may not have
+     * noticed yet that it has stopped.
      */
     boolean leaderConfirms(long leader) {
         Notification given = latest.get(leader);
@@ -55,9 +46,9 @@ final class ReceivedVotes {
     }
 
     /**
-     * Returns whether two members gave the same vote. If one of them still looks for a leader, everything must be
-     * equal. Settled members may have joined at different times, and so may have different rounds and zxids. For them,
-     * only the leader and the established epoch count. Version 0 did not send that epoch.
+     * Returns whether two members cast the same vote. If either is still looking for a leader, all fields must match.
+     * Settled members may have joined at different times and so have different rounds and zxids; for them, only the
+     * leader and the established epoch are compared. Version 0 did not send that epoch.
      */
     static boolean same(Notification a, Notification b) {
         Vote x = a.vote();

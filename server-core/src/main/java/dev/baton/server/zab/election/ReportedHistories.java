@@ -9,37 +9,44 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 
 /**
- * Remembers how far the history of each voter has reached, and finds voters that have returned with less. Such a voter
- * has a new disk, or an old copy of its disk. It lacks transactions that it has acknowledged. So its vote and its
- * promise must not count until it has the history of a leader.
+ * Implements the rule that protects acknowledged writes from members that return with an empty disk or an old disk
+ * image.
  *
- * <p>A member records only what a crash cannot take back. These are epochs on a disk, and transactions that are committed
- * and on the disk.
+ * <ol>
+ *   <li>Every member stores a <em>mark</em> for each voter: the latest history that the voter is known to have had.
+ *   <li>A voter whose history is behind its mark has lost data.
+ *   <li>A new leader needs votes and promises from a quorum of voters that have not lost data, or else from all voters.
+ *   <li>A serving member keeps no mark beyond its leader's history.
+ *   <li>A member that has just started waits for voters that it has not heard from; see {@link Election#awaitVoters}.
+ * </ol>
  *
- * <p>If every voter has shown its history, and those with a complete one are no quorum, no better history can appear.
- * Then all voters count again.
+ * <p>A mark covers only what survives a crash: an epoch on the voter's disk, and transactions that are both committed
+ * and on that disk. A voter that has lost data takes part in elections like any other; only {@link #suffice} treats it
+ * differently.
  */
 public final class ReportedHistories {
     private final long self;
-    private final SortedMap<Long, HistoryEnd> reported = new TreeMap<>();
+    private final SortedMap<Long, HistoryEnd> marks = new TreeMap<>();
 
-    /** The histories that voters have shown since this member began to look for a leader. */
-    private final SortedMap<Long, HistoryEnd> present = new TreeMap<>();
+    /** The histories that voters have reported since this member last lost its role. */
+    private final SortedMap<Long, HistoryEnd> shown = new TreeMap<>();
 
-    /**
-     * Voters that seem to have less than they had, but do not say so themselves. A late notification can show an earlier
-     * history, so other members must not rely on it.
-     */
-    private final SortedSet<Long> unconfirmed = new TreeSet<>();
-
-    /** Members that report histories themselves. */
+    /** The members that exchange marks. Apache ZooKeeper members do not. */
     private final SortedSet<Long> reporters = new TreeSet<>();
 
     private QuorumVerifier quorum;
-    private boolean ignored;
+    private boolean forced;
     private boolean unused;
+    private boolean diverged;
+
+    /** The leader under which this member serves, and its epoch. {@link Vote#NOBODY} while it does not serve. */
+    private long leader = Vote.NOBODY;
+
+    private long epoch;
+    private long changeCount;
 
     ReportedHistories(long self, QuorumVerifier quorum) {
         this.self = self;
@@ -47,61 +54,176 @@ public final class ReportedHistories {
     }
 
     /**
-     * Takes over the ends that this member has stored.
+     * Loads the marks that this member has stored.
      *
      * @param newDisk whether this member has never promised an epoch, and has no transaction
-     * @param forced whether an operator has decided to continue without the missing transactions
+     * @param byForce whether an operator has decided to continue without the data of missing voters
      */
-    public void restore(Map<Long, HistoryEnd> stored, boolean newDisk, boolean forced) {
-        reported.putAll(stored);
+    public void restore(Map<Long, HistoryEnd> stored, boolean newDisk, boolean byForce) {
+        marks.putAll(stored);
         unused = newDisk;
-        ignored = forced;
+        forced = byForce;
     }
 
     void configure(QuorumVerifier deciding) {
         quorum = deciding;
     }
 
-    /** Returns the latest end of each voter. */
-    public SortedMap<Long, HistoryEnd> reported() {
-        return Collections.unmodifiableSortedMap(reported);
+    // ---- the rule ----
+
+    /** Returns whether the history that a voter has reported is behind its mark. */
+    public boolean hasLostData(long voter) {
+        HistoryEnd now = shown.get(voter);
+        return now != null && now.compareTo(mark(voter)) < 0;
     }
 
-    /** Returns the latest epoch that any voter has reported. */
+    /**
+     * Returns whether the votes or promises of these voters are enough to establish a leader.
+     *
+     * <p>Every acknowledged write was stored on a quorum, so a quorum that has lost nothing still has it. Otherwise the
+     * write may survive on any single voter. No voter supports a candidate whose history is behind its own, so a
+     * candidate supported by all voters has the latest remaining history.
+     */
+    public boolean suffice(LongPredicate supporters) {
+        return quorum.isQuorum(supporters) && (forced || isIntactQuorum(supporters) || includeAllVoters(supporters));
+    }
+
+    private boolean isIntactQuorum(LongPredicate supporters) {
+        return quorum.isQuorum(voter -> supporters.test(voter) && !hasLostData(voter));
+    }
+
+    boolean includeAllVoters(LongPredicate supporters) {
+        return missingFrom(supporters).isEmpty();
+    }
+
+    /**
+     * Returns the voters that are not among the supporters. A voter without weight is never needed: no commit depends
+     * on it, and it could not be elected if it had the latest history.
+     */
+    public SortedSet<Long> missingFrom(LongPredicate supporters) {
+        return voters(voter -> quorum.weight(voter) != 0 && !supporters.test(voter));
+    }
+
+    /** Returns whether a leader with these supporters may lack writes that the ensemble has acknowledged. */
+    public boolean mayLackWrites(LongPredicate supporters) {
+        // A write can be missing only if the absent voters and those that lost data could have formed its quorum.
+        return !isIntactQuorum(supporters) && quorum.isQuorum(voter -> !supporters.test(voter) || hasLostData(voter));
+    }
+
+    /** Returns the voters whose reported histories are behind their marks. */
+    public SortedSet<Long> votersWithLostData() {
+        return voters(this::hasLostData);
+    }
+
+    private SortedSet<Long> voters(LongPredicate condition) {
+        SortedSet<Long> found = new TreeSet<>(quorum.voters());
+        found.removeIf(voter -> !condition.test(voter));
+        return found;
+    }
+
+    boolean isForced() {
+        return forced;
+    }
+
+    /**
+     * Sets whether this member's data differs from a quorum's. Wrong data is worse than lost data, because it must not
+     * win even if it is the latest. A diverged member therefore neither votes nor promises, and only joins a leader
+     * that others have elected.
+     */
+    public void setDiverged(boolean differs) {
+        diverged = differs;
+    }
+
+    boolean isDiverged() {
+        return diverged;
+    }
+
+    // ---- marks ----
+
+    /** Returns the mark of each voter that has one. */
+    public SortedMap<Long, HistoryEnd> marks() {
+        return Collections.unmodifiableSortedMap(marks);
+    }
+
+    /** Returns the mark of a voter, which is the empty history if nothing is known about it. */
+    public HistoryEnd mark(long voter) {
+        return marks.getOrDefault(voter, HistoryEnd.NONE);
+    }
+
+    /** Returns a number that grows whenever a mark changes. */
+    public long changeCount() {
+        return changeCount;
+    }
+
+    /** Returns the latest epoch of any mark. A new leader must not use it again. */
     public long highestEpoch() {
-        return reported.values().stream().mapToLong(HistoryEnd::epoch).max().orElse(0);
+        return marks.values().stream().mapToLong(HistoryEnd::epoch).max().orElse(0);
     }
 
-    /** Forgets which histories the voters have now, since they can return with other disks. */
-    void beginElection(HistoryEnd own) {
-        present.clear();
-        unconfirmed.clear();
-        present.put(self, own);
-    }
-
-    /** Records the history that a voter has now. */
-    public void show(long voter, HistoryEnd end) {
-        present.put(voter, end);
-    }
-
-    /** Records the history that a voter has now, and can never lose by a crash. Returns whether this is news. */
-    public boolean report(long voter, HistoryEnd end) {
-        present.merge(voter, end, ReportedHistories::later);
-        return raise(voter, end);
-    }
-
-    private boolean raise(long voter, HistoryEnd end) {
-        boolean news = quorum.isVoter(voter)
-                && end.epoch() <= EpochAgreement.EPOCH_MAX
-                && end.compareTo(reported.getOrDefault(voter, HistoryEnd.NONE)) > 0;
-        if (news) {
-            reported.put(voter, end);
+    /** Records a history that a voter cannot lose in a crash. Returns whether this has raised its mark. */
+    public boolean raise(long voter, HistoryEnd end) {
+        boolean higher =
+                quorum.isVoter(voter) && end.epoch() <= EpochAgreement.EPOCH_MAX && end.compareTo(mark(voter)) > 0;
+        if (higher) {
+            marks.put(voter, end);
+            changeCount++;
         }
-        return news;
+        return higher;
     }
 
-    private static HistoryEnd later(HistoryEnd one, HistoryEnd other) {
-        return one.compareTo(other) >= 0 ? one : other;
+    /**
+     * Records that this member is serving, and lowers all marks to the history that it got from its leader.
+     *
+     * <p>A higher mark may come from a history that the ensemble has abandoned, for example in a restore. No voter
+     * could ever reach it, so it would block later elections. If it is merely more recent than this history, the leader
+     * will send it again.
+     */
+    public void onServing(long servingLeader, HistoryEnd history) {
+        leader = servingLeader;
+        epoch = history.epoch();
+        marks.keySet().removeIf(voter -> !quorum.isVoter(voter));
+        marks.replaceAll((voter, mark) -> earlier(mark, history));
+        changeCount++;
+        show(self, history);
+        raise(self, history);
+        // Raise the leader's mark locally, because an Apache ZooKeeper leader sends no marks.
+        raise(leader, new HistoryEnd(epoch, 0));
+    }
+
+    /**
+     * Records that this member has lost its role. Forgets the reported histories, because voters may come back with
+     * different disks.
+     */
+    public void onRoleLost() {
+        leader = Vote.NOBODY;
+        shown.clear();
+    }
+
+    /** Merges a mark reported by another member. While serving, ignores marks from epochs later than the leader's. */
+    private void merge(long from, long voter, HistoryEnd mark) {
+        if (leader == Vote.NOBODY) {
+            raise(voter, mark);
+        } else if (mark.epoch() <= epoch) {
+            // Trust only the leader about the transactions of its epoch. Another sender may have a different history
+            // with the same epoch number.
+            raise(voter, from == leader ? mark : earlier(mark, new HistoryEnd(epoch, 0)));
+        }
+    }
+
+    private static HistoryEnd earlier(HistoryEnd one, HistoryEnd other) {
+        return one.compareTo(other) <= 0 ? one : other;
+    }
+
+    // ---- the voters' current histories ----
+
+    /** Records a voter's current history. */
+    public void show(long voter, HistoryEnd end) {
+        shown.put(voter, end);
+    }
+
+    /** Returns the history that a voter has reported, or the empty history if it has reported none. */
+    public HistoryEnd shown(long voter) {
+        return shown.getOrDefault(voter, HistoryEnd.NONE);
     }
 
     /** Records that this member has promised an epoch, so that its disk is no longer new. */
@@ -109,86 +231,48 @@ public final class ReportedHistories {
         unused = false;
     }
 
-    /** Takes over what a notification says about histories. */
+    /** Merges the history information in a notification. */
     void hear(long from, Notification notification) {
         HistoryReport report = notification.report();
-        if (report != null) {
+        if (report == null) {
+            reporters.remove(from);
+            infer(from, notification.state(), notification.vote());
+        } else {
             reporters.add(from);
-            report.reported().forEach(this::raise);
-            if (notification.state() == PeerState.LOOKING) {
-                present.put(from, report.present());
-            } else {
-                // A member that follows can have more by now. The leader may already have reported that.
-                present.merge(from, report.present(), ReportedHistories::later);
-            }
-            if (isIncomplete(from) && !report.isIncomplete(from)) {
-                unconfirmed.add(from);
-            } else {
-                unconfirmed.remove(from);
-            }
+            report.reported().forEach((voter, mark) -> merge(from, voter, mark));
+            show(from, report.present());
+        }
+    }
+
+    /** Infers what it can from the vote of a member that sends no marks. */
+    private void infer(long from, PeerState state, Vote vote) {
+        if (vote.leader() == Vote.NOBODY) {
             return;
         }
-        Vote vote = notification.vote();
-        if (notification.state() != PeerState.LOOKING) {
-            // Its leader brings it up to date.
-            present.put(from, reported.getOrDefault(from, HistoryEnd.NONE));
+        HistoryEnd candidate = new HistoryEnd(vote.peerEpoch(), vote.zxid());
+        if (state != PeerState.LOOKING) {
+            if (vote.leader() != self) {
+                // Forget the voter's reported history, since its leader will bring it up to date.
+                shown.remove(from);
+            }
         } else if (vote.leader() == from) {
-            // The last transactions may be uncommitted, and the voter may lose them.
-            raise(from, new HistoryEnd(vote.peerEpoch(), 0));
-            present.put(from, new HistoryEnd(vote.peerEpoch(), vote.zxid()));
-        } else if (vote.leader() != Vote.NOBODY) {
-            // The voter has no more than its candidate.
-            present.putIfAbsent(from, new HistoryEnd(vote.peerEpoch(), vote.zxid()));
+            // The voter's last transactions may be uncommitted, so raise its mark only to the epoch.
+            merge(from, from, new HistoryEnd(vote.peerEpoch(), 0));
+            show(from, candidate);
+        } else {
+            // Use the candidate's history as an upper bound: nobody votes for a candidate that is behind its own
+            // history.
+            shown.putIfAbsent(from, candidate);
         }
-        if (unused && vote.leader() != Vote.NOBODY && vote.peerEpoch() > 0) {
-            // The sender cannot say whether this member was part of its ensemble.
+        if (unused && vote.peerEpoch() > 0) {
+            // This member has a new disk, and the sender cannot tell whether it was part of the ensemble before. Assume
+            // that it was, and that it has therefore lost data.
             raise(self, new HistoryEnd(vote.peerEpoch(), 0));
         }
     }
 
-    /** Returns the members that understand reports. */
+    /** Returns the members that exchange marks. */
     SortedSet<Long> reporters() {
         return reporters;
-    }
-
-    /** Returns whether a voter has returned with less than it had. */
-    public boolean isIncomplete(long voter) {
-        HistoryEnd now = present.get(voter);
-        return now != null && now.compareTo(reported.getOrDefault(voter, HistoryEnd.NONE)) < 0;
-    }
-
-    /** Returns whether the vote and the promise of a voter count. */
-    public boolean counts(long voter) {
-        return ignored || !isIncomplete(voter) || isBestRemaining();
-    }
-
-    /** Returns whether no better history can appear, although too few voters have a complete one. */
-    public boolean isBestRemaining() {
-        return unconfirmed.isEmpty()
-                && present.keySet().containsAll(quorum.voters())
-                && present.values().stream().anyMatch(end -> !end.equals(HistoryEnd.NONE))
-                && !isQuorumComplete();
-    }
-
-    private boolean isQuorumComplete() {
-        return quorum.isQuorum(voter -> !isIncomplete(voter));
-    }
-
-    /**
-     * Returns the voters that this member needs for an election, because others have returned with less than they had.
-     * It is empty if no voter has.
-     */
-    public SortedSet<Long> awaited() {
-        SortedSet<Long> awaited = new TreeSet<>();
-        if (!ignored && quorum.voters().stream().anyMatch(this::isIncomplete) && !isBestRemaining()) {
-            awaited.addAll(quorum.voters());
-            awaited.removeAll(present.keySet());
-        }
-        return awaited;
-    }
-
-    /** Returns the end of the history that a voter has now; an empty one if the voter has not shown it. */
-    public HistoryEnd present(long voter) {
-        return present.getOrDefault(voter, HistoryEnd.NONE);
     }
 }

@@ -20,8 +20,8 @@ public record Vote(long leader, long zxid, long round, long peerEpoch) {
     }
 
     /**
-     * Returns whether this vote has the better history. If both are equal, the larger member number wins. Rounds do not
-     * matter.
+     * Returns whether this vote has the later history, comparing the epoch and then the zxid. The higher server ID
+     * breaks a tie. Rounds are ignored.
      */
     public boolean beats(Vote other) {
         if (peerEpoch != other.peerEpoch) {

@@ -1,12 +1,12 @@
 package dev.baton.server.zab.identity;
 
 /**
- * The identity of an ensemble's history. The first leader of an ensemble chooses it at random, and sends it to its
- * followers together with the epoch. Members of Apache ZooKeeper have none.
+ * The identity of an ensemble's history. The first leader chooses it at random and sends it to its followers along with
+ * the epoch. Apache ZooKeeper members have none.
  *
- * @param value the identity, 0 for none
- * @param epoch epoch of the leader that chose it; {@link #CONFIRMED} once a quorum has it on disk. Before that, another
- *     leader may choose another one
+ * @param value the identity, or 0 for none
+ * @param epoch the epoch of the leader that chose it, or {@link #CONFIRMED} once a quorum has it on disk. Until then,
+ *     another leader may choose a different identity
  */
 public record EnsembleId(long value, long epoch) {
     /** The {@link #epoch()} of an identity that cannot change any more. */
@@ -19,10 +19,10 @@ public record EnsembleId(long value, long epoch) {
     private static final int HALF = 32;
 
     /**
-     * Returns the identity of data that one server wrote alone. Copies of the same data have the same identity.
+     * Returns the identity of data written by a standalone server. Copies of the same data have the same identity.
      *
-     * @param lastZxid last transaction of the data
-     * @param digest digest of the tree at that transaction
+     * @param lastZxid the last transaction in the data
+     * @param digest the digest of the tree at that transaction
      */
     public static EnsembleId ofStandaloneData(long lastZxid, long digest) {
         long mixed = (lastZxid * MIX ^ digest) * MIX;
@@ -51,7 +51,7 @@ public record EnsembleId(long value, long epoch) {
         return isKnown() && epoch == CONFIRMED;
     }
 
-    /** Returns this identity as one that a quorum has. */
+    /** Returns a confirmed copy of this identity. */
     public EnsembleId confirmed() {
         return new EnsembleId(value, CONFIRMED);
     }

@@ -8,87 +8,88 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The information in a data directory about the ensemble to which its history belongs.
+ * What a data directory records about the ensemble that its history belongs to.
  *
- * @param id identity of the ensemble
- * @param aloneSince last transaction before a server served clients alone on this directory. {@link #NOT_ALONE} if no
- *     server did so since the directory was last part of an ensemble
- * @param active the last configuration in force; null if it is not known. The log may contain this configuration,
- *     but does not say whether it was committed
- * @param pending a later one that a leader has proposed with its epoch and that may be in force; null if there is none
- * @param name name that an operator gave to the ensemble, empty if none
- * @param copiedUpTo last transaction from the ensemble whose directory was copied; 0 if the directory is no copy.
- *     Configurations up to there belong to the other ensemble
- * @param reported the latest end that the history of each voter has had, as far as this member knows. A voter that
- *     returns with less has lost transactions
+ * @param id the ensemble identity
+ * @param standaloneSince the last transaction before the directory was used in standalone mode, or
+ *     {@link #NOT_ALONE} if that has not happened since it was last part of an ensemble
+ * @param active the last active configuration, or null if unknown. The log may contain it, but does not say whether it
+ *     was committed
+ * @param pending a later configuration that a leader proposed along with its epoch and that may be active, or null
+ * @param name the name that an operator gave to the ensemble, or empty
+ * @param copiedUpTo the last transaction of the ensemble that this directory was copied from, or 0 if it is not a copy.
+ *     Configurations up to that point belong to the other ensemble
+ * @param reported the mark of each voter: the latest history that it is known to have had. A voter that returns with
+ *     less has lost data
  */
 public record EnsembleRecord(
         EnsembleId id,
-        long aloneSince,
+        long standaloneSince,
         @Nullable EnsembleConfig active,
         @Nullable EnsembleConfig pending,
         String name,
         long copiedUpTo,
         SortedMap<Long, HistoryEnd> reported) {
-    /** The {@link #aloneSince()} of a directory whose history an ensemble knows. */
+    /** The {@link #standaloneSince()} value of a directory whose history is shared with an ensemble. */
     public static final long NOT_ALONE = -1;
 
-    /** The record of a directory without information: a new one, or one of another version. */
+    /** The record of a directory without this information, because it is new or was written by another version. */
     public static final EnsembleRecord NONE = new EnsembleRecord(EnsembleId.NONE, NOT_ALONE, null, null, "", 0);
 
     public EnsembleRecord {
         reported = Collections.unmodifiableSortedMap(new TreeMap<>(reported));
     }
 
-    /** Creates the record of a directory that knows nothing about the histories of voters. */
+    /** Creates a record without marks. */
     public EnsembleRecord(
             EnsembleId id,
-            long aloneSince,
+            long standaloneSince,
             @Nullable EnsembleConfig active,
             @Nullable EnsembleConfig pending,
             String name,
             long copiedUpTo) {
-        this(id, aloneSince, active, pending, name, copiedUpTo, Collections.emptySortedMap());
+        this(id, standaloneSince, active, pending, name, copiedUpTo, Collections.emptySortedMap());
     }
 
     /**
-     * Returns the record of a directory that stores none. Epochs of ensembles begin at 1. So entries with epoch 0 come
-     * from a standalone server, of Baton or of Apache ZooKeeper.
+     * Infers the record of a directory that stores none. Ensemble epochs start at 1, so entries with epoch 0 come from
+     * a standalone Baton or Apache ZooKeeper server.
      *
-     * @param lastZxid last transaction of the directory
-     * @param acceptedEpoch highest epoch promised to a leader
+     * @param lastZxid the last transaction in the directory
+     * @param acceptedEpoch the highest epoch promised to a leader
      */
     public static EnsembleRecord ofUnnamed(long lastZxid, long acceptedEpoch) {
         boolean alone = lastZxid != Zxid.NONE && Zxid.epoch(lastZxid) == 0 && acceptedEpoch == 0;
-        return alone ? NONE.servingAlone(Zxid.NONE) : NONE;
+        return alone ? NONE.asStandalone(Zxid.NONE) : NONE;
     }
 
     /** Returns this record with another identity. */
     public EnsembleRecord withId(EnsembleId other) {
-        return new EnsembleRecord(other, aloneSince, active, pending, name, copiedUpTo, reported);
+        return new EnsembleRecord(other, standaloneSince, active, pending, name, copiedUpTo, reported);
     }
 
     /**
-     * Returns this record for a server that begins to serve alone after {@code lastZxid}. Its transactions have no other
-     * voters, so it forgets how far their histories have reached.
+     * Returns a copy for a server that runs standalone after {@code lastZxid}. There are no other voters then, so the
+     * marks are dropped.
      */
-    public EnsembleRecord servingAlone(long lastZxid) {
-        return new EnsembleRecord(id, isAlone() ? aloneSince : lastZxid, active, pending, name, copiedUpTo);
+    public EnsembleRecord asStandalone(long lastZxid) {
+        return new EnsembleRecord(
+                id, hasStandaloneData() ? standaloneSince : lastZxid, active, pending, name, copiedUpTo);
     }
 
-    /** Returns this record for a member whose history an ensemble has taken over. */
+    /** Returns a copy for a member whose history an ensemble has adopted. */
     public EnsembleRecord shared() {
         return new EnsembleRecord(id, NOT_ALONE, active, pending, name, copiedUpTo, reported);
     }
 
     /** Returns this record with other configurations. */
     public EnsembleRecord withConfigs(@Nullable EnsembleConfig inForce, @Nullable EnsembleConfig next) {
-        return new EnsembleRecord(id, aloneSince, inForce, next, name, copiedUpTo, reported);
+        return new EnsembleRecord(id, standaloneSince, inForce, next, name, copiedUpTo, reported);
     }
 
-    /** Returns this record with other ends of histories. */
+    /** Returns a copy with different marks. */
     public EnsembleRecord withReported(SortedMap<Long, HistoryEnd> ends) {
-        return new EnsembleRecord(id, aloneSince, active, pending, name, copiedUpTo, ends);
+        return new EnsembleRecord(id, standaloneSince, active, pending, name, copiedUpTo, ends);
     }
 
     /**
@@ -98,29 +99,29 @@ public record EnsembleRecord(
      */
     public EnsembleRecord named(String given, EnsembleId own, long copied) {
         return copied == 0
-                ? new EnsembleRecord(own, aloneSince, active, pending, given, copiedUpTo, reported)
+                ? new EnsembleRecord(own, standaloneSince, active, pending, given, copiedUpTo, reported)
                 : new EnsembleRecord(own, NOT_ALONE, null, null, given, copied);
     }
 
-    /** Returns whether a server has served alone on this directory, and no ensemble knows its history yet. */
-    public boolean isAlone() {
-        return aloneSince != NOT_ALONE;
+    /** Returns whether this directory was used in standalone mode and no ensemble has adopted its history since. */
+    public boolean hasStandaloneData() {
+        return standaloneSince != NOT_ALONE;
     }
 
     /**
-     * Returns the record with which a member of an ensemble starts. Transactions that a server wrote alone are a
-     * separate history, which no other member knows. They have the epoch of the transactions before them. So a later
-     * epoch shows that an ensemble has taken over the history since, perhaps one of Apache ZooKeeper.
+     * Returns the record that a server starts with as an ensemble member. Transactions written in standalone mode form
+     * a separate history that no other member knows. They continue the epoch of the transactions before them, so a
+     * later epoch shows that an ensemble, possibly of Apache ZooKeeper servers, has since adopted the history.
      *
-     * @param lastZxid last transaction of the directory
-     * @param digest digest of the tree at that transaction
+     * @param lastZxid the last transaction in the directory
+     * @param digest the digest of the tree at that transaction
      */
     public EnsembleRecord joining(long lastZxid, long digest) {
-        if (!isAlone()) {
+        if (!hasStandaloneData()) {
             return this;
         }
-        // The server served without a quorum, so no earlier list of members is in force.
-        return lastZxid > aloneSince && Zxid.epoch(lastZxid) == Zxid.epoch(aloneSince)
+        // If the server wrote data in standalone mode, it did so without a quorum, so drop the stored member lists.
+        return lastZxid > standaloneSince && Zxid.epoch(lastZxid) == Zxid.epoch(standaloneSince)
                 ? withId(EnsembleId.ofStandaloneData(lastZxid, digest)).withConfigs(null, null)
                 : shared();
     }

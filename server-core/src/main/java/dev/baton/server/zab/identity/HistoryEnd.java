@@ -3,9 +3,9 @@ package dev.baton.server.zab.identity;
 import java.util.Comparator;
 
 /**
- * The end of a member's history. The later of two ends is the one that wins an election.
+ * The end of a member's history, ordered as in an election: the later one wins.
  *
- * @param epoch epoch of the history, which is the latest epoch whose leader's history the member has taken over
+ * @param epoch the latest epoch whose leader's history the member has adopted
  * @param zxid the last transaction
  */
 public record HistoryEnd(long epoch, long zxid) implements Comparable<HistoryEnd> {

@@ -1,6 +1,6 @@
 /**
- * The identity of the ensemble to which a history belongs. With it, a member never replaces its data by those of
- * another ensemble.
+ * The identity of the ensemble that a history belongs to, which keeps a member from replacing its data with another
+ * ensemble's.
  */
 @NullMarked
 package dev.baton.server.zab.identity;

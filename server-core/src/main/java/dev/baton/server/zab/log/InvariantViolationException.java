@@ -3,8 +3,8 @@ package dev.baton.server.zab.log;
 import java.util.function.Supplier;
 
 /**
- * Reports a defect of this server. The server stops, and the message contains the evidence. No message of a peer and no
- * request of a client may cause it, since the server checks them before it changes its state.
+ * Indicates a bug in this server, which then shuts down. The message contains the evidence. No peer message or client
+ * request may be able to cause it, since the server validates both before changing its state.
  */
 public final class InvariantViolationException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -14,7 +14,7 @@ public final class InvariantViolationException extends RuntimeException {
     }
 
     /**
-     * Throws an exception unless {@code holds}. Only then is the message built, because these checks also run in
+     * Throws an exception unless {@code holds} is true. The message is built lazily, because these checks also run in
      * production.
      */
     public static void unless(boolean holds, Supplier<String> message) {

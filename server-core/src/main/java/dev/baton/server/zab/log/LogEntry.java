@@ -10,8 +10,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction as ZAB sees it: a number and bytes. ZAB reads the bytes only to find a new configuration. Many objects
- * share the array, and none may change it.
+ * A transaction as ZAB sees it: a zxid and bytes. ZAB inspects the bytes only to detect a new configuration. The array
+ * is shared and must not be modified.
  *
  * @param bytes the encoded {@code TxnEntry}
  */

@@ -10,6 +10,10 @@ final class LogWindow {
     private static final int CAPACITY_MIN = 64;
 
     private @Nullable LogEntry[] ring = new LogEntry[CAPACITY_MIN];
+
+    /** For each entry, the bytes of all entries that were added before it. */
+    private long[] offsets = new long[CAPACITY_MIN];
+
     private int head;
     private int size;
     private long sizeBytes;
@@ -26,6 +30,7 @@ final class LogWindow {
         if (size == ring.length) {
             grow();
         }
+        offsets[index(size)] = size == 0 ? 0 : offsets[head] + sizeBytes;
         ring[index(size)] = entry;
         size++;
         sizeBytes += entry.sizeBytes();
@@ -53,6 +58,7 @@ final class LogWindow {
 
     void clear() {
         ring = new LogEntry[CAPACITY_MIN];
+        offsets = new long[CAPACITY_MIN];
         head = 0;
         size = 0;
         sizeBytes = 0;
@@ -61,13 +67,29 @@ final class LogWindow {
     /** Returns the first entry after {@code zxid}, or null if there is none. */
     @Nullable
     LogEntry firstAfter(long zxid) {
+        int position = positionAfter(zxid);
+        return position < size ? get(position) : null;
+    }
+
+    /** Returns the number of entries after {@code zxid}. */
+    int countAfter(long zxid) {
+        return size - positionAfter(zxid);
+    }
+
+    /** Returns the bytes of the entries after {@code zxid}. */
+    long bytesAfter(long zxid) {
+        int position = positionAfter(zxid);
+        return position < size ? offsets[head] + sizeBytes - offsets[index(position)] : 0;
+    }
+
+    private int positionAfter(long zxid) {
         if (size == 0 || get(size - 1).zxid() <= zxid) {
-            return null;
+            return size;
         }
         // Within an epoch, zxids have no gaps. So the distance from the first entry usually gives the right place.
         long guess = zxid - get(0).zxid() + 1;
         if (guess > 0 && guess < size && get((int) guess - 1).zxid() == zxid) {
-            return get((int) guess);
+            return (int) guess;
         }
         int low = 0;
         int high = size;
@@ -79,13 +101,14 @@ final class LogWindow {
                 high = middle;
             }
         }
-        return low < size ? get(low) : null;
+        return low;
     }
 
     private LogEntry get(int position) {
         LogEntry entry = ring[index(position)];
         if (entry == null) {
-            throw new InvariantViolationException("hole in the window at " + position + " of " + size);
+            throw new InvariantViolationException(
+                    "the in-memory log window has no entry at position " + position + " of " + size);
         }
         return entry;
     }
@@ -96,9 +119,12 @@ final class LogWindow {
 
     private void grow() {
         @Nullable LogEntry[] larger = new LogEntry[ring.length * 2];
+        long[] moreOffsets = new long[larger.length];
         for (int i = 0; i < size; i++) {
             larger[i] = get(i);
+            moreOffsets[i] = offsets[index(i)];
         }
+        offsets = moreOffsets;
         ring = larger;
         head = 0;
     }

@@ -21,18 +21,22 @@ import org.jspecify.annotations.Nullable;
  * <p>The tree receives each committed entry once, in order. A quorum then has the entry on disk, so a slow disk of this
  * member delays no client.
  *
- * <p>The tree can also contain uncommitted entries. This happens after a restart or the installation of a snapshot, and
- * in a new leader that sends its tree to a learner. Then {@code applied} is ahead of {@code committed} until the next
+ * <p>The tree can also contain uncommitted entries. This happens after a restart or the installation of a snapshot,
+ * during a long synchronization, and in a new leader that sends its tree to a learner.
+ * Then {@code applied} is ahead of {@code committed} until the next
  * leader is established. Until then, the member serves no client.
  *
  * <p>The window keeps every entry that is not applied or not persisted.
  */
 public final class ReplicaLog {
-    /** The most bytes that may wait for the disk. A healthy disk writes them within about a second. */
+    /** The maximum number of bytes waiting for the disk. A healthy disk writes this much in about a second. */
     public static final long BACKLOG_BYTES_MAX = 64L << 20;
 
-    /** The memory that an entry needs besides its bytes, on its way to the disk. */
+    /** The memory overhead of an entry that is waiting for the disk. */
     private static final int ENTRY_OVERHEAD_BYTES = 128;
+
+    /** The number of entries by which a member must lag to count as far behind: half of the default window. */
+    private static final int LAG_ENTRIES_MAX = 50_000;
 
     /** An operation of the storage thread, and the bytes that it holds in memory. */
     private record Pending(long token, long zxid, long bytes) {}
@@ -52,17 +56,17 @@ public final class ReplicaLog {
     private long released = Zxid.NONE;
 
     /**
-     * The token of the last truncation or snapshot that the storage is still working on, else 0. The storage may
-     * replace the tree at its end.
+     * The token of the last truncation or snapshot installation that is still in progress, or 0. The storage may
+     * replace the tree when it completes.
      */
     private long rebuildToken;
 
     /**
-     * Creates the log of a member that has just started. The disk and the tree contain all its entries.
+     * Creates the log of a member that has just started. All its entries are on disk and applied to the tree.
      *
-     * @param recovered the zxids in the log. The caller must not use this object any more
-     * @param windowEntriesMax most applied entries that the window keeps for learners
-     * @param windowBytesMax most bytes of these entries
+     * @param recovered the zxids in the log. The caller must not use this object afterwards
+     * @param windowEntriesMax the maximum number of applied entries that the window keeps for learners
+     * @param windowBytesMax the maximum total size of these entries
      */
     public ReplicaLog(ZxidRanges recovered, int windowEntriesMax, long windowBytesMax) {
         this.history = recovered;
@@ -103,7 +107,7 @@ public final class ReplicaLog {
 
     /** Adds an entry that the storage thread is to persist under {@code token}. */
     public void append(LogEntry entry, long token) {
-        history.append(entry.zxid());
+        history.append(entry.zxid(), entry.sizeBytes());
         window.add(entry);
         addPending(token, entry.zxid(), entry.sizeBytes() + ENTRY_OVERHEAD_BYTES);
         trim();
@@ -149,6 +153,8 @@ public final class ReplicaLog {
      * is none. While the storage truncates the log or installs a snapshot, the entry must also be durable.
      */
     public @Nullable LogEntry takeApplicable() {
+        // Normally a committed entry need not wait for the local disk. During a rebuild it must, or it would be applied
+        // to a tree that is about to be replaced.
         long limit = Math.max(released, rebuildToken == 0 ? committed : Math.min(committed, persisted));
         if (applied >= limit) {
             return null;
@@ -197,6 +203,7 @@ public final class ReplicaLog {
         if (persisted > zxid) {
             persisted = zxid;
         }
+        // Earlier appends are still in flight. Once the truncation completes, everything up to zxid is durable.
         if (!pending.isEmpty() || persisted < zxid) {
             addPending(token, zxid, 0);
         }
@@ -230,14 +237,31 @@ public final class ReplicaLog {
         history.forgetUpTo(Math.min(zxid, applied));
     }
 
-    /** Estimates how many entries have this size together. The average comes from the entries in the window. */
-    public long entriesIn(long bytes) {
-        return window.size() == 0 ? Long.MAX_VALUE : bytes / Math.max(1, window.sizeBytes() / window.size());
+    /** Records that the storage rebuilds the tree from the whole log, which must be durable. */
+    public void reload(long token) {
+        rebuildToken = token;
+        applied = last();
+        trim();
     }
 
-    /** Returns whether so many bytes wait for the disk that more would endanger the memory. */
+    /** Returns the memory of the entries that wait for the disk. */
+    public long backlogBytes() {
+        return backlogBytes;
+    }
+
+    /** Returns whether so many bytes are waiting for the disk that more would risk running out of memory. */
     public boolean isBacklogFull() {
         return backlogBytes > BACKLOG_BYTES_MAX;
+    }
+
+    /**
+     * Returns whether a member that has stored everything up to {@code zxid} is halfway to a limit that would cost it
+     * its role: the maximum disk backlog, or the size of this window.
+     */
+    public boolean isFarBehind(long zxid) {
+        // Apply a lower bound, or a very small window would throttle writes whenever a member is slightly late.
+        long bytesMax = Math.min(BACKLOG_BYTES_MAX, Math.max(windowBytesMax, BACKLOG_BYTES_MAX / 4)) / 2;
+        return window.countAfter(zxid) >= LAG_ENTRIES_MAX || window.bytesAfter(zxid) >= bytesMax;
     }
 
     /** Throws an exception unless the positions are in order. */

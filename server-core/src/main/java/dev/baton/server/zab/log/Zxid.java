@@ -1,8 +1,8 @@
 package dev.baton.server.zab.log;
 
 /**
- * The number of a transaction. The high half is an epoch, and the low half is a counter. Zxids compare as signed longs.
- * No transaction has counter 0: {@code epoch << 32} names the beginning of that epoch.
+ * Utilities for transaction IDs (zxids). The high 32 bits are the epoch and the low 32 bits a counter. Zxids compare as
+ * signed longs. No transaction has counter 0: {@code epoch << 32} denotes the start of that epoch.
  */
 public final class Zxid {
     /** The zxid of an empty history. It is before every transaction. */
@@ -48,14 +48,14 @@ public final class Zxid {
     }
 
     /**
-     * Returns the zxid after {@code last} for a server without an ensemble. The next epoch begins when no counters are
-     * left.
+     * Returns the zxid after {@code last} for a standalone server, rolling over to the next epoch when the counter is
+     * exhausted.
      */
     public static long next(long last) {
         return counter(last) == COUNTER_MAX ? of(epoch(last) + 1, 1) : last + 1;
     }
 
-    /** Returns a zxid in hexadecimal, as operators know it. */
+    /** Formats a zxid in the usual hexadecimal form. */
     public static String format(long zxid) {
         return "0x" + Long.toHexString(zxid);
     }

@@ -7,7 +7,7 @@ import java.util.List;
  * The exact set of zxids in a log. Counters have no gaps, so one range for each epoch is enough. Nothing is known below
  * the {@linkplain #floor() floor}, where a snapshot replaces the log.
  *
- * <p>With these ranges, a leader can plan a synchronisation without reading its disk. The log owns this mutable object.
+ * <p>With these ranges, a leader can plan a synchronization without reading its disk. The log owns this mutable object.
  * Others must {@link #copy()} it.
  */
 public final class ZxidRanges {
@@ -26,6 +26,7 @@ public final class ZxidRanges {
 
     private final List<Range> ranges;
     private long floor;
+    private LogSizes sizes = new LogSizes();
 
     private ZxidRanges(long floor, List<Range> ranges) {
         this.floor = floor;
@@ -41,6 +42,7 @@ public final class ZxidRanges {
     public ZxidRanges copy() {
         ZxidRanges copy = startingAt(floor);
         ranges.forEach(range -> copy.ranges.add(new Range(range.first, range.last)));
+        copy.sizes = sizes.copy();
         return copy;
     }
 
@@ -60,9 +62,15 @@ public final class ZxidRanges {
      * @throws InvariantViolationException if it does not directly follow the last one
      */
     public void append(long zxid) {
+        append(zxid, 0);
+    }
+
+    /** Adds the next transaction, whose entry has this size. */
+    public void append(long zxid, int bytes) {
         InvariantViolationException.unless(
                 Zxid.follows(zxid, last()),
                 () -> "transaction " + Zxid.format(zxid) + " cannot follow " + Zxid.format(last()));
+        sizes.append(zxid, bytes);
         if (!ranges.isEmpty() && Zxid.epoch(last()) == Zxid.epoch(zxid)) {
             ranges.get(ranges.size() - 1).last = zxid;
         } else {
@@ -104,6 +112,11 @@ public final class ZxidRanges {
         return count;
     }
 
+    /** Returns the bytes of the entries between two zxids. Far back in a long log, it is up to 3% too large. */
+    public long bytesBetween(long fromExclusive, long toInclusive) {
+        return Math.max(0, sizes.bytesAfter(fromExclusive) - sizes.bytesAfter(toInclusive));
+    }
+
     /**
      * Removes everything after {@code zxid}.
      *
@@ -112,6 +125,7 @@ public final class ZxidRanges {
     public void truncate(long zxid) {
         InvariantViolationException.unless(
                 contains(zxid), () -> "cannot truncate at " + Zxid.format(zxid) + ", which is not in " + this);
+        sizes.truncate(zxid);
         while (!ranges.isEmpty() && ranges.get(ranges.size() - 1).first > zxid) {
             ranges.remove(ranges.size() - 1);
         }

@@ -1,7 +1,6 @@
 /**
- * The knowledge of a member about its history, without reading the disk. It includes the zxids in the log, the recent
- * entries, and how far they are proposed, persisted, committed and applied. This package knows no messages, peers or
- * clocks.
+ * A member's in-memory view of its history: the zxids in the log, the recent entries, and how far they have been
+ * proposed, persisted, committed and applied. This package knows nothing about messages, peers or clocks.
  */
 @NullMarked
 package dev.baton.server.zab.log;

@@ -3,19 +3,24 @@ package dev.baton.server.zab.sync;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.server.zab.log.ZxidRanges;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Holds the entries that a learner receives during its synchronisation, until UPTODATE. It keeps the proposals in
- * order, and the position up to which the leader sent COMMIT. The learner logs nothing before NEWLEADER. It logs
- * proposals without a COMMIT only after UPTODATE, since they may never be committed.
+ * Holds the entries that a learner receives during its synchronization, until it appends them to its log. It keeps the
+ * proposals in order, and the position up to which the leader sent COMMIT. The learner logs proposals without a COMMIT
+ * only after UPTODATE, since they may never be committed.
  */
 public final class SyncBuffer {
-    private final List<LogEntry> entries = new ArrayList<>();
+    /** The memory overhead of a buffered entry. */
+    private static final int ENTRY_OVERHEAD_BYTES = 64;
+
+    private final List<LogEntry> committedEntries = new ArrayList<>();
+    private final ArrayDeque<LogEntry> openEntries = new ArrayDeque<>();
     private final long covered;
     private final ZxidRanges zxids;
-    private int taken;
+    private long committedBytes;
     private long committed;
 
     private SyncBuffer(long base, long covered) {
@@ -25,18 +30,18 @@ public final class SyncBuffer {
     }
 
     /**
-     * Creates a buffer for entries after {@code base}. There the learner's history ends once it has followed the
-     * leader's DIFF or TRUNC.
+     * Creates a buffer for entries after {@code base}, which is the end of the learner's history after the leader's
+     * DIFF or TRUNC.
      */
     public static SyncBuffer behind(long base) {
         return new SyncBuffer(base, Long.MIN_VALUE);
     }
 
     /**
-     * Creates a buffer for entries after a snapshot at {@code base}. Some leaders write the snapshot while the tree
-     * changes. They also send proposals that the snapshot already contains, and the buffer skips these.
+     * Creates a buffer for entries after a snapshot at {@code base}. Some leaders serialize the tree while it is
+     * changing and also send proposals that the snapshot already contains. The buffer skips those.
      */
-    public static SyncBuffer behindSnapshot(long base) {
+    public static SyncBuffer afterSnapshot(long base) {
         return new SyncBuffer(base, base);
     }
 
@@ -53,17 +58,18 @@ public final class SyncBuffer {
     /**
      * Adds a proposal.
      *
-     * @return false if there is a gap before the proposal, which means a fault of the leader
+     * @return false if the proposal leaves a gap or conflicts with an earlier one, which is a protocol violation
      */
     public boolean onProposal(LogEntry entry) {
         if (entry.zxid() <= last()) {
             // The leader sends a proposal twice if it was uncommitted when this learner connected.
-            return entry.zxid() <= covered || entries.contains(entry);
+            boolean known = entry.zxid() > zxids.floor() && entry.zxid() <= committed && zxids.contains(entry.zxid());
+            return entry.zxid() <= covered || known || openEntries.contains(entry);
         }
         if (!Zxid.follows(entry.zxid(), last())) {
             return false;
         }
-        entries.add(entry);
+        openEntries.add(entry);
         zxids.append(entry.zxid());
         return true;
     }
@@ -78,22 +84,31 @@ public final class SyncBuffer {
             return false;
         }
         committed = Math.max(committed, zxid);
+        while (!openEntries.isEmpty() && openEntries.element().zxid() <= committed) {
+            LogEntry entry = openEntries.remove();
+            committedEntries.add(entry);
+            committedBytes += entry.sizeBytes() + ENTRY_OVERHEAD_BYTES;
+        }
         return true;
     }
 
     /** Returns the committed proposals that no earlier call returned, in order. */
     public List<LogEntry> takeCommitted() {
-        int from = taken;
-        while (taken < entries.size() && entries.get(taken).zxid() <= committed) {
-            taken++;
-        }
-        return List.copyOf(entries.subList(from, taken));
+        List<LogEntry> taken = List.copyOf(committedEntries);
+        committedEntries.clear();
+        committedBytes = 0;
+        return taken;
+    }
+
+    /** Returns the memory of the entries that {@link #takeCommitted} would return. */
+    public long committedBytes() {
+        return committedBytes;
     }
 
     /** Returns all proposals that no earlier call returned, in order. */
     public List<LogEntry> takeRest() {
-        int from = taken;
-        taken = entries.size();
-        return List.copyOf(entries.subList(from, taken));
+        committedEntries.addAll(openEntries);
+        openEntries.clear();
+        return takeCommitted();
     }
 }

@@ -4,26 +4,26 @@ import dev.baton.server.zab.log.Zxid;
 import dev.baton.server.zab.log.ZxidRanges;
 
 /**
- * The way from a learner's history to the leader's history.
+ * How to bring a learner's history in line with the leader's.
  *
  * <table>
- * <caption>The choice, for a learner whose last zxid is P</caption>
- * <tr><td>P is in the history, and committed.</td><td>DIFF from P.</td></tr>
+ * <caption>The plan for a learner whose last zxid is P</caption>
+ * <tr><td>P is in the history and committed.</td><td>DIFF from P.</td></tr>
  * <tr><td>P is in the history, but not committed.</td>
- *     <td>TRUNC to the last committed point. Then the leader continues as for DIFF.</td></tr>
- * <tr><td>P is the beginning of an epoch.</td>
- *     <td>DIFF from the last point before P. Such a learner has the history with which that epoch began. The leader has
- *     it too.</td></tr>
- * <tr><td>The last point Q before P is of the same epoch.</td>
- *     <td>TRUNC to Q, or to the last committed point if that is earlier. One leader wrote all entries of an epoch. So
- *     both histories agree up to Q.</td></tr>
- * <tr><td>Otherwise, or if P is before the known history.</td>
- *     <td>SNAP. The leader cannot know where the histories begin to differ.</td></tr>
+ *     <td>TRUNC to the last committed zxid, then continue as for DIFF.</td></tr>
+ * <tr><td>P is the start of an epoch.</td>
+ *     <td>DIFF from the last zxid before P. The learner has that epoch's initial history, and so does the
+ *     leader.</td></tr>
+ * <tr><td>The last zxid Q before P is in the same epoch.</td>
+ *     <td>TRUNC to Q, or to the last committed zxid if that is earlier. One leader wrote all entries of an epoch, so
+ *     the histories agree up to Q.</td></tr>
+ * <tr><td>Otherwise, or if P precedes the known history.</td>
+ *     <td>SNAP, because the leader cannot tell where the histories diverge.</td></tr>
  * </table>
  *
  * @param action the first message to the learner
- * @param source where the leader reads the transactions after {@code from}, until the window continues
- * @param from the end of the learner's history after the action; for SNAP, the snapshot contains it
+ * @param source where the leader reads the transactions between {@code from} and the start of the window
+ * @param from the end of the learner's history after the action; for SNAP, the snapshot determines it
  * @protocol quorum-wire.md#6-phase-2-synchronisation
  */
 public record SyncPlan(Action action, Source source, long from) {
@@ -49,11 +49,11 @@ public record SyncPlan(Action action, Source source, long from) {
      *
      * @param learnerLast the learner's last zxid, P
      * @param history the leader's history
-     * @param committed the end of the committed part of that history. When a learner begins to serve, it may treat all
-     *     its entries as committed. So the leader has it remove uncommitted entries first, and sends them again as
-     *     proposals (ZOOKEEPER-3911)
-     * @param windowFloor everything after this one is in memory
-     * @param logEntriesMax most entries to read from disk. Beyond that, a snapshot is cheaper
+     * @param committed the end of the committed part of that history. A learner may treat all its entries as committed
+     *     when it starts serving, so the leader has it truncate uncommitted entries first and resends them as proposals
+     *     (ZOOKEEPER-3911)
+     * @param windowFloor the zxid after which all entries are in memory
+     * @param logEntriesMax the maximum number of entries to read from disk, beyond which a snapshot is cheaper
      */
     public static SyncPlan of(
             long learnerLast, ZxidRanges history, long committed, long windowFloor, long logEntriesMax) {
@@ -71,7 +71,7 @@ public record SyncPlan(Action action, Source source, long from) {
                 : fromLogOrWindow(Action.TRUNC, Math.min(common, committed), history, windowFloor, logEntriesMax);
     }
 
-    /** Returns the plan that always works. */
+    /** Returns the plan to send a snapshot, which works whatever the learner's history is. */
     public static SyncPlan snapshot() {
         return new SyncPlan(Action.SNAP, Source.SNAPSHOT, Zxid.NONE);
     }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @protocol quorum-wire.md#2-election-connections
  */
 public final class ElectionCodec {
-    /** The largest frame, without its length field. */
+    /** The maximum frame size, excluding the length prefix. */
     public static final int FRAME_BYTES_MAX = 512 * 1024;
 
     private static final int OLDEST_BYTES = 28;
@@ -31,7 +31,7 @@ public final class ElectionCodec {
     private static final int VERSION_WITH_CONFIG = 2;
     private static final int ENSEMBLE_BYTES = Integer.BYTES + 2 * Long.BYTES + Integer.BYTES;
 
-    /** Marks an ensemble after the configuration. Members of Apache ZooKeeper do not read these bytes. */
+    /** Marks the ensemble identity that follows the configuration. Apache ZooKeeper ignores these bytes. */
     private static final int ENSEMBLE_MARK = 0x42544E32;
 
     private static final int REPORT_BYTES = 2 * Long.BYTES + Integer.BYTES;
@@ -39,7 +39,7 @@ public final class ElectionCodec {
 
     private ElectionCodec() {}
 
-    /** Appends a notification in the format of its version, after the length of the frame. */
+    /** Appends a length-prefixed notification in the format of its version. */
     public static void encode(Notification notification, WireWriter out) {
         int mark = out.beginFrame();
         Vote vote = notification.vote();
@@ -58,8 +58,8 @@ public final class ElectionCodec {
     }
 
     /**
-     * Reads the notification that fills {@code in}, without the length of the frame. Bytes of other versions after the
-     * configuration are ignored.
+     * Reads the notification that fills {@code in}, excluding the length prefix. Ignores unknown bytes after the
+     * configuration, which other versions may append.
      *
      * @throws MalformedRecordException if there is no valid notification. The caller then skips the frame
      */

@@ -7,15 +7,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * The first message on an election connection. The member that opened the connection sends it.
+ * The first message on an election connection, sent by the member that opened it.
  *
- * @param form the format of the message; {@link Form#SID_ONLY} contains no address
- * @param sid the number of the sender; {@link #ANONYMOUS} for an observer without a number
- * @param addresses where the sender listens for elections, each {@code host:port}, IPv6 hosts in brackets
+ * @param form the message format; {@link Form#SID_ONLY} contains no address
+ * @param sid the sender's server ID, or {@link #ANONYMOUS} for an observer without one
+ * @param addresses the sender's election addresses, each as {@code host:port}, with IPv6 hosts in brackets
  * @protocol quorum-wire.md#2-election-connections
  */
 public record ElectionHello(Form form, long sid, List<String> addresses) {
-    /** The sid of a sender that has no number. */
+    /** The sid of a sender that has no server ID. */
     public static final long ANONYMOUS = Long.MAX_VALUE;
 
     private static final int ADDRESS_BYTES_MAX = 2048;

@@ -45,7 +45,7 @@ public record LoginPacket(Status status, byte @Nullable [] token) {
     public static int packetBytes(byte[] bytes, int offset, int limit) {
         int available = limit - offset;
         if (available >= Long.BYTES && !begins(bytes, offset)) {
-            throw new MalformedRecordException("not a packet of a login");
+            throw new MalformedRecordException("not a login packet");
         }
         if (available < FIXED_BYTES) {
             return QuorumFrames.INCOMPLETE;

@@ -24,8 +24,13 @@ enum PacketType {
     ACK_EPOCH(18),
     INFORM_AND_ACTIVATE(19),
     // Only Baton has the following types. Their numbers leave room for those of later versions of Apache ZooKeeper.
+    ADMIN_CALL(1010),
+    ADMIN_REPLY(1011),
     SAMPLE(1001),
-    STATE_CHANGE(1002);
+    STATE_CHANGE(1002),
+    PROGRESS(1003),
+    DIGESTS(1004),
+    HEALTH(1005);
 
     private static final PacketType[] ALL = values();
 

@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes the messages between a leader and a learner. A packet has the fields
- * {@code type:int zxid:long data:buffer identities:vector}. Both directions use the same types. PING and REVALIDATE
- * have a different meaning in each direction, and their data show which one.
+ * Encodes and decodes the messages between a leader and a learner. A packet has the fields {@code type:int zxid:long
+ * data:buffer identities:vector}. Both directions use the same types. PING and REVALIDATE mean something different in
+ * each direction, and are told apart by their data.
  *
  * @protocol quorum-wire.md#4-quorum-stream-quorumpacket
  */
@@ -66,16 +66,21 @@ public final class QuorumCodec {
             case SYNC -> withoutData(PacketType.SYNC, 0, out);
             case REVALIDATE -> revalidate((PeerMessage.Revalidate) message, out);
             case REVALIDATED -> revalidated((PeerMessage.Revalidated) message, out);
+            case ADMIN_CALL -> adminCall((PeerMessage.AdminCall) message, out);
+            case ADMIN_REPLY -> adminReply((PeerMessage.AdminReply) message, out);
             case SAMPLE -> sample((PeerMessage.Sample) message, out);
             case STATE_CHANGE -> stateChange((PeerMessage.StateChange) message, out);
+            case PROGRESS -> withoutData(PacketType.PROGRESS, NO_ZXID, out);
+            case DIGESTS -> digests((PeerMessage.Digests) message, out);
+            case HEALTH -> health((PeerMessage.Health) message, out);
         }
     }
 
     /**
      * Reads one packet.
      *
-     * @return the message, or null for a packet of a later version, which the caller ignores
-     * @throws MalformedRecordException if the bytes are no packet, or its content does not match its type
+     * @return the message, or null for an unknown packet type from a later version, which the caller ignores
+     * @throws MalformedRecordException if the bytes are not a packet, or its content does not match its type
      */
     public static @Nullable PeerMessage decode(WireReader in) {
         int code = in.readInt();
@@ -109,8 +114,13 @@ public final class QuorumCodec {
             case LEADER_INFO -> readLeaderInfo(zxid, reader(type, data));
             case ACK_EPOCH -> new PeerMessage.AckEpoch(reader(type, data).readInt(), zxid);
             case INFORM_AND_ACTIVATE -> readInformAndActivate(zxid, reader(type, data));
+            case ADMIN_CALL -> readAdminCall(reader(type, data));
+            case ADMIN_REPLY -> readAdminReply(reader(type, data));
             case SAMPLE -> readSample(reader(type, data));
             case STATE_CHANGE -> readStateChange(reader(type, data));
+            case PROGRESS -> new PeerMessage.Progress();
+            case DIGESTS -> new PeerMessage.Digests(zxid, readByMember(reader(type, data)));
+            case HEALTH -> new PeerMessage.Health(readByMember(reader(type, data)));
         };
     }
 
@@ -205,7 +215,7 @@ public final class QuorumCodec {
 
     private static int readFeatures(WireReader in) {
         boolean announced = in.remaining() >= 2 * Integer.BYTES && in.readInt() == FEATURES_MARK;
-        return announced ? in.readInt() & PeerFeatures.ALL : PeerFeatures.NONE;
+        return announced ? in.readInt() & (PeerFeatures.ALL | PeerFeatures.SAFETY_COPY) : PeerFeatures.NONE;
     }
 
     private static void ackEpoch(PeerMessage.AckEpoch ack, WireWriter out) {
@@ -310,6 +320,35 @@ public final class QuorumCodec {
                 : new PeerMessage.Revalidate(in.readLong(), in.readInt());
     }
 
+    private static void adminCall(PeerMessage.AdminCall call, WireWriter out) {
+        byte[] command = call.command().getBytes(StandardCharsets.UTF_8);
+        begin(PacketType.ADMIN_CALL, NO_ZXID, out);
+        int mark = out.beginFrame();
+        out.writeLong(call.id());
+        out.writeLong(call.member());
+        out.writeBytes(command, 0, command.length);
+        out.endFrame(mark);
+        noIdentities(out);
+    }
+
+    private static PeerMessage readAdminCall(WireReader in) {
+        return new PeerMessage.AdminCall(in.readLong(), in.readLong(), text(in.readBytes(in.remaining())));
+    }
+
+    private static void adminReply(PeerMessage.AdminReply reply, WireWriter out) {
+        begin(PacketType.ADMIN_REPLY, NO_ZXID, out);
+        int mark = out.beginFrame();
+        out.writeLong(reply.id());
+        out.writeInt(reply.status());
+        out.writeBytes(reply.body(), 0, reply.body().length);
+        out.endFrame(mark);
+        noIdentities(out);
+    }
+
+    private static PeerMessage readAdminReply(WireReader in) {
+        return new PeerMessage.AdminReply(in.readLong(), in.readInt(), in.readBytes(in.remaining()));
+    }
+
     private static void sample(PeerMessage.Sample sample, WireWriter out) {
         begin(PacketType.SAMPLE, NO_ZXID, out);
         int mark = out.beginFrame();
@@ -320,10 +359,7 @@ public final class QuorumCodec {
         out.writeLong(sample.writeMicros());
         out.writeLong(sample.syncMicros());
         out.writeInt(sample.connectionCount());
-        sample.lags().forEach((learner, lag) -> {
-            out.writeLong(learner);
-            out.writeLong(lag);
-        });
+        writeByMember(sample.lags(), out);
         out.endFrame(mark);
         noIdentities(out);
     }
@@ -337,15 +373,38 @@ public final class QuorumCodec {
                 in.readLong(),
                 in.readLong(),
                 in.readInt(),
-                readLags(in));
+                readByMember(in));
     }
 
-    private static SortedMap<Long, Long> readLags(WireReader in) {
-        SortedMap<Long, Long> lags = new TreeMap<>();
+    private static SortedMap<Long, Long> readByMember(WireReader in) {
+        SortedMap<Long, Long> values = new TreeMap<>();
         while (in.remaining() > 0) {
-            lags.put(in.readLong(), in.readLong());
+            values.put(in.readLong(), in.readLong());
         }
-        return lags;
+        return values;
+    }
+
+    private static void writeByMember(SortedMap<Long, Long> values, WireWriter out) {
+        values.forEach((member, value) -> {
+            out.writeLong(member);
+            out.writeLong(value);
+        });
+    }
+
+    private static void digests(PeerMessage.Digests message, WireWriter out) {
+        begin(PacketType.DIGESTS, message.zxid(), out);
+        int mark = out.beginFrame();
+        writeByMember(message.digests(), out);
+        out.endFrame(mark);
+        noIdentities(out);
+    }
+
+    private static void health(PeerMessage.Health message, WireWriter out) {
+        begin(PacketType.HEALTH, NO_ZXID, out);
+        int mark = out.beginFrame();
+        writeByMember(message.states(), out);
+        out.endFrame(mark);
+        noIdentities(out);
     }
 
     private static void stateChange(PeerMessage.StateChange change, WireWriter out) {

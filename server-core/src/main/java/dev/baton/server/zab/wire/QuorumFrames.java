@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Finds the end of a packet. The stream has no frames, and a packet ends with its last field. So this class adds the
- * lengths of all fields.
+ * Finds packet boundaries. The quorum stream has no length prefixes, so this class adds up the lengths of a packet's
+ * fields.
  */
 public final class QuorumFrames {
     /** The result of {@link #packetBytes} while the packet is not complete. */
@@ -16,7 +16,7 @@ public final class QuorumFrames {
     private static final int FIXED_BYTES = Integer.BYTES + Long.BYTES;
     private static final int IDENTITIES_MAX = 10_000;
 
-    /** The string that follows the body of a snapshot, with its length in front. */
+    /** The length-prefixed string that follows the body of a snapshot. */
     private static final byte[] SIGNATURE = "\0\0\0\nBenWasHere".getBytes(StandardCharsets.US_ASCII);
 
     private QuorumFrames() {}
@@ -47,7 +47,8 @@ public final class QuorumFrames {
     }
 
     /**
-     * Returns the signature that ends the data after a SNAP. These data have no length, and the next packet follows.
+     * Returns the signature that terminates the data after a SNAP. That data has no length prefix, and the next packet
+     * follows directly.
      *
      * @protocol quorum-wire.md#6-phase-2-synchronisation
      */

@@ -5,26 +5,26 @@ import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 
 /**
- * A packet between Baton's members which says that its sender continues with the frames of a resumable stream.
+ * A Baton-only packet announcing that the sender switches to the frames of a resumable stream.
  *
- * @param streamId the number that the accepting member has chosen for the stream
- * @param sid the number of the sender
+ * @param streamId the stream ID chosen by the accepting member
+ * @param sid the sender's server ID
  * @protocol quorum-wire.md#resumable-streams
  */
 public record StreamPacket(long streamId, long sid) {
-    /** The letters BTN2. */
+    /** The packet type, which spells "BTN2" in ASCII. */
     private static final int TYPE = 0x42544E32;
 
     /** Returns whether the complete packet at {@code offset} is such a packet. */
     public static boolean begins(byte[] bytes, int offset) {
-        // The first byte decides for all other types.
+        // Fast path: all other packet types start with a zero byte.
         return bytes[offset] != 0 && new WireReader(bytes, offset, Integer.BYTES).readInt() == TYPE;
     }
 
     /**
      * Reads a packet.
      *
-     * @throws MalformedRecordException if its data are no number
+     * @throws MalformedRecordException if its data is not a server ID
      */
     public static StreamPacket read(WireReader in) {
         in.skip(Integer.BYTES);

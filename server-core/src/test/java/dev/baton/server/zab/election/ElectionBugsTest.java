@@ -95,7 +95,7 @@ class ElectionBugsTest {
     }
 
     /**
-     * A voter learns of a better vote just before the end of its election. It joins the settled members if they confirm
+     * A voter learns of a better vote just before its election finishes. It joins the settled members if they confirm
      * the leader.
      */
     @Test

@@ -19,7 +19,10 @@ class ElectionTest {
                 """);
     }
 
-    /** Member 1 still followed the dead leader when the first vote arrived. The repetition would come after 200 ms. */
+    /**
+     * Member 1 was still following the dead leader when the first vote arrived. The vote would be resent only after 200
+     * ms.
+     */
     @Test
     void aVoterThatHasMissedTheBetterVoteGetsItAtOnce() {
         ElectionTranscript.play(2, 3, ElectionSettings.DEFAULTS.decidingWhenReachableAgree(), """

@@ -46,7 +46,7 @@ class SyncBufferTest {
     /** Apache ZooKeeper writes its tree while it changes. The snapshot may already contain later proposals. */
     @Test
     void whatASnapshotHasAlreadyIsPassedOver() {
-        SyncBuffer buffer = SyncBuffer.behindSnapshot(E1 + 5);
+        SyncBuffer buffer = SyncBuffer.afterSnapshot(E1 + 5);
         assertThat(buffer.onProposal(entry(E1 + 4))).isTrue();
         assertThat(buffer.onCommit(E1 + 4)).isTrue();
         assertThat(buffer.onProposal(entry(E1 + 6))).isTrue();

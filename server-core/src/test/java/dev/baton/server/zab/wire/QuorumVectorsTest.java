@@ -47,7 +47,7 @@ class QuorumVectorsTest {
 
     private static void addPacket(List<DynamicTest> tests, String file, JsonNode packet) {
         String type = packet.get("type").asText();
-        if (!type.startsWith("(")) { // a raw snapshot stream is no packet
+        if (!type.startsWith("(")) { // a raw snapshot stream is not a packet
             tests.add(DynamicTest.dynamicTest(file + packet.get("t") + " " + type, () -> checkPacket(packet)));
         }
     }

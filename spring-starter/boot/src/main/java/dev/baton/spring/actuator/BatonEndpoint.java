@@ -5,10 +5,15 @@ import dev.baton.client.ConnectionDiagnostics;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.discovery.ServiceRegistration;
 import dev.baton.recipes.leader.LeaderLatch;
+import dev.baton.recipes.queue.WorkItem;
+import dev.baton.recipes.queue.WorkQueueConsumer;
 import dev.baton.recipes.scheduler.JobRun;
+import dev.baton.recipes.scheduler.JobStatus;
 import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.spring.lock.ActiveLock;
+import dev.baton.spring.recipes.BatonJobRegistry;
 import dev.baton.spring.recipes.RecipeSource;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,14 +25,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.actuate.endpoint.annotation.Selector;
+import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 
 /**
- * Shows what this instance holds, waits for and runs. The endpoint reads the last run of each job from the servers, and
- * waits for each reply at most one second. Everything else needs no request.
+ * Actuator endpoint that shows the locks, elections and jobs of this instance. Job state is read from the servers, with
+ * a timeout of one second per request. Everything else is local state.
+ *
+ * <p>The endpoint is read-only by default. {@code management.endpoint.baton.access=unrestricted} enables the operations
+ * on jobs.
  */
-@Endpoint(id = "baton")
+@Endpoint(id = "baton", defaultAccess = Access.READ_ONLY)
 public final class BatonEndpoint {
     private static final long REPLY_SECONDS_MAX = 1;
 
@@ -37,7 +49,7 @@ public final class BatonEndpoint {
     /**
      * Creates the endpoint.
      *
-     * @param clients the clients by the names of their beans
+     * @param clients the clients by bean name
      */
     public BatonEndpoint(Map<String, BatonClient> clients, ObjectProvider<RecipeSource> recipes) {
         this.clients = Map.copyOf(clients);
@@ -60,14 +72,49 @@ public final class BatonEndpoint {
                         .toList());
         state.put("leaderships", all(LeaderLatch.class, BatonEndpoint::leadership));
         state.put("jobs", all(ScheduledJob.class, BatonEndpoint::job));
+        state.put("consumers", all(WorkQueueConsumer.class, BatonEndpoint::consumer));
         state.put("registrations", all(ServiceRegistration.class, BatonEndpoint::registration));
         return state;
+    }
+
+    /**
+     * Triggers, pauses or resumes a job across all instances, for example {@code POST
+     * /actuator/baton/jobs/clean-up/run}.
+     *
+     * @param kind {@code jobs}
+     * @param name the name of the job
+     * @param action {@code run}, {@code pause} or {@code resume}
+     * @return the state of the job. For {@code run}, only {@code accepted}, which is false if an earlier request is
+     *     still pending
+     */
+    @WriteOperation
+    @RegisterReflectionForBinding(JobRun.class)
+    public Map<String, Object> operate(@Selector String kind, @Selector String name, @Selector String action) {
+        if (!kind.equals("jobs")) {
+            throw invalid("unknown kind '" + kind + "'; expected jobs");
+        }
+        ScheduledJob job;
+        try {
+            job = new BatonJobRegistry(recipes).get(name);
+        } catch (IllegalArgumentException e) {
+            throw invalid(String.valueOf(e.getMessage()));
+        }
+        return switch (action) {
+            case "run" -> Map.of("path", job.path(), "accepted", job.runNow());
+            case "pause" -> describe(job.pause());
+            case "resume" -> describe(job.resume());
+            default -> throw invalid("unknown action '" + action + "'; expected run, pause or resume");
+        };
+    }
+
+    private static InvalidEndpointRequestException invalid(String message) {
+        return new InvalidEndpointRequestException(message, message);
     }
 
     private <T> List<Map<String, Object>> all(Class<T> type, Function<T, Map<String, Object>> description) {
         return recipes.stream()
                 .flatMap(RecipeSource::recipes)
-                .distinct() // a source can be part of another one
+                .distinct() // sources can be nested, so a recipe may appear twice
                 .filter(type::isInstance)
                 .map(type::cast)
                 .map(description)
@@ -109,6 +156,24 @@ public final class BatonEndpoint {
         return description;
     }
 
+    private static Map<String, Object> consumer(WorkQueueConsumer consumer) {
+        Map<String, Object> description = new LinkedHashMap<>();
+        description.put("path", consumer.path());
+        description.put("concurrency", consumer.concurrency());
+        description.put(
+                "items",
+                consumer.activeItems().stream().map(BatonEndpoint::item).toList());
+        return description;
+    }
+
+    private static Map<String, Object> item(WorkItem<?> item) {
+        Map<String, Object> description = new LinkedHashMap<>();
+        description.put("id", item.id());
+        description.put("attempt", item.attempt());
+        addLease(description, item);
+        return description;
+    }
+
     private static Map<String, Object> registration(ServiceRegistration registration) {
         Map<String, Object> description = new LinkedHashMap<>();
         description.put("path", registration.path());
@@ -122,15 +187,33 @@ public final class BatonEndpoint {
         Map<String, Object> description = new LinkedHashMap<>();
         description.put("path", job.path());
         try {
-            List<JobRun> runs = job.historyAsync().get(REPLY_SECONDS_MAX, TimeUnit.SECONDS);
-            if (!runs.isEmpty()) {
-                description.put("lastRun", runs.get(0));
-            }
+            description.putAll(describe(job.statusAsync().get(REPLY_SECONDS_MAX, TimeUnit.SECONDS)));
         } catch (ExecutionException | TimeoutException e) {
             description.put("lastRun", "unknown: " + e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        return description;
+    }
+
+    private static Map<String, Object> describe(JobStatus job) {
+        Map<String, Object> description = new LinkedHashMap<>();
+        description.put("path", job.path());
+        description.put("schedule", job.schedule());
+        description.put("paused", job.paused());
+        description.put("runRequested", job.runRequested());
+        job.nextRun().ifPresent(time -> description.put("nextRun", time.toString()));
+        job.running().ifPresent(run -> {
+            description.put("runningOn", run.instance());
+            description.put("runningSince", run.started().toString());
+        });
+        job.history().stream()
+                .skip(job.running().isPresent() ? 1 : 0)
+                .findFirst()
+                .ifPresent(run -> description.put("lastRun", run));
+        job.lastSuccess()
+                .ifPresent(run -> description.put("lastSuccess", run.ended().toString()));
+        description.put("overdue", job.overdue(Instant.now()).toString());
         return description;
     }
 }

@@ -13,7 +13,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Creates {@code /actuator/baton} if {@code management.endpoints.web.exposure.include} or JMX exposes it. */
+/**
+ * Creates the {@code /actuator/baton} endpoint if it is exposed through
+ * {@code management.endpoints.web.exposure.include} or JMX.
+ */
 @AutoConfiguration(after = BatonAutoConfiguration.class)
 @ConditionalOnClass({BatonClient.class, Mutex.class, ConditionalOnAvailableEndpoint.class})
 @ConditionalOnBean(BatonClient.class)

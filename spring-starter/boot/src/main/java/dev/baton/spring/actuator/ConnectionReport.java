@@ -10,14 +10,15 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Describes the connection of a client: since when, why and at which server. The health indicators of all versions of
- * Spring Boot have these details.
+ * The connection state of a client, including the server, the time of the last change and its reason. Shared by the
+ * health indicators for all Spring Boot versions.
  *
- * @param isUp whether the client has a session on a server, and no server refuses a registration of this application
- * @param details the details by name, in the order in which people read them
+ * @param isUp whether the client has a session on a server and none of this application's service registrations is
+ *     being rejected
+ * @param details the details by name, in display order
  */
 public record ConnectionReport(boolean isUp, Map<String, Object> details) {
-    /** Reads the state of a client and of the service registrations, and sends no request. */
+    /** Reports the state of a client and of the service registrations, without contacting a server. */
     public static ConnectionReport of(BatonClient client, Stream<RecipeSource> recipes) {
         Map<String, Object> details = new LinkedHashMap<>(of(client).details());
         Map<String, String> refused = new TreeMap<>();
@@ -33,7 +34,7 @@ public record ConnectionReport(boolean isUp, Map<String, Object> details) {
         return new ConnectionReport(client.state().isConnected() && refused.isEmpty(), details);
     }
 
-    /** Reads the state of a client and sends no request. */
+    /** Reports the state of a client, without contacting a server. */
     static ConnectionReport of(BatonClient client) {
         ConnectionDiagnostics now = client.diagnostics();
         Map<String, Object> details = new LinkedHashMap<>();

@@ -1,4 +1,4 @@
-/** Shows the state of the client and of its recipes to operators. */
+/** Spring Boot Actuator support, which exposes the state of the client and its recipes. */
 @NullMarked
 package dev.baton.spring.actuator;
 

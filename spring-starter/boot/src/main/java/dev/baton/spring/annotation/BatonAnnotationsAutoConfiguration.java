@@ -7,20 +7,22 @@ import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.metrics.LockObservations;
+import dev.baton.spring.recipes.BatonJobRegistry;
 import dev.baton.spring.recipes.RecipeLifecycle;
+import dev.baton.spring.recipes.RecipeSource;
 import io.micrometer.observation.ObservationRegistry;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
@@ -28,41 +30,43 @@ import org.springframework.integration.leader.event.LeaderEventPublisher;
 import org.springframework.transaction.TransactionExecutionListener;
 
 /**
- * Lets {@code @ClusterLock}, {@code @LeaderOnly} and {@code @ClusterScheduled} work. Without a client, methods with
- * these annotations do not run.
+ * Enables {@code @ClusterLock}, {@code @LeaderOnly}, {@code @ClusterScheduled} and {@code @QueueListener}. Without a
+ * client, the annotated methods do not run.
  */
 @AutoConfiguration(after = BatonAutoConfiguration.class)
 @ConditionalOnClass({BatonClient.class, Mutex.class})
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 public final class BatonAnnotationsAutoConfiguration {
-    private static final Logger LOG = LoggerFactory.getLogger(BatonAnnotationsAutoConfiguration.class);
-    private static final String LEADERS = "/leaders";
-    private static final String JOBS = "/jobs";
-
     BatonAnnotationsAutoConfiguration() {}
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static AnnotationPostProcessor batonClusterLocks(
-            ConfigurableBeanFactory beans,
+            ConfigurableListableBeanFactory beans,
             Environment environment,
             ObjectProvider<BatonClient> client,
             ObjectProvider<LockListener> listener,
             ObjectProvider<ObservationRegistry> observations) {
-        LockRequest.Factory requests = new LockRequest.Factory(
+        LockRequest.Factory requests = requests(beans, environment);
+        ClusterLockInterceptor interceptor = new ClusterLockInterceptor(
+                () -> required(client), () -> options(listener), LockObservations.of(observations), requests);
+        return proxies(
+                new AnnotationPostProcessor(beans, ClusterLock.class, interceptor, requests::check, 2), environment);
+    }
+
+    private static LockRequest.Factory requests(ConfigurableListableBeanFactory beans, Environment environment) {
+        return new LockRequest.Factory(
                 beans,
                 BatonConfigurationException.checkedPath(
                         "baton.lock-registry.root", environment.getProperty("baton.lock-registry.root", "/locks")));
-        ClusterLockInterceptor interceptor = new ClusterLockInterceptor(
-                () -> required(client), () -> options(listener), LockObservations.of(observations), requests);
-        return proxies(new AnnotationPostProcessor(ClusterLock.class, interceptor, requests::check, 2), environment);
     }
 
     private static BatonClient required(ObjectProvider<BatonClient> client) {
         BatonClient only = client.getIfAvailable();
         if (only == null) {
-            throw new IllegalStateException("there is no BatonClient, so methods with @ClusterLock do not run. Set"
-                    + " baton.enabled=true, or define a bean.");
+            throw new IllegalStateException(
+                    "there is no BatonClient, so methods with @ClusterLock cannot run. Set baton.enabled=true, or"
+                            + " define a BatonClient bean.");
         }
         return only;
     }
@@ -72,7 +76,7 @@ public final class BatonAnnotationsAutoConfiguration {
         return unique == null ? LockOptions.DEFAULT : LockOptions.DEFAULT.withListener(unique);
     }
 
-    /** Creates proxies as the rest of Spring Boot does. */
+    /** Applies the same proxy settings as the rest of Spring Boot. */
     private static AnnotationPostProcessor proxies(AnnotationPostProcessor processor, Environment environment) {
         processor.setProxyTargetClass(environment.getProperty("spring.aop.proxy-target-class", Boolean.class, true));
         return processor;
@@ -80,20 +84,50 @@ public final class BatonAnnotationsAutoConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static LeaderGates batonLeaderGates(ConfigurableBeanFactory beans) {
-        return new LeaderGates(beans, LEADERS);
+    static LeaderGates batonLeaderGates(ConfigurableListableBeanFactory beans, Environment environment) {
+        return new LeaderGates(beans, environment);
     }
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static AnnotationPostProcessor batonLeaderOnly(LeaderGates gates, Environment environment) {
-        return proxies(new AnnotationPostProcessor(LeaderOnly.class, gates, gates::add, 1), environment);
+    static AnnotationPostProcessor batonLeaderOnly(
+            ConfigurableListableBeanFactory beans, LeaderGates gates, Environment environment) {
+        return proxies(new AnnotationPostProcessor(beans, LeaderOnly.class, gates, gates::add, 1), environment);
     }
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static ClusterJobs batonClusterJobs(ConfigurableBeanFactory beans) {
-        return new ClusterJobs(beans, JOBS, instance());
+    static ClusterJobs batonClusterJobs(ConfigurableListableBeanFactory beans, Environment environment) {
+        return new ClusterJobs(beans, environment, instance());
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static AnnotationPostProcessor batonJobCalls(
+            ConfigurableListableBeanFactory beans,
+            Environment environment,
+            ClusterJobs jobs,
+            ObjectProvider<BatonClient> client,
+            ObjectProvider<LockListener> listener,
+            ObjectProvider<ObservationRegistry> observations) {
+        ClusterLockInterceptor locks = new ClusterLockInterceptor(
+                () -> required(client),
+                () -> options(listener),
+                LockObservations.of(observations),
+                requests(beans, environment));
+        // Runs before a @ClusterLock on the same method, so that direct calls and scheduled runs lock in the same
+        // order.
+        AnnotationPostProcessor processor = new AnnotationPostProcessor(
+                beans, ClusterScheduled.class, new JobCallInterceptor(jobs, locks), type -> {}, 1);
+        // An interface-based proxy would hide a job method that no interface declares.
+        processor.setProxyTargetClass(true);
+        return processor;
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    BatonJobRegistry batonJobRegistry(ObjectProvider<RecipeSource> sources) {
+        return new BatonJobRegistry(sources);
     }
 
     private static String instance() {
@@ -106,36 +140,37 @@ public final class BatonAnnotationsAutoConfiguration {
     }
 
     @Bean
-    RecipeLifecycle<LeaderGates> batonLeaders(
-            LeaderGates gates, ObjectProvider<BatonClient> client, ObjectProvider<LeaderEvents.Factory> events) {
-        return new RecipeLifecycle<>(
-                () -> gates.isEmpty() || isMissing(client)
-                        ? gates
-                        : gates.start(client.getObject(), events.getIfAvailable(() -> name -> LeaderEvents.NONE)),
-                LeaderGates::closeAsync);
+    RecipeLifecycle<LeaderGates> batonLeaders(LeaderGates gates) {
+        return new RecipeLifecycle<>(gates::start, LeaderGates::closeAsync);
     }
 
     @Bean
-    RecipeLifecycle<ClusterJobs> batonJobs(ClusterJobs jobs, ObjectProvider<BatonClient> client) {
-        return new RecipeLifecycle<>(
-                () -> jobs.isEmpty() || isMissing(client) ? jobs : jobs.start(client.getObject()),
-                ClusterJobs::closeAsync);
+    RecipeLifecycle<ClusterJobs> batonJobs(ClusterJobs jobs) {
+        return RecipeLifecycle.graceful(jobs::start, ClusterJobs::closeAsync);
     }
 
-    private static boolean isMissing(ObjectProvider<BatonClient> client) {
-        boolean missing = client.stream().findAny().isEmpty();
-        if (missing) {
-            LOG.warn("there is no client, so methods with @LeaderOnly and @ClusterScheduled do not run");
-        }
-        return missing;
+    @Bean
+    @Lazy(false) // an invalid listener must fail startup even with lazy initialization
+    QueueListeners batonQueueListeners(ConfigurableListableBeanFactory beans, Environment environment) {
+        return new QueueListeners(beans, environment);
+    }
+
+    @Bean
+    RecipeLifecycle<QueueListeners> batonQueueConsumers(QueueListeners listeners) {
+        return new RecipeLifecycle<>(listeners::start, QueueListeners::closeAsync);
+    }
+
+    @Bean
+    LeaderEvents batonLeadershipEvents(ApplicationEventPublisher events) {
+        return new LeaderEvents.OfApplication(events);
     }
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(LeaderEventPublisher.class)
     static class IntegrationConfiguration {
         @Bean
-        LeaderEvents.Factory batonLeaderEvents(ApplicationEventPublisher events) {
-            return name -> new IntegrationLeaderEvents(new DefaultLeaderEventPublisher(events), name);
+        LeaderEvents batonLeaderEvents(ApplicationEventPublisher events) {
+            return new IntegrationLeaderEvents(new DefaultLeaderEventPublisher(events));
         }
     }
 

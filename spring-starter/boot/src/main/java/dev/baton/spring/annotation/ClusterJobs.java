@@ -1,49 +1,79 @@
 package dev.baton.spring.annotation;
 
 import dev.baton.client.BatonClient;
+import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.scheduler.DistributedScheduler;
 import dev.baton.recipes.scheduler.JobContext;
 import dev.baton.recipes.scheduler.JobSpec;
 import dev.baton.recipes.scheduler.ScheduledJob;
+import dev.baton.spring.internal.ScopedPath;
+import dev.baton.spring.recipes.RecipeListener;
 import dev.baton.spring.recipes.RecipeSource;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.Ordered;
+import org.springframework.core.ReactiveAdapter;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Finds the methods with {@link ClusterScheduled}, and schedules them when the application is ready. */
-final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource {
-    private final ConfigurableBeanFactory beans;
-    private final String root;
+final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, SmartInitializingSingleton {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterJobs.class);
+
+    private final ConfigurableListableBeanFactory beans;
+    private final Supplier<String> root;
     private final String instance;
     private final Supplier<ObservationRegistry> observations;
     private final Map<String, Job> found = new ConcurrentHashMap<>();
     private final Map<String, ScheduledJob> scheduled = new ConcurrentHashMap<>();
+    private final Set<String> beansWithJobs = ConcurrentHashMap.newKeySet();
 
-    private record Job(String name, JobSpec spec, Object bean, Method method) {}
+    /**
+     * Job names by method, in a fixed order. Resolved once, so that a refresh cannot move a direct call to another
+     * lock.
+     */
+    private final Map<Method, List<String>> names = new ConcurrentHashMap<>();
+
+    /** The runs in progress on this instance, with the names of their jobs. */
+    private final Map<FencedLease, String> runs = new ConcurrentHashMap<>();
+
+    private boolean running; // guarded by this
+
+    private record Job(String name, JobSpec spec, String beanName, Object bean, Method method) {}
 
     /**
      * Creates the processor.
      *
      * @param instance the name of this instance, for the history of the jobs
      */
-    ClusterJobs(ConfigurableBeanFactory beans, String root, String instance) {
+    ClusterJobs(ConfigurableListableBeanFactory beans, Environment environment, String instance) {
         this.beans = beans;
-        this.root = root;
+        this.root = SingletonSupplier.of(() -> ScopedPath.of(environment, "jobs", "@ClusterScheduled"))::obtain;
         this.instance = instance;
         ObjectProvider<ObservationRegistry> registry = beans.getBeanProvider(ObservationRegistry.class);
         this.observations = () -> registry.getIfUnique(() -> ObservationRegistry.NOOP);
@@ -57,37 +87,79 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
-        Class<?> type = AopUtils.getTargetClass(bean);
-        ProxyCheck.check(type, ClusterScheduled.class);
-        for (Method method : Annotated.methods(type, ClusterScheduled.class).keySet()) {
-            Annotated.all(method, ClusterScheduled.class).forEach(annotation -> add(bean, method, annotation));
+        // the job calls the scoped proxy, which finds the current instance, for example after a refresh
+        if (ScopedProxyUtils.isScopedTarget(beanName)) {
+            return bean;
+        }
+        ProxyCheck.check(beans, beanName, bean, ClusterScheduled.class);
+        Map<Method, ClusterScheduled> methods =
+                Annotated.methods(AopUtils.getTargetClass(bean), ClusterScheduled.class);
+        for (Method method : methods.keySet()) {
+            Annotated.all(method, ClusterScheduled.class)
+                    .forEach(annotation -> add(beanName, bean, method, annotation));
+            var unused = namesOf(method);
+        }
+        if (!methods.isEmpty()) {
+            beansWithJobs.add(beanName);
+            scheduleIfRunning();
         }
         return bean;
     }
 
-    private void add(Object bean, Method method, ClusterScheduled annotation) {
-        if (method.getParameterCount() > 0) {
+    /**
+     * Instantiates lazy beans that have jobs, since nothing else may ever do so, and reports a missing scope before the
+     * application accepts requests.
+     */
+    @Override
+    public void afterSingletonsInstantiated() {
+        Annotated.beanTypes(beans).forEach((name, type) -> {
+            if (!Annotated.methods(type, ClusterScheduled.class).isEmpty()) {
+                Object bean = beans.getBean(name);
+                // Post-processors see neither the proxy of a @RefreshScope bean, nor beans that existed before them.
+                if (!beansWithJobs.contains(name)) {
+                    postProcessAfterInitialization(bean, name);
+                }
+            }
+        });
+        if (found.isEmpty()) {
+            return;
+        }
+        if (client() == null) {
+            LOG.warn("there is no BatonClient, so methods with @ClusterScheduled will not run");
+        } else {
+            var unused = root.get();
+        }
+    }
+
+    private @Nullable BatonClient client() {
+        return beans.getBeanProvider(BatonClient.class).getIfAvailable();
+    }
+
+    private void add(String beanName, Object bean, Method method, ClusterScheduled annotation) {
+        // the compiler adds a parameter to a suspend function
+        if (method.getParameterCount() > (KotlinDetector.isSuspendingFunction(method) ? 1 : 0)) {
             throw ProxyCheck.refusal(
                     ClusterScheduled.class,
                     method,
                     "the method has parameters",
-                    "Remove them. CurrentLease has the fencing token.");
+                    "Remove the parameters. Use CurrentLease to get the fencing token.");
         }
         JobSpecReader reader = new JobSpecReader(annotation, new EmbeddedValueResolver(beans));
         Optional<JobSpec> spec = specOf(reader, method);
         if (spec.isEmpty()) {
             return;
         }
-        String name = reader.name();
+        String name = Annotated.name(ClusterScheduled.class, method, reader::name);
         Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
         ReflectionUtils.makeAccessible(invocable);
-        Job job = new Job(name, spec.get(), bean, invocable);
+        Job job = new Job(name, spec.get(), beanName, bean, invocable);
         Job other = found.putIfAbsent(name, job);
-        if (other != null) {
+        // a prototype has many instances, and the first one runs the job
+        if (other != null && !(other.beanName().equals(beanName) && other.bean() != bean)) {
             throw ProxyCheck.refusal(
                     ClusterScheduled.class,
                     method,
-                    "the name " + name + " belongs to "
+                    "the name " + name + " is already used by "
                             + other.method().getDeclaringClass().getName() + "."
                             + other.method().getName(),
                     "Give each job its own name.");
@@ -103,37 +175,107 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource {
         }
     }
 
-    boolean isEmpty() {
-        return found.isEmpty();
+    /**
+     * Returns the sorted names of a method's jobs. Jobs that are disabled on this instance are included, since other
+     * instances may run them.
+     */
+    private List<String> namesOf(Method method) {
+        return names.computeIfAbsent(
+                method,
+                absent -> Annotated.all(method, ClusterScheduled.class).stream()
+                        .map(annotation -> new JobSpecReader(annotation, new EmbeddedValueResolver(beans)).name())
+                        .sorted()
+                        .toList());
     }
 
-    ClusterJobs start(BatonClient client) {
-        DistributedScheduler scheduler = DistributedScheduler.on(client, root, instance);
-        found.forEach((name, job) -> scheduled.put(name, scheduler.schedule(job.spec(), run -> run(job, run))));
+    /** Returns whether the current thread is executing a run of one of the method's jobs. */
+    boolean isInRunOf(Method method) {
+        for (CurrentLease.Scope scope = CurrentLease.scope(); scope != null; scope = scope.outer()) {
+            String job = runs.get(scope.lease());
+            if (job != null && namesOf(method).contains(job)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the locks that a direct call needs. */
+    List<String> lockPathsOf(GuardedCall call) {
+        if (client() == null) {
+            throw new IllegalStateException("there is no BatonClient, so " + call.describe() + " cannot take the lock"
+                    + " of its job. Set baton.enabled=true, or move the work to a method without @ClusterScheduled.");
+        }
+        return namesOf(call.method()).stream()
+                .map(name -> root.get() + "/" + name + "/lock")
+                .toList();
+    }
+
+    ClusterJobs start() {
+        synchronized (this) {
+            running = true;
+        }
+        scheduleIfRunning();
         return this;
+    }
+
+    /** Schedules the jobs that are not scheduled yet. Beans created after the application is ready can add more. */
+    private void scheduleIfRunning() {
+        synchronized (this) {
+            if (!running || found.isEmpty()) {
+                return;
+            }
+        }
+        BatonClient client = client(); // outside the monitor, since it can create beans
+        if (client == null) {
+            return;
+        }
+        DistributedScheduler scheduler = DistributedScheduler.on(client, root.get(), instance);
+        synchronized (this) {
+            if (running) {
+                found.forEach((name, job) -> scheduled.computeIfAbsent(
+                        name, absent -> scheduler.schedule(job.spec(), run -> run(job, run))));
+            }
+        }
+        beans.getBeanProvider(RecipeListener.class)
+                .forEach(listener -> recipes().forEach(listener::onStarted));
     }
 
     private void run(Job job, JobContext run) throws InterruptedException {
         Observation observation = Observation.createNotStarted("baton.job.run", observations.get())
                 .contextualName("run job " + job.name())
                 .lowCardinalityKeyValue("job", job.name());
+        runs.put(run, job.name());
         try {
             CurrentLease.call(run, null, () -> {
-                observation.observeChecked(() -> invoke(job));
+                observation.observeChecked(() -> invoke(job, observation));
                 return null;
             });
         } catch (InterruptedException | RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
             throw new UndeclaredThrowableException(e, e.toString());
+        } finally {
+            runs.remove(run);
         }
     }
 
-    private static void invoke(Job job) throws Throwable {
+    /** Blocks until the job's work is complete, even if it is asynchronous, so that an interrupt can cancel it. */
+    private static void invoke(Job job, Observation observation) throws Throwable {
+        if (KotlinDetector.isSuspendingFunction(job.method())) {
+            ReactiveCalls.awaitSuspending(job.method(), job.bean(), observation);
+            return;
+        }
+        Object result;
         try {
-            job.method().invoke(job.bean());
+            result = job.method().invoke(job.bean());
         } catch (InvocationTargetException e) {
             throw e.getTargetException();
+        }
+        ReactiveAdapter adapter = ResultCheck.adapterOf(job.method().getReturnType());
+        if (result instanceof CompletionStage<?> stage) {
+            Stages.await(stage);
+        } else if (result != null && adapter != null) {
+            ReactiveCalls.await(adapter, result, observation);
         }
     }
 
@@ -142,10 +284,15 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource {
         return scheduled.values().stream();
     }
 
-    CompletableFuture<Void> closeAsync() {
-        return CompletableFuture.allOf(scheduled.values().stream()
-                        .map(ScheduledJob::closeAsync)
-                        .toArray(CompletableFuture[]::new))
-                .thenRun(scheduled::clear);
+    /** Stops starting new runs, and interrupts those still in progress after the timeout. */
+    CompletableFuture<Void> closeAsync(Duration timeout) {
+        List<ScheduledJob> open;
+        synchronized (this) {
+            running = false;
+            open = List.copyOf(scheduled.values());
+            scheduled.clear();
+        }
+        return CompletableFuture.allOf(
+                open.stream().map(job -> job.closeAsync(timeout)).toArray(CompletableFuture[]::new));
     }
 }

@@ -8,7 +8,8 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Runs a method under a lock that one caller at a time can hold, among all instances of all applications.
+ * Runs a method under a distributed lock, which only one caller at a time can hold across all instances of all
+ * applications.
  *
  * <pre>{@code
  * @ClusterLock(name = "orders", key = "#id")
@@ -17,43 +18,61 @@ import org.springframework.aot.hint.annotation.Reflective;
  * }</pre>
  *
  * <ul>
- *   <li><b>Order:</b> the client acquires the lock before the method's transaction begins, and releases it after the
- *       commit or the rollback. So the next holder sees all changes. A call inside a transaction of the caller fails
- *       with an {@link IllegalStateException}. It works if the method begins a new transaction with
- *       {@code Propagation.REQUIRES_NEW}.
- *   <li><b>No lock:</b> the method does not run, and the caller gets a {@link LockNotAcquiredException}.
- *   <li><b>Loss:</b> the transaction rolls back if the client cannot prove before the commit that it holds the lock. The
- *       caller gets a {@link dev.baton.recipes.LockLostException}. A method without a transaction completes, and then
- *       the caller gets this exception.
- *   <li><b>Fencing token:</b> {@link CurrentLease#fencingToken()} returns it inside the method.
+ *   <li><b>Transactions:</b> the lock is acquired before the method's transaction begins and released after the commit
+ *       or rollback, so the next holder sees all changes. A call from within an existing transaction fails with an
+ *       {@link IllegalStateException}, unless the method starts a new one with {@code Propagation.REQUIRES_NEW}, or is
+ *       not reactive and its caller holds the same lock.
+ *   <li><b>Lock not acquired:</b> the method does not run, and the caller gets a {@link LockNotAcquiredException}.
+ *   <li><b>Lock lost:</b> the transaction rolls back if the client cannot prove before the commit that it holds the
+ *       lock, and the caller gets a {@link dev.baton.recipes.LockLostException}. A method without a transaction runs to
+ *       completion before the exception is thrown.
+ *   <li><b>Fencing:</b> a holder can still pause right before its commit. Set {@code baton.fence.enabled=true} to keep
+ *       it from overlapping with its successor. For other resources, use {@link CurrentLease#fencingToken()}.
  *   <li><b>Threads:</b> the calling thread waits for the lock and runs the method.
- *   <li><b>Futures:</b> if the method returns a {@code CompletionStage}, the lock stays held until the stage completes.
- *   <li><b>Publishers:</b> if the method returns a {@code Mono} or another reactive type, no thread waits. Each
- *       subscription acquires the lock, calls the method, and releases the lock at the end.
- *   <li><b>Nested calls:</b> a method can call methods with the same lock on the same thread.
+ *   <li><b>Futures:</b> if the method returns a {@code CompletableFuture} or a {@code CompletionStage}, the lock is
+ *       held until that completes, even if the caller cancels the returned future.
+ *   <li><b>Publishers:</b> if the method returns a {@code Mono} or another reactive type, no thread blocks. Each
+ *       subscription acquires the lock, calls the method on Reactor's {@code boundedElastic} scheduler, and releases
+ *       the lock when the result terminates or is cancelled. The lease is in the Reactor context, see
+ *       {@link CurrentLease}.
+ *   <li><b>Coroutines:</b> a Kotlin {@code suspend} function holds the lock until its coroutine completes, even if it
+ *       is cancelled. This requires {@code kotlinx-coroutines-reactor} and {@code kotlin-reflect}.
+ *   <li><b>Other deferred results</b>, such as a {@code Future}, a {@code Stream} or a {@code DeferredResult}, are
+ *       rejected at startup, because their work would continue without the lock.
+ *   <li><b>Nested calls:</b> a method can call methods with the same lock on the same thread, in the same coroutine or
+ *       in the publisher that it returns. They share the lock, so they do not exclude each other.
  * </ul>
  *
- * <p>The lock is the one that the {@code LockRegistry} has for the key {@code name} or {@code name:key}.
+ * <p>This is the same lock that the {@code LockRegistry} returns for the key {@code name} or {@code name:key}.
  *
- * <p>Spring calls the method through a proxy. So the start of the application fails if the method is private, static or
- * final, or if its class is final. A call from the same object does not acquire the lock, and the start logs a warning
- * about it.
+ * <p>The annotation is applied through a Spring proxy, so startup fails if the method is private, static or final, or
+ * if its class is final. Self-invocation (a call from within the same object) does not acquire the lock, and is
+ * reported by a warning at startup.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 @Reflective
 public @interface ClusterLock {
-    /** The name of the lock. It can contain placeholders: {@code ${shop.region}-orders}. */
+    /** The name of the lock. Placeholders, as in {@code ${shop.region}-orders}, are resolved once at startup. */
     String name();
 
     /**
-     * An expression for the part of the data that the lock protects, as in {@code @Cacheable}: {@code #id},
-     * {@code #order.id}, {@code #p0}, {@code #root.methodName}. Calls with different keys run at the same time. The
-     * default is one lock for all calls.
+     * A SpEL expression that selects the data to lock, as in {@code @Cacheable}: {@code #id}, {@code #order.id},
+     * {@code #p0}, {@code #root.methodName}. Calls with different keys run concurrently. By default, all calls share
+     * one lock.
+     *
+     * <p>The string form of the value identifies the lock, so it must be the same for the same data on all instances.
+     * Arrays, unordered sets and maps, {@code java.util.Date}, JPA entities, objects that do not override
+     * {@code toString()}, and {@code null} are rejected: at startup if the declared type reveals the problem, and
+     * otherwise with an {@link IllegalArgumentException} from the call.
      */
     String key() default "";
 
-    /** How long a call waits for the lock at most: {@code 500ms}, {@code 10s} or a placeholder. */
+    /**
+     * The maximum time to wait for the lock, such as {@code 500ms}, {@code 10s} or a placeholder. With {@code 0s}, the
+     * call fails instead of waiting for another holder, but still waits up to {@code baton.operation-timeout} for the
+     * server's reply.
+     */
     String timeout() default "10s";
 }

@@ -9,16 +9,15 @@ import dev.baton.spring.lock.ActiveLock;
 import dev.baton.spring.lock.TransactionCheck;
 import dev.baton.spring.metrics.LockObservations;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.support.AopUtils;
-import org.springframework.core.ReactiveAdapter;
-import org.springframework.core.ReactiveAdapterRegistry;
 
 /** Acquires the lock of {@link ClusterLock}, calls the method, and releases the lock when the result is complete. */
 final class ClusterLockInterceptor implements MethodInterceptor {
@@ -30,7 +29,7 @@ final class ClusterLockInterceptor implements MethodInterceptor {
     /**
      * Creates an interceptor, which needs the client only when a method is called.
      *
-     * @param options have the listener for metrics
+     * @param options the lock options, which carry the metrics listener
      */
     ClusterLockInterceptor(
             Supplier<BatonClient> client,
@@ -45,68 +44,69 @@ final class ClusterLockInterceptor implements MethodInterceptor {
 
     @Override
     public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+        GuardedCall call = GuardedCall.of(invocation);
         Object target = Objects.requireNonNull(invocation.getThis());
-        Class<?> type = AopUtils.getTargetClass(target);
-        Method method = AopUtils.getMostSpecificMethod(invocation.getMethod(), type);
-        LockRequest request = requests.of(method, type, target, invocation.getArguments());
-        if (TransactionCheck.isBeforeCommit() && !OwnTransaction.isBegunBy(method, type)) {
-            throw new IllegalStateException(request.method() + " is called in a transaction, which would commit after"
-                    + " the release of the lock " + request.path() + ". Put @ClusterLock on the method that begins the"
-                    + " transaction, or let this method begin its own one with Propagation.REQUIRES_NEW.");
-        }
-        ReactiveAdapter adapter = reactive(method.getReturnType());
-        if (adapter != null) {
-            return new ReactiveLock(request, () -> mutex(request).acquireAsync(request.timeout()), observations)
-                    .call(adapter, invocation);
-        }
+        return invoke(requests.of(call.method(), call.type(), target, call.arguments()), call);
+    }
+
+    /** Invokes the method while holding the requested lock. */
+    @Nullable
+    Object invoke(LockRequest request, GuardedCall call) throws Throwable {
+        Method method = call.method();
+        Class<?> type = call.type();
         BatonClient holder = client.get();
-        Hold outer = outer(holder, request);
+        if (call.isReactive()) {
+            requireOwnTransaction(method, type, request);
+            return new ReactiveLock(holder, mutex(holder, request), request, observations, call).call();
+        }
+        Hold outer = Hold.join(CurrentLease.scope(), holder, request.path());
         if (outer != null) {
-            return call(outer, method.getReturnType(), invocation::proceed);
+            // An enclosing method already holds this lock, so no transaction check is needed: the caller's transaction
+            // began under the lock, is fenced, and completes before the release.
+            return call(outer, request, method.getReturnType(), call::proceed);
         }
+        requireOwnTransaction(method, type, request);
         Hold hold = acquire(holder, request);
-        return call(hold, method.getReturnType(), () -> hold.observe(invocation::proceed));
+        return call(hold, request, method.getReturnType(), () -> hold.observe(call::proceed));
     }
 
-    private static @Nullable ReactiveAdapter reactive(Class<?> type) {
-        return CompletionStage.class.isAssignableFrom(type)
-                ? null
-                : ReactiveAdapterRegistry.getSharedInstance().getAdapter(type);
-    }
-
-    private Mutex mutex(LockRequest request) {
-        return Mutex.on(client.get(), request.path(), options.get());
-    }
-
-    /** Returns the lock of an outer method on this thread, if it is the same lock. */
-    private static @Nullable Hold outer(BatonClient holder, LockRequest request) {
-        for (CurrentLease.Scope outer = CurrentLease.scope(); outer != null; outer = outer.outer()) {
-            Hold hold = outer.hold();
-            if (hold != null && hold.isOf(holder, request.path())) {
-                return hold.share();
-            }
+    private static void requireOwnTransaction(Method method, Class<?> type, LockRequest request) {
+        if (TransactionCheck.isBeforeCommit()) {
+            OwnTransaction.require(method, type, request);
         }
-        return null;
     }
 
-    @SuppressWarnings("try") // the resources are only closed
+    private Mutex mutex(BatonClient holder, LockRequest request) {
+        return Mutex.on(holder, request.path(), options.get());
+    }
+
+    @SuppressWarnings("try") // the resources are never referenced, only closed
     private Hold acquire(BatonClient holder, LockRequest request) {
         String path = request.path();
-        // this class has checked the transaction
+        Mutex mutex = mutex(holder, request);
+        Duration timeout = request.timeout();
+        // Suspend the general check for locks inside a transaction, since requireOwnTransaction has covered this call.
         try (TransactionCheck.Suspension suspension = TransactionCheck.suspend();
                 ActiveLock.Wait wait = ActiveLock.await(path)) {
-            LockHandle handle =
-                    observations.acquire(path, () -> mutex(request).acquire(request.timeout()), one -> true);
+            if (timeout.isZero()) {
+                Hold.previousDeletion(holder, path).join();
+            }
+            Optional<LockHandle> acquired = observations.acquire(
+                    path,
+                    () -> timeout.isZero() ? mutex.tryAcquire() : Optional.of(mutex.acquire(timeout)),
+                    Optional::isPresent);
+            LockHandle handle = acquired.orElseThrow(request::busy);
             return new Hold(holder, path, handle, observations.startHold(path, handle, null));
         } catch (BatonException e) {
-            throw new LockNotAcquiredException(request.method(), path, e);
+            throw request.failed(holder, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new LockNotAcquiredException(request.method(), path, e);
+            throw request.failed(holder, e);
         }
     }
 
-    private static @Nullable Object call(Hold hold, Class<?> resultType, CurrentLease.Call method) throws Throwable {
+    private static @Nullable Object call(Hold hold, LockRequest request, Class<?> resultType, CurrentLease.Call method)
+            throws Throwable {
         boolean pending = false;
         try {
             Object result = CurrentLease.call(hold.handle(), hold, method);
@@ -114,6 +114,9 @@ final class ClusterLockInterceptor implements MethodInterceptor {
                 pending = true;
                 CompletableFuture<@Nullable Object> released = hold.releaseAfter(stage);
                 return resultType.isAssignableFrom(CompletableFuture.class) ? released : result;
+            }
+            if (resultType == Object.class) {
+                ResultCheck.checkValue(request.method(), result);
             }
             hold.requireNotLost();
             return result;

@@ -1,5 +1,6 @@
 package dev.baton.spring.annotation;
 
+import dev.baton.recipes.scheduler.MisfirePolicy;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Repeatable;
@@ -10,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Runs a method at scheduled times, each time on one of the instances.
+ * Schedules a method across the cluster, so that each run takes place on only one instance.
  *
  * <pre>{@code
  * @ClusterScheduled(name = "clean-up", cron = "0 0 3 * * *", zone = "Europe/Berlin")
@@ -18,20 +19,31 @@ import org.springframework.aot.hint.annotation.Reflective;
  * }</pre>
  *
  * <ul>
- *   <li><b>Guarantee:</b> the method runs at most once for each scheduled time, as described at
+ *   <li><b>Guarantee:</b> the method runs at most once for each scheduled time, as described in
  *       {@link dev.baton.recipes.scheduler.DistributedScheduler}. If all instances were down at a scheduled time, the
- *       method runs once when the first one is ready.
- *   <li><b>Threads:</b> each run has its own thread, which the scheduler interrupts when the application closes or the
- *       session ends.
+ *       method runs once when the first one is ready; see {@link #misfire()}. A changed schedule takes effect from its
+ *       first scheduled time after the change.
+ *   <li><b>Run now, pause and resume:</b> see {@link dev.baton.spring.recipes.BatonJobRegistry}.
+ *   <li><b>Graceful shutdown:</b> when the application shuts down, no new run starts, and the current one may finish
+ *       within {@code spring.lifecycle.timeout-per-shutdown-phase}.
+ *   <li><b>Threads:</b> each run has its own thread, which the scheduler interrupts after that timeout, or when the
+ *       job's lock may be lost. It then also cancels a future, a publisher or a coroutine.
  *   <li><b>Errors:</b> the scheduler logs an exception and adds it to the history of the job.
- *   <li><b>Fencing token:</b> {@link CurrentLease#fencingToken()} returns it. Each run has a larger one.
+ *   <li><b>Fencing token:</b> available from {@link CurrentLease#fencingToken()}. It increases with each run.
  * </ul>
  *
  * <p>The attributes are those of Spring's {@code @Scheduled}. Set exactly one of {@link #cron()}, {@link #fixedRate()}
- * and {@link #fixedDelay()}, or the string form of one. Each string can have placeholders and expressions.
+ * and {@link #fixedDelay()}, or the string form of one. String attributes support placeholders and expressions.
  *
- * <p>The method must have no parameters and return {@code void}. It needs neither {@code @Scheduled} nor
- * {@code @EnableScheduling}.
+ * <p>The method must have no parameters. It returns {@code void}, a {@code CompletableFuture}, a
+ * {@code CompletionStage} or a publisher such as a {@code Mono}, or is a Kotlin {@code suspend} function; the run lasts
+ * until that completes. It needs neither {@code @Scheduled} nor {@code @EnableScheduling}. Startup fails if it also has
+ * {@code @Scheduled}, {@code @Async} or {@link LeaderOnly}. The proxy restrictions of {@link ClusterLock} apply.
+ *
+ * <p><b>A direct call</b> through the bean works like {@link ClusterLock} with the job's lock. It runs on the calling
+ * instance, even if the job is paused, and the caller gets its result or exception. If a run is still in progress after
+ * ten seconds of waiting, the call throws a {@link LockNotAcquiredException}. A direct call does not appear in the
+ * history of the job.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
@@ -39,18 +51,21 @@ import org.springframework.aot.hint.annotation.Reflective;
 @Reflective
 @Repeatable(ClusterScheduled.List.class)
 public @interface ClusterScheduled {
-    /** The name of the job, which is the same on all instances. */
+    /**
+     * The name of the job, which is the same on all instances. Applications share a job only if they have the same
+     * {@code baton.scope}, which defaults to {@code spring.application.name}.
+     */
     String name();
 
     /**
-     * When the method runs, as Spring's {@link org.springframework.scheduling.support.CronExpression} reads it. Five
-     * fields mean second 0. The value {@code -} disables the job.
+     * A cron expression in the syntax of Spring's {@link org.springframework.scheduling.support.CronExpression}. With
+     * five fields, the seconds field is 0. The value {@code -} disables the job.
      */
     String cron() default "";
 
     /**
      * The time zone of {@link #cron()}, for example {@code Europe/Berlin}. The default is UTC, so that all instances
-     * have the same times.
+     * agree on the schedule.
      */
     String zone() default "";
 
@@ -60,22 +75,28 @@ public @interface ClusterScheduled {
     /** The same as {@link #fixedRate()}, as a number or as a duration such as {@code 5m} or {@code PT5M}. */
     String fixedRateString() default "";
 
-    /** The pause between the end of one run and the start of the next, on any instance; at least one second. */
+    /** The delay between the end of one run and the start of the next, on any instance; at least one second. */
     long fixedDelay() default -1;
 
     /** The same as {@link #fixedDelay()}, as a number or as a duration. */
     String fixedDelayString() default "";
 
-    /** How long this instance waits after it is ready, before it takes part. Other instances can run the job. */
+    /**
+     * How long this instance waits after becoming ready before it starts scheduled runs. Other instances can run the
+     * job in the meantime.
+     */
     long initialDelay() default -1;
 
     /** The same as {@link #initialDelay()}, as a number or as a duration. */
     String initialDelayString() default "";
 
-    /** The unit of all numbers that have none. */
+    /** How to handle scheduled times that were missed because no instance was up or the job was still running. */
+    MisfirePolicy misfire() default MisfirePolicy.RUN_ONCE;
+
+    /** The time unit of all values that are given without one. */
     TimeUnit timeUnit() default TimeUnit.MILLISECONDS;
 
-    /** Several jobs of one method. Each has its own name and lock, so their runs can overlap. */
+    /** Container for several jobs on one method. Each has its own name and lock, so their runs can overlap. */
     @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
     @Retention(RetentionPolicy.RUNTIME)
     @Documented

@@ -4,22 +4,30 @@ import dev.baton.recipes.FencedLease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a method with {@link ClusterLock}, {@link LeaderOnly} or {@link ClusterScheduled} access to what its instance
- * holds.
+ * Provides the lease and fencing token to a method annotated with {@link ClusterLock}, {@link LeaderOnly} or
+ * {@link ClusterScheduled}.
  *
  * <pre>{@code
  * invoices.save(invoice, CurrentLease.fencingToken());
  * }</pre>
  *
- * <p>It works on the thread that Spring calls the method on. Read the token before you start other threads.
+ * <p>The lease is available on the thread that invokes the method, and throughout a Kotlin {@code suspend} function.
+ * Read the token before you start other threads. Operators of a {@code Mono} or {@code Flux} can run on any thread, so
+ * they must read the lease from the Reactor context, where its key is {@code FencedLease.class}:
+ *
+ * <pre>{@code
+ * Mono.deferContextual(context -> invoices.save(invoice, context.get(FencedLease.class).fencingToken()))
+ * }</pre>
+ *
+ * <p>A unit test that runs without Spring provides a lease with {@link TestLease}.
  */
 public final class CurrentLease {
     private static final ThreadLocal<@Nullable Scope> CURRENT = new ThreadLocal<>();
 
     /**
-     * The period in which a thread runs an annotated method.
+     * One invocation of an annotated method on a thread.
      *
-     * @param hold the lock, for nested calls; null if the method needs none
+     * @param hold the lock, which nested calls share; null if the method takes no lock
      */
     record Scope(
             FencedLease lease,
@@ -38,23 +46,25 @@ public final class CurrentLease {
     /**
      * Returns the fencing token of the innermost annotated method on this thread.
      *
-     * @throws IllegalStateException if this thread runs no annotated method
+     * @throws IllegalStateException if this thread is not running an annotated method
      */
     public static long fencingToken() {
         return get().fencingToken();
     }
 
     /**
-     * Returns what the innermost annotated method on this thread holds: a lock, a leadership or a run of a job.
+     * Returns the lease of the innermost annotated method on this thread: a lock, a leadership or a job run.
      *
-     * @throws IllegalStateException if this thread runs no annotated method
+     * @throws IllegalStateException if this thread is not running an annotated method
      */
     public static FencedLease get() {
         Scope scope = CURRENT.get();
         if (scope == null) {
-            throw new IllegalStateException("this thread runs no method with @ClusterLock, @LeaderOnly or"
-                    + " @ClusterScheduled. Call the method through its Spring bean, and read the token before you start"
-                    + " other threads.");
+            throw new IllegalStateException(
+                    "this thread is not running a method with @ClusterLock, @LeaderOnly or @ClusterScheduled. Call"
+                            + " the method through its Spring bean, and read the token before you start other"
+                            + " threads. In a Reactor operator, get the lease from the context under the key"
+                            + " FencedLease.class. In a unit test, provide one with TestLease.open.");
         }
         return scope.lease();
     }
@@ -64,18 +74,29 @@ public final class CurrentLease {
         return CURRENT.get();
     }
 
-    /** Runs a method on this thread while it holds something. */
+    /** Runs a method on this thread with the given lease as the current one. */
     static @Nullable Object call(FencedLease lease, @Nullable Hold hold, Call method) throws Throwable {
-        Scope outer = CURRENT.get();
-        CURRENT.set(new Scope(lease, hold, outer));
+        return call(new Scope(lease, hold, CURRENT.get()), method);
+    }
+
+    /** Runs a method on this thread in the given scope. */
+    static @Nullable Object call(Scope scope, Call method) throws Throwable {
+        Scope previous = swap(scope);
         try {
             return method.run();
         } finally {
-            if (outer == null) {
-                CURRENT.remove();
-            } else {
-                CURRENT.set(outer);
-            }
+            swap(previous);
         }
+    }
+
+    /** Sets the innermost scope of this thread, and returns the previous one. */
+    static @Nullable Scope swap(@Nullable Scope scope) {
+        Scope previous = CURRENT.get();
+        if (scope == null) {
+            CURRENT.remove();
+        } else {
+            CURRENT.set(scope);
+        }
+        return previous;
     }
 }

@@ -5,20 +5,29 @@ import dev.baton.recipes.LockState;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.spring.lock.ActiveLock;
 import io.micrometer.observation.Observation;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A lock that a method holds, with all nested calls that need the same lock. The last one releases it. */
+/** A lock shared by a method and its nested calls that need the same lock. The last one to finish releases it. */
 final class Hold {
+    private static final long DELETION_WAIT_SECONDS = 5;
+
+    /** Released locks whose znodes are still being deleted. */
+    private static final Map<Key, CompletableFuture<Void>> DELETIONS = new ConcurrentHashMap<>();
+
+    private record Key(BatonClient client, String path) {}
+
     private final BatonClient client;
     private final String path;
     private final LockHandle handle;
     private final Observation observation;
-    private final AtomicInteger users = new AtomicInteger(1);
+    private final UseCount users;
     private volatile boolean committed;
 
     /**
@@ -31,19 +40,34 @@ final class Hold {
         this.path = path;
         this.handle = handle;
         this.observation = observation;
+        this.users = new UseCount(this::free);
         ActiveLock.held(path, handle, observation);
     }
 
-    /** Returns whether this is the lock of a client at a path. */
-    boolean isOf(BatonClient otherClient, String otherPath) {
-        return client == otherClient && path.equals(otherPath);
+    /**
+     * Joins the hold of an enclosing method that has the same lock. The caller must release the result.
+     *
+     * @return null if no enclosing method holds the lock
+     */
+    static @Nullable Hold join(CurrentLease.@Nullable Scope innermost, BatonClient client, String path) {
+        for (CurrentLease.Scope scope = innermost; scope != null; scope = scope.outer()) {
+            Hold hold = scope.hold();
+            if (hold != null && hold.client == client && hold.path.equals(path) && hold.users.retain()) {
+                return hold;
+            }
+        }
+        return null;
+    }
+
+    Observation observation() {
+        return observation;
     }
 
     LockHandle handle() {
         return handle;
     }
 
-    /** Calls a method on this thread. Observations that it creates are part of that of the lock. */
+    /** Calls a method on this thread, with the lock's observation as the parent of any that it creates. */
     @Nullable
     Object observe(CurrentLease.Call method) throws Throwable {
         AtomicReference<@Nullable Object> result = new AtomicReference<>();
@@ -51,16 +75,28 @@ final class Hold {
         return result.get();
     }
 
-    Hold share() {
-        users.incrementAndGet();
-        return this;
+    void release() {
+        users.release();
     }
 
-    void release() {
-        if (users.decrementAndGet() == 0) {
-            ActiveLock.released(handle);
-            handle.release();
-        }
+    private void free() {
+        ActiveLock.released(handle);
+        Key key = new Key(client, path);
+        CompletableFuture<Void> deletion = handle.releaseAsync();
+        DELETIONS.put(key, deletion);
+        deletion.thenRun(() -> DELETIONS.remove(key, deletion));
+    }
+
+    /**
+     * Returns a future that completes when the znode of this client's previous hold is deleted, or after a few seconds.
+     * Otherwise a call with a zero timeout would mistake that znode for another holder.
+     */
+    @SuppressWarnings("NullAway") // a CompletableFuture<Void> completes with null
+    static CompletableFuture<Void> previousDeletion(BatonClient client, String path) {
+        CompletableFuture<Void> deletion = DELETIONS.get(new Key(client, path));
+        return deletion == null
+                ? CompletableFuture.completedFuture(null)
+                : deletion.copy().completeOnTimeout(null, DELETION_WAIT_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Remembers that a transaction has committed while the client could prove that it held the lock. */
@@ -68,7 +104,7 @@ final class Hold {
         committed = true;
     }
 
-    /** Throws an exception if the lock was lost while the method ran, unless its transaction has committed before. */
+    /** Throws if the lock was lost while the method ran, unless its transaction had already committed. */
     void requireNotLost() {
         if (!committed && handle.state() == LockState.LOST) {
             handle.requireHeld();
@@ -77,16 +113,26 @@ final class Hold {
 
     /** Releases the lock when a stage completes. The result completes after that. */
     CompletableFuture<@Nullable Object> releaseAfter(CompletionStage<?> stage) {
-        return stage.toCompletableFuture().handle((value, error) -> {
+        // The caller gets a separate future. If it cancelled a dependent stage, or completed it with orTimeout, the
+        // action of that stage would be skipped and the lock would never be released.
+        CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+        stage.whenComplete((value, error) -> {
+            Throwable failure = error;
             try {
-                if (error != null) {
-                    throw error instanceof CompletionException wrapped ? wrapped : new CompletionException(error);
+                if (failure == null) {
+                    requireNotLost();
                 }
-                requireNotLost();
-                return value;
-            } finally {
-                release();
+            } catch (RuntimeException lost) {
+                failure = lost;
+            }
+            release();
+            if (failure == null) {
+                result.complete(value);
+            } else {
+                result.completeExceptionally(
+                        failure instanceof CompletionException ? failure : new CompletionException(failure));
             }
         });
+        return result;
     }
 }

@@ -48,8 +48,9 @@ record JobSpecReader(ClusterScheduled annotation, StringValueResolver resolver) 
             spec = JobSpec.ofFixedDelay(name(), delay);
         } else {
             boolean hasNoSeconds = StringUtils.tokenizeToStringArray(cron, " ").length == 5;
-            spec = JobSpec.of(name(), CronExpression.parse(hasNoSeconds ? "0 " + cron : cron)::next, zone());
+            spec = JobSpec.of(name(), CronExpression.parse(hasNoSeconds ? "0 " + cron : cron)::next, cron, zone());
         }
+        spec = spec.withMisfire(annotation.misfire());
         return Optional.of(initial == null || initial.isNegative() ? spec : spec.withInitialDelay(initial));
     }
 
@@ -58,7 +59,8 @@ record JobSpecReader(ClusterScheduled annotation, StringValueResolver resolver) 
         try {
             return zone.isEmpty() ? ZoneOffset.UTC : ZoneId.of(zone);
         } catch (DateTimeException e) {
-            return StringUtils.parseTimeZoneString(zone).toZoneId(); // older names, such as PST
+            // Fall back to Spring's parser, which also accepts legacy zone names such as PST.
+            return StringUtils.parseTimeZoneString(zone).toZoneId();
         }
     }
 

@@ -1,28 +1,28 @@
 package dev.baton.spring.annotation;
 
 import dev.baton.recipes.leader.LeaderLatch;
+import dev.baton.recipes.leader.Leadership;
+import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * Receives the leaderships of one election. Both methods run on the leader's thread, and they can block. Another
- * instance can lead only after {@link #onRevoked} has returned, unless the session ends.
+ * Listens for leadership changes in all elections. Both methods may block. Unless the session expires, no other
+ * instance can become the leader until {@link #onRevoked} returns.
  */
 interface LeaderEvents {
-    /** Ignores all events. */
-    LeaderEvents NONE = new LeaderEvents() {
+    void onGranted(String election, LeaderLatch latch, Leadership leadership);
+
+    void onRevoked(String election, LeaderLatch latch, Leadership leadership);
+
+    /** Publishes Baton's own application events. */
+    record OfApplication(ApplicationEventPublisher publisher) implements LeaderEvents {
         @Override
-        public void onGranted(LeaderLatch latch) {}
+        public void onGranted(String election, LeaderLatch latch, Leadership leadership) {
+            publisher.publishEvent(new LeadershipGainedEvent(election, leadership));
+        }
 
         @Override
-        public void onRevoked(LeaderLatch latch) {}
-    };
-
-    /** Creates the receiver of an election. */
-    @FunctionalInterface
-    interface Factory {
-        LeaderEvents of(String election);
+        public void onRevoked(String election, LeaderLatch latch, Leadership leadership) {
+            publisher.publishEvent(new LeadershipLostEvent(election, leadership));
+        }
     }
-
-    void onGranted(LeaderLatch latch);
-
-    void onRevoked(LeaderLatch latch);
 }

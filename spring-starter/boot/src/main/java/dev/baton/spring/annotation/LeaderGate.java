@@ -1,53 +1,215 @@
 package dev.baton.spring.annotation;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.event.ConnectionState;
+import dev.baton.client.event.ListenerRegistration;
+import dev.baton.recipes.leader.EndReason;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.Leadership;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Takes part in one election, and lets methods run while this instance leads. The leadership ends only when no method
- * runs any more, unless the session ends.
+ * Participates in one election and lets methods run while this instance is the leader. Unless the session is lost,
+ * leadership is handed over only after all running methods have finished.
  */
 final class LeaderGate {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderGate.class);
+    private static final long RECHECK_MILLIS = 100;
+    private static final long RETRY_MILLIS = 1_000;
+
+    /**
+     * The reasons for a graceful handover, in which the leader keeps its znode until all running methods have finished.
+     */
+    private static final Set<EndReason> GRACEFUL = Set.of(EndReason.RESIGNED, EndReason.PREEMPTED, EndReason.CLOSED);
+
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition idle = lock.newCondition();
     private final LeaderLatch latch;
-    private final LeaderEvents events;
+    private final BatonClient client;
+    private final String name;
+    private final List<LeaderEvents> events;
+    private final CompletableFuture<?> ready;
+    private final long firstResultDeadlineNanos;
+
+    /** Opens when this instance first becomes the leader, sees another leader, or leaves the election. */
+    private final CountDownLatch firstResult = new CountDownLatch(1);
 
     // guarded by the lock
     private @Nullable Leadership current;
-    private int running;
+    private final Set<Visit> running = new HashSet<>();
 
-    LeaderGate(BatonClient client, String path, LeaderEvents events) {
+    /** One method call made while this instance is the leader. */
+    final class Visit {
+        private final Leadership leadership;
+        private final CompletableFuture<Boolean> lost = new CompletableFuture<>();
+
+        private Visit(Leadership leadership) {
+            this.leadership = leadership;
+        }
+
+        Leadership leadership() {
+            return leadership;
+        }
+
+        /** Completes, possibly on the client's callback thread, if another instance may take over during the call. */
+        CompletableFuture<Boolean> lost() {
+            return lost;
+        }
+
+        void exit() {
+            lock.lock();
+            try {
+                running.remove(this);
+                idle.signalAll();
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+
+    /**
+     * Joins the election.
+     *
+     * @param ready completes when the application is ready to receive events
+     * @param firstResultTimeout how long calls wait for the first election result, measured from now
+     */
+    LeaderGate(
+            BatonClient client,
+            String name,
+            String path,
+            List<LeaderEvents> events,
+            CompletableFuture<?> ready,
+            Duration firstResultTimeout) {
+        this.client = client;
+        this.name = name;
         this.events = events;
+        this.ready = ready;
+        firstResultDeadlineNanos = System.nanoTime() + firstResultTimeout.toNanos();
         latch = LeaderLatch.on(client, path);
         latch.runWhileLeader(this::lead);
+        lookForAnotherLeader();
+    }
+
+    /** The latch reports only a win. A follower learns its first result from the list of participants. */
+    private void lookForAnotherLeader() {
+        if (firstResult.getCount() == 0 || client.state().isFinal()) {
+            return;
+        }
+        var unused = latch.participantsAsync().whenComplete((participants, error) -> {
+            long session = client.sessionId();
+            // Ignore a participant list that does not include this instance yet: it is stale, and the leader that it
+            // shows may have left since.
+            if (error == null
+                    && participants.stream().anyMatch(one -> one.sessionId() == session)
+                    && participants.get(0).sessionId() != session) {
+                firstResult.countDown();
+            } else {
+                CompletableFuture.delayedExecutor(error == null ? RECHECK_MILLIS : RETRY_MILLIS, TimeUnit.MILLISECONDS)
+                        .execute(this::lookForAnotherLeader);
+            }
+        });
+    }
+
+    /** Waits for the first result of the election, and returns whether there is one. */
+    boolean awaitFirstResult() {
+        try {
+            return firstResult.getCount() == 0
+                    || firstResult.await(firstResultDeadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     LeaderLatch latch() {
         return latch;
     }
 
-    /** Opens the gate until the leadership ends. Another instance can lead when this method has returned. */
+    /**
+     * Admits method calls and blocks until leadership ends. Another instance can take over once this method returns.
+     */
     private void lead(Leadership leadership) throws InterruptedException {
         setCurrent(leadership);
+        leadership.ended().thenAccept(reason -> {
+            if (!GRACEFUL.contains(reason)) {
+                reportLoss(leadership);
+            }
+        });
+        // A leadership reports its end only once, but the session can still expire while a graceful handover waits for
+        // running methods.
+        ListenerRegistration states = client.addConnectionStateListener(change -> {
+            if (change.state().isFinal()
+                    || (change.state() == ConnectionState.LOST && change.oldSessionId() == leadership.sessionId())) {
+                reportLoss(leadership);
+            }
+        });
+        firstResult.countDown();
+        boolean announced = false;
         try {
-            events.onGranted(latch);
+            // Hold back the event until the application is ready. A @LeaderOnly call during startup can win the
+            // election before the application's event listeners exist.
+            awaitCompletion(CompletableFuture.anyOf(ready, leadership.ended()));
+            if (ready.isDone()) {
+                announced = true;
+                publish(receiver -> receiver.onGranted(name, latch, leadership));
+            }
             // normally the latch interrupts this thread first, but a listener can have cleared the interrupt
-            CountDownLatch revoked = new CountDownLatch(1);
-            leadership.ended().thenRun(revoked::countDown);
-            revoked.await();
+            awaitCompletion(leadership.ended());
         } finally {
             setCurrent(null);
             try {
-                events.onRevoked(latch);
+                if (announced) {
+                    // on another thread, because the latch can interrupt this one again while listeners clean up
+                    CompletableFuture.runAsync(
+                                    () -> publish(receiver -> receiver.onRevoked(name, latch, leadership)),
+                                    run -> new Thread(run, "baton-revoked-" + name).start())
+                            .join();
+                }
             } finally {
                 awaitIdle();
+                states.close();
+            }
+        }
+    }
+
+    private void reportLoss(Leadership leadership) {
+        List<Visit> visits;
+        lock.lock();
+        try {
+            visits = List.copyOf(running);
+        } finally {
+            lock.unlock();
+        }
+        visits.stream()
+                .filter(visit -> visit.leadership.equals(leadership))
+                .forEach(visit -> visit.lost.complete(true));
+    }
+
+    private static void awaitCompletion(CompletableFuture<?> future) throws InterruptedException {
+        CountDownLatch done = new CountDownLatch(1);
+        future.thenRun(done::countDown);
+        done.await();
+    }
+
+    /** Publishes an event. As with Spring Integration, a failing listener does not affect leadership. */
+    private void publish(Consumer<LeaderEvents> event) {
+        for (LeaderEvents receiver : events) {
+            try {
+                event.accept(receiver);
+            } catch (RuntimeException e) {
+                LOG.warn("an election listener failed election={}", name, e);
             }
         }
     }
@@ -64,7 +226,7 @@ final class LeaderGate {
     private void awaitIdle() {
         lock.lock();
         try {
-            while (running > 0) {
+            while (!running.isEmpty()) {
                 idle.awaitUninterruptibly();
             }
         } finally {
@@ -72,34 +234,26 @@ final class LeaderGate {
         }
     }
 
-    /** Returns the leadership if a method can run now. Then the caller must call {@link #exit} after the method. */
+    /** Admits a method call, or returns null if it may not run now. Call {@link Visit#exit} after the method. */
     @Nullable
-    Leadership enter() {
+    Visit enter() {
         lock.lock();
         try {
             Leadership now = current;
             if (now == null || !now.isHeld()) {
                 return null;
             }
-            running++;
-            return now;
+            Visit visit = new Visit(now);
+            running.add(visit);
+            return visit;
         } finally {
             lock.unlock();
         }
     }
 
-    void exit() {
-        lock.lock();
-        try {
-            running--;
-            idle.signalAll();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Ends the participation. The future completes when no method runs any more. */
+    /** Leaves the election. The future completes when all running methods have finished. */
     CompletableFuture<Void> closeAsync() {
+        firstResult.countDown();
         return latch.closeAsync();
     }
 }

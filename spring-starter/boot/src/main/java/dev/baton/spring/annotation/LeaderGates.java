@@ -3,51 +3,125 @@ package dev.baton.spring.annotation;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.Leadership;
+import dev.baton.spring.autoconfigure.BatonProperties;
+import dev.baton.spring.internal.ScopedPath;
 import dev.baton.spring.lock.LockPath;
+import dev.baton.spring.lock.TransactionCheck;
 import dev.baton.spring.recipes.RecipeSource;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.aop.support.AopUtils;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.Environment;
+import org.springframework.util.function.SingletonSupplier;
 
-/** Has the elections of {@link LeaderOnly}, and runs methods only on the leader. Thread-safe. */
-final class LeaderGates implements MethodInterceptor, RecipeSource {
+/**
+ * Manages the elections for {@link LeaderOnly} and runs methods only on the leader. The instance joins an election when
+ * the application is ready, or at the first call of one of its methods if that comes earlier. Thread-safe.
+ */
+final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitializingSingleton, DisposableBean {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderGates.class);
 
-    private final ConfigurableBeanFactory beans;
-    private final String root;
-    private final Set<String> names = ConcurrentHashMap.newKeySet();
-    private final Map<String, LeaderGate> gates = new ConcurrentHashMap<>();
+    private final ConfigurableListableBeanFactory beans;
+    private final Supplier<String> root;
+    private final Duration firstResultTimeout;
 
-    LeaderGates(ConfigurableBeanFactory beans, String root) {
+    /**
+     * Election names by annotation value. Resolved once, so that a refresh cannot move a method to another election.
+     */
+    private final Map<String, String> names = new ConcurrentHashMap<>();
+
+    private final Map<String, LeaderGate> gates = new ConcurrentHashMap<>();
+    private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
+    private volatile boolean stopped; // written only while synchronized on this
+
+    LeaderGates(ConfigurableListableBeanFactory beans, Environment environment) {
         this.beans = beans;
-        this.root = root;
+        this.root = SingletonSupplier.of(() -> ScopedPath.of(environment, "leaders", "@LeaderOnly"))::obtain;
+        this.firstResultTimeout = Binder.get(environment)
+                .bindOrCreate("baton", BatonProperties.class)
+                .firstElectionTimeout();
     }
 
     /** Adds the elections that a bean needs. */
     void add(Class<?> type) {
-        Annotated.methods(type, LeaderOnly.class)
-                .values()
-                .forEach(annotation -> names.add(Annotated.resolve(beans, annotation.value())));
+        Annotated.methods(type, LeaderOnly.class).forEach((method, annotation) -> {
+            String name = name(method, annotation);
+            if (ready.isDone()) {
+                join(name);
+            }
+        });
     }
 
-    boolean isEmpty() {
-        return names.isEmpty();
+    private String name(Method method, LeaderOnly annotation) {
+        return names.computeIfAbsent(
+                annotation.value(),
+                text -> Annotated.name(LeaderOnly.class, method, () -> Annotated.resolve(beans, text)));
     }
 
-    LeaderGates start(BatonClient client, LeaderEvents.Factory events) {
-        names.forEach(name -> gates.put(name, new LeaderGate(client, LockPath.of(root, name), events.of(name))));
+    /** Adds the elections of lazy beans, and reports a missing scope before the application accepts requests. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        Annotated.beanTypes(beans).values().forEach(this::add);
+        if (names.isEmpty()) {
+            return;
+        }
+        if (client() == null) {
+            LOG.warn("there is no BatonClient, so methods with @LeaderOnly will not run");
+        } else {
+            var unused = root.get();
+        }
+    }
+
+    private @Nullable BatonClient client() {
+        return beans.getBeanProvider(BatonClient.class).getIfAvailable();
+    }
+
+    LeaderGates start() {
+        synchronized (this) {
+            stopped = false;
+        }
+        ready.complete(true);
+        names.values().forEach(this::join);
         return this;
+    }
+
+    /** Returns the gate of an election, or null if the application has stopped or has no client. */
+    private @Nullable LeaderGate join(String name) {
+        LeaderGate gate = gates.get(name);
+        if (gate != null || stopped) {
+            return gate;
+        }
+        // outside the monitor, since these calls can create beans
+        BatonClient client = client();
+        if (client == null) {
+            return null;
+        }
+        List<LeaderEvents> events =
+                beans.getBeanProvider(LeaderEvents.class).orderedStream().toList();
+        String path = LockPath.of(root.get(), name);
+        synchronized (this) {
+            return stopped
+                    ? null
+                    : gates.computeIfAbsent(
+                            name, absent -> new LeaderGate(client, name, path, events, ready, firstResultTimeout));
+        }
     }
 
     @Override
@@ -56,27 +130,81 @@ final class LeaderGates implements MethodInterceptor, RecipeSource {
     }
 
     CompletableFuture<Void> closeAsync() {
-        return CompletableFuture.allOf(
-                        gates.values().stream().map(LeaderGate::closeAsync).toArray(CompletableFuture[]::new))
-                .thenRun(gates::clear);
+        List<LeaderGate> open;
+        synchronized (this) {
+            stopped = true;
+            open = List.copyOf(gates.values());
+            gates.clear();
+        }
+        return CompletableFuture.allOf(open.stream().map(LeaderGate::closeAsync).toArray(CompletableFuture[]::new));
+    }
+
+    /** Leaves the elections that early calls have joined, if the application fails before it is ready. */
+    @Override
+    public void destroy() {
+        var unused = closeAsync();
     }
 
     @Override
     public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
-        Class<?> type = AopUtils.getTargetClass(Objects.requireNonNull(invocation.getThis()));
-        LeaderOnly annotation = Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(
-                AopUtils.getMostSpecificMethod(invocation.getMethod(), type), LeaderOnly.class));
-        String name = Annotated.resolve(beans, annotation.value());
-        LeaderGate gate = gates.get(name);
-        Leadership leadership = gate == null ? null : gate.enter();
-        if (gate == null || leadership == null) {
-            LOG.debug("this instance does not lead, so it skips a method election={}", name);
-            return null;
+        GuardedCall call = GuardedCall.of(invocation);
+        Method method = call.method();
+        String name = name(
+                method, Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class)));
+        if (call.isReactive()) {
+            return ReactiveCalls.whileLeader(call, () -> decidedGate(name, call));
         }
+        LeaderGate gate = decidedGate(name, call);
+        LeaderGate.Visit visit = gate == null ? null : gate.enter();
+        if (visit == null) {
+            LOG.debug("skipping a method because this instance is not the leader election={}", name);
+            return method.getReturnType() == void.class ? null : CompletableFuture.completedFuture(null);
+        }
+        boolean pending = false;
         try {
-            return CurrentLease.call(leadership, null, invocation::proceed);
+            requireFenceable(visit.leadership(), invocation.getMethod(), call.type());
+            Object result = CurrentLease.call(visit.leadership(), null, invocation::proceed);
+            if (result instanceof CompletionStage<?> stage) {
+                pending = true;
+                // asynchronously, since a cancellation runs the dependent stages, which are user code
+                visit.lost().thenRunAsync(() -> Stages.cancel(stage));
+                return Stages.after(stage, visit::exit).exceptionallyCompose(error -> {
+                    if (visit.lost().isDone()) {
+                        visit.leadership().requireHeld(); // tells the caller why the work was cancelled
+                    }
+                    return CompletableFuture.failedFuture(error);
+                });
+            }
+            return result;
         } finally {
-            gate.exit();
+            if (!pending) {
+                visit.exit();
+            }
+        }
+    }
+
+    /** Waits for the first election result. Returns null if there is none or this instance is not participating. */
+    private @Nullable LeaderGate decidedGate(String name, GuardedCall call) {
+        LeaderGate gate = join(name);
+        if (gate == null || gate.awaitFirstResult()) {
+            return gate;
+        }
+        LOG.warn(
+                "skipping {}, because the election has no result yet. Check the connection to the servers, or"
+                        + " increase baton.first-election-timeout election={}",
+                call.describe(),
+                name);
+        return null;
+    }
+
+    /** Rejects a call that would join its caller's transaction, which began too early to be fenced. */
+    private static void requireFenceable(Leadership leadership, Method method, Class<?> type) {
+        if (TransactionCheck.isBeforeCommit()
+                && OpenTransactions.isUnfenced(leadership)
+                && !OwnTransaction.isBegunBy(method, type)) {
+            throw new IllegalStateException(type.getSimpleName() + "." + method.getName() + " is called in a"
+                    + " transaction that began without the fence of its leadership. Put @LeaderOnly on the method that"
+                    + " begins the transaction, or let this method begin its own with Propagation.REQUIRES_NEW.");
         }
     }
 }

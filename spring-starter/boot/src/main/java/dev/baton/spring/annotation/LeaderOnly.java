@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Runs a method only on the instance that leads. On all other instances, calls of the method do nothing.
+ * Runs a method only on the elected leader. On all other instances, calls to the method are skipped.
  *
  * <pre>{@code
  * @Scheduled(fixedDelay = 5, timeUnit = TimeUnit.SECONDS)
@@ -17,19 +17,31 @@ import org.springframework.aot.hint.annotation.Reflective;
  * }</pre>
  *
  * <ul>
- *   <li><b>Election:</b> the instance takes part in the election {@code billing} from the moment when the application
- *       is ready until it closes. All methods with the same name have the same leader.
- *   <li><b>Order:</b> when the application closes, or when another instance asks for the leadership, a running method
- *       ends first. Only then can another instance lead.
- *   <li><b>Loss:</b> if the session ends, another instance can lead while the method still runs. A transaction that
- *       the method has begun rolls back then. Pass {@link CurrentLease#fencingToken()} to other resources.
- *   <li><b>Events:</b> with Spring Integration, the application receives an {@code OnGrantedEvent} at the start of each
- *       leadership and an {@code OnRevokedEvent} at its end. The role is the name of the election, so endpoints with
- *       this role run only on the leader. The source is the {@link dev.baton.recipes.leader.LeaderLatch}.
- *   <li><b>Errors:</b> exceptions of the method reach the caller. The instance stays the leader.
+ *   <li><b>Election:</b> the instance joins the election {@code billing} when the application is ready, or at the first
+ *       call if that comes earlier, and leaves it on shutdown. Methods that use the same name share a leader, across
+ *       all applications with the same {@code baton.scope} (by default, {@code spring.application.name}).
+ *   <li><b>Early calls:</b> a call waits for the first result of the election, for up to
+ *       {@code baton.first-election-timeout} after the instance joined. Without a result, it is skipped with a warning.
+ *       Later calls never wait, so a call during a failover does not run on any instance.
+ *   <li><b>Graceful handover:</b> when the application shuts down or another instance requests leadership, running
+ *       methods finish before another instance can become the leader.
+ *   <li><b>Leadership lost:</b> if the session expires, another instance can become the leader while the method is
+ *       still running. A transaction that the method started is then rolled back. Pass
+ *       {@link CurrentLease#fencingToken()} to other resources.
+ *   <li><b>Events:</b> the application receives a {@link LeadershipGainedEvent} and a {@link LeadershipLostEvent}. With
+ *       Spring Integration, it also receives an {@code OnGrantedEvent} at the start of each leadership and an
+ *       {@code OnRevokedEvent} at its end. The role is the name of the election, so endpoints with this role run only
+ *       on the leader. The source is the {@link dev.baton.recipes.leader.LeaderLatch}.
+ *   <li><b>Errors:</b> exceptions propagate to the caller. The instance remains the leader.
  * </ul>
  *
- * <p>The method must return {@code void}. The rules for proxies are those of {@link ClusterLock}.
+ * <p>The method returns {@code void}, a {@code CompletableFuture}, a {@code CompletionStage} or a publisher such as a
+ * {@code Mono}, or is a Kotlin {@code suspend} function without a result. It counts as running until that completes,
+ * and is cancelled if leadership is lost. On other instances, the future completes with null and the publisher is
+ * empty. A publisher checks the leadership for each subscription.
+ *
+ * <p>The proxy restrictions of {@link ClusterLock} apply. As usual, {@code @Scheduled} requires
+ * {@code @EnableScheduling}; a warning is logged at startup if it is missing.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

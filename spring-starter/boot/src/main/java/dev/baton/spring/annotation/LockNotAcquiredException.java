@@ -1,13 +1,32 @@
 package dev.baton.spring.annotation;
 
 import java.io.Serial;
+import org.jspecify.annotations.Nullable;
 
-/** A method with {@link ClusterLock} did not run, because the client did not get the lock. The cause says why. */
+/**
+ * Thrown when a {@link ClusterLock} method does not run because the lock could not be acquired. {@link #isBusy()}
+ * distinguishes a busy lock from a failure, which is described by the cause.
+ */
 public final class LockNotAcquiredException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    LockNotAcquiredException(String method, String path, Throwable cause) {
-        super(method + " did not run without the lock " + path + ": " + cause.getMessage(), cause);
+    private final boolean busy;
+
+    /** @param cause null if the call did not wait and another caller held the lock */
+    LockNotAcquiredException(String method, String path, boolean busy, @Nullable Throwable cause) {
+        super(
+                method + " did not run because it could not acquire the lock " + path + ": "
+                        + (cause == null ? "another caller holds it" : cause.getMessage()),
+                cause);
+        this.busy = busy;
+    }
+
+    /**
+     * Returns true if another caller held the lock: the timeout was zero, or it expired while the client was connected.
+     * Returns false if no server was available, the server rejected the request, or the thread was interrupted.
+     */
+    public boolean isBusy() {
+        return busy;
     }
 }

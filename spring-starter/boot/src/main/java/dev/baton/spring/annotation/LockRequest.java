@@ -1,5 +1,8 @@
 package dev.baton.spring.annotation;
 
+import dev.baton.client.BatonClient;
+import dev.baton.client.event.ConnectionState;
+import dev.baton.recipes.lock.LockTimeoutException;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.lock.LockPath;
 import java.lang.reflect.Method;
@@ -18,20 +21,38 @@ import org.springframework.context.expression.MethodBasedEvaluationContext;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.expression.Expression;
 import org.springframework.expression.ParseException;
+import org.springframework.expression.spel.standard.SpelExpression;
 
 /**
  * The lock that one call of a method needs.
  *
  * @param method the method, for messages
  * @param path the path of the lock
- * @param timeout how long the call waits for it
+ * @param timeout how long the call waits for it; zero if it does not wait
  */
 record LockRequest(String method, String path, Duration timeout) {
-    /** Calculates the requests from {@link ClusterLock} and the arguments of the call. Thread-safe. */
+    /** Returns the exception for a call that does not wait and finds the lock taken. */
+    LockNotAcquiredException busy() {
+        return new LockNotAcquiredException(method, path, true, null);
+    }
+
+    /** Returns the exception for a failed acquisition. */
+    LockNotAcquiredException failed(BatonClient client, Throwable cause) {
+        // a call that does not wait can only time out because no server answers
+        boolean busy = cause instanceof LockTimeoutException
+                && !timeout.isZero()
+                && client.state() == ConnectionState.CONNECTED;
+        return new LockNotAcquiredException(method, path, busy, cause);
+    }
+
+    /** Builds requests from the {@link ClusterLock} annotation and the call arguments. Thread-safe. */
     static final class Factory extends CachedExpressionEvaluator {
         private final ConfigurableBeanFactory beans;
         private final String root;
         private final Map<ExpressionKey, Expression> expressions = new ConcurrentHashMap<>();
+
+        /** Each name is resolved once. If a refresh changed it, new callers would not wait for the current holder. */
+        private final Map<String, String> names = new ConcurrentHashMap<>();
 
         Factory(ConfigurableBeanFactory beans, String root) {
             this.beans = beans;
@@ -41,31 +62,46 @@ record LockRequest(String method, String path, Duration timeout) {
         /**
          * Checks the annotations of a bean.
          *
-         * @throws BatonConfigurationException if a timeout or a key cannot be read
+         * @throws BatonConfigurationException if a name, a timeout or a key is invalid
          */
         void check(Class<?> type) {
             Annotated.methods(type, ClusterLock.class).forEach((method, lock) -> {
+                name(lock, method);
                 try {
-                    if (timeout(lock).toNanos() <= 0) {
-                        throw new IllegalArgumentException("it must be positive");
+                    if (timeout(lock).isNegative()) {
+                        throw new IllegalArgumentException("it must not be negative");
                     }
                 } catch (IllegalArgumentException e) {
                     throw ProxyCheck.refusal(
                             ClusterLock.class,
                             method,
-                            "the timeout " + lock.timeout() + " is not allowed: " + e.getMessage(),
-                            "Write a positive time such as 10s, 500ms or PT10S.");
+                            "the timeout " + lock.timeout() + " is invalid: " + e.getMessage(),
+                            "Use a duration such as 10s or 500ms, or 0s for a call that does not wait.");
                 }
                 try {
-                    getParser().parseExpression(lock.key().isEmpty() ? "''" : lock.key());
+                    SpelExpression key = getParser().parseRaw(lock.key().isEmpty() ? "''" : lock.key());
+                    KeyCheck.checkExpression(
+                            key.getAST(), method, getParameterNameDiscoverer().getParameterNames(method));
                 } catch (ParseException e) {
                     throw ProxyCheck.refusal(
                             ClusterLock.class,
                             method,
-                            "the key " + lock.key() + " is no expression: " + e.getMessage(),
-                            "Name a parameter with #, for example #id.");
+                            "the key " + lock.key() + " is not a valid expression: " + e.getMessage(),
+                            "Refer to a parameter with #, for example #id.");
+                } catch (IllegalArgumentException e) {
+                    throw ProxyCheck.refusal(
+                            ClusterLock.class,
+                            method,
+                            "the key " + lock.key() + " is invalid: " + e.getMessage(),
+                            KeyCheck.ADVICE);
                 }
             });
+        }
+
+        private String name(ClusterLock lock, Method method) {
+            return names.computeIfAbsent(
+                    lock.name(),
+                    text -> Annotated.name(ClusterLock.class, method, () -> Annotated.resolve(beans, text)));
         }
 
         private Duration timeout(ClusterLock lock) {
@@ -77,12 +113,12 @@ record LockRequest(String method, String path, Duration timeout) {
             ClusterLock lock =
                     Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, ClusterLock.class));
             String description = type.getSimpleName() + "." + method.getName();
-            String name = Annotated.resolve(beans, lock.name());
+            String name = name(lock, method);
             String key = lock.key().isEmpty() ? name : name + ":" + key(lock, method, type, target, arguments);
             return new LockRequest(description, LockPath.of(root, key), timeout(lock));
         }
 
-        private Object key(
+        private String key(
                 ClusterLock lock, Method method, Class<?> type, Object target, @Nullable Object[] arguments) {
             MethodBasedEvaluationContext context = new MethodBasedEvaluationContext(
                     new Root(method, type, target, arguments), method, arguments, getParameterNameDiscoverer());
@@ -90,14 +126,20 @@ record LockRequest(String method, String path, Duration timeout) {
             Object key = getExpression(expressions, new AnnotatedElementKey(method, type), lock.key())
                     .getValue(context);
             if (key == null) {
-                throw new IllegalArgumentException("the key of @ClusterLock is null: " + lock.key() + " of " + method
-                        + ". If it names a parameter, compile with -parameters, or write #p0 for the first one.");
+                throw new IllegalArgumentException("the key of @ClusterLock is null: " + lock.key() + " of " + method);
             }
-            return key;
+            try {
+                return KeyCheck.textOf(key, lock.key());
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(
+                        "the key " + lock.key() + " of @ClusterLock on " + method + " is invalid: " + e.getMessage()
+                                + ". " + KeyCheck.ADVICE,
+                        e);
+            }
         }
     }
 
-    /** The value of {@code #root} in expressions. Its properties have the names of Spring's cache annotations. */
+    /** The value of {@code #root} in expressions, with the same property names as in Spring's cache annotations. */
     public record Root(
             Method method,
             Class<?> targetClass,

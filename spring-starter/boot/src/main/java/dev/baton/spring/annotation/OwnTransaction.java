@@ -5,7 +5,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 
-/** Finds methods that do not take part in the transaction of their caller. The class needs spring-tx. */
+/** Detects methods that do not join their caller's transaction. Requires spring-tx. */
 final class OwnTransaction {
     private static final AnnotationTransactionAttributeSource ATTRIBUTES =
             new AnnotationTransactionAttributeSource(false);
@@ -16,5 +16,16 @@ final class OwnTransaction {
         TransactionAttribute attribute = ATTRIBUTES.getTransactionAttribute(method, type);
         return attribute != null
                 && attribute.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW;
+    }
+
+    /** Rejects a call from inside a transaction, unless the method begins a new one. */
+    static void require(Method method, Class<?> type, LockRequest request) {
+        if (!isBegunBy(method, type)) {
+            throw new IllegalStateException(
+                    request.method() + " is called in a transaction, which would commit after the lock "
+                            + request.path()
+                            + " is released. Put @ClusterLock on the method that begins the transaction, or let"
+                            + " this method begin its own with Propagation.REQUIRES_NEW.");
+        }
     }
 }

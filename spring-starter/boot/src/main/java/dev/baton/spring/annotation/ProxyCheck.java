@@ -4,75 +4,104 @@ import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
-/**
- * Finds annotated methods that a proxy cannot intercept, when Spring creates their bean. Without this check they would
- * run without the lock.
- */
+/** Detects, at bean creation, annotated methods that a proxy cannot intercept and that would run without the lock. */
 final class ProxyCheck {
     private static final Logger LOG = LoggerFactory.getLogger(ProxyCheck.class);
 
     private ProxyCheck() {}
 
     /**
-     * Checks the methods of a bean with an annotation.
+     * Checks a bean's methods that have the given annotation.
      *
-     * @throws BatonConfigurationException if no proxy can intercept one of them, or its result is not supported
+     * @throws BatonConfigurationException if one of them cannot be proxied, its result is not supported, or another
+     *     annotation defeats it
      */
-    static void check(Class<?> type, Class<? extends Annotation> annotation) {
+    static void check(
+            ConfigurableListableBeanFactory beans, String name, Object bean, Class<? extends Annotation> annotation) {
+        Class<?> type = AopUtils.getTargetClass(bean);
+        checkIntroducedInterfaces(bean, type, annotation);
         Set<Method> methods = Annotated.methods(type, annotation).keySet();
         for (Method method : methods) {
-            String wrong = problemOf(type, method, annotation);
+            String wrong = problemOf(type, method);
             if (wrong != null) {
                 throw refusal(
                         annotation,
                         method,
                         wrong,
-                        "Spring calls the method through a subclass of its class. Make"
-                                + " the method and its class neither private, static nor final.");
+                        "Spring intercepts the method with a generated subclass. Make sure that the method is"
+                                + " not private, static or final, and that its class is not final.");
             }
-            checkResult(method, annotation);
+            checkVisibleToSubclass(type, method, annotation);
+            ResultCheck.check(method, annotation);
+            NeighborCheck.check(beans, name, type, method, annotation);
         }
-        if (!methods.isEmpty() && annotation != ClusterScheduled.class) {
+    }
+
+    /** Logs the calls of annotated methods that bypass the proxy. */
+    static void warnOfSelfInvocations(Class<?> type, Class<? extends Annotation> annotation) {
+        Set<Method> methods = Annotated.methods(type, annotation).keySet();
+        if (!methods.isEmpty()) {
             SelfInvocations.find(type, methods)
                     .forEach(call -> LOG.warn(
-                            "{}: a call from the same object does not pass the proxy, so @{} has no effect on it. Move"
+                            "{}: a call from the same object bypasses the proxy, so @{} has no effect on it. Move"
                                     + " the annotated method to another bean.",
                             call,
                             annotation.getSimpleName()));
         }
     }
 
-    private static @Nullable String problemOf(Class<?> type, Method method, Class<? extends Annotation> annotation) {
-        boolean needsProxy = annotation != ClusterScheduled.class;
+    private static @Nullable String problemOf(Class<?> type, Method method) {
         if (Modifier.isPrivate(method.getModifiers())) {
             return "the method is private";
         }
         if (Modifier.isStatic(method.getModifiers())) {
             return "the method is static";
         }
-        if (needsProxy && Modifier.isFinal(method.getModifiers())) {
+        if (Modifier.isFinal(method.getModifiers())) {
             return "the method is final";
         }
-        return needsProxy && Modifier.isFinal(type.getModifiers()) ? "the class is final" : null;
+        return Modifier.isFinal(type.getModifiers()) ? "the class is final" : null;
     }
 
-    private static void checkResult(Method method, Class<? extends Annotation> annotation) {
-        if (annotation != ClusterLock.class) {
-            if (method.getReturnType() != void.class) {
-                throw refusal(annotation, method, "the method returns a value", "Let it return void.");
-            }
-        } else if (method.getReturnType() == Future.class) {
+    /** The proxy is a subclass in the package of the bean's class, where it cannot override such a method. */
+    private static void checkVisibleToSubclass(Class<?> type, Method method, Class<? extends Annotation> annotation) {
+        boolean packagePrivate = (method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0;
+        if (packagePrivate && !method.getDeclaringClass().getPackageName().equals(type.getPackageName())) {
             throw refusal(
                     annotation,
                     method,
-                    "the method returns a Future, which does not report its completion",
-                    "Let it return a CompletableFuture. The lock stays held until that completes.");
+                    "the method is package-private, and the bean's class " + type.getName() + " is in another package",
+                    "Make the method public or protected.");
+        }
+    }
+
+    /** Finds annotations on interfaces that only the proxy implements, such as Spring Data repositories. */
+    private static void checkIntroducedInterfaces(Object bean, Class<?> type, Class<? extends Annotation> annotation) {
+        if (!(bean instanceof Advised proxy)) {
+            return;
+        }
+        for (Class<?> introduced : proxy.getProxiedInterfaces()) {
+            if (introduced.isAssignableFrom(type)) {
+                continue;
+            }
+            Optional<Method> method =
+                    Annotated.methods(introduced, annotation).keySet().stream().findFirst();
+            if (method.isPresent()) {
+                throw refusal(
+                        annotation,
+                        method.get(),
+                        "the interface is implemented by a generated proxy, which ignores the annotation",
+                        "Move the annotation to a method of your own bean that calls this one.");
+            }
         }
     }
 

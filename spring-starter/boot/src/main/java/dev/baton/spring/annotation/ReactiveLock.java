@@ -1,95 +1,158 @@
 package dev.baton.spring.annotation;
 
-import dev.baton.client.error.BatonException;
+import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.LockHandle;
+import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.metrics.LockObservations;
 import io.micrometer.observation.Observation;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
-import org.aopalliance.intercept.MethodInvocation;
-import org.reactivestreams.Publisher;
-import org.springframework.aop.ProxyMethodInvocation;
-import org.springframework.core.ReactiveAdapter;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.reactive.TransactionContext;
+import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+import reactor.util.context.Context;
 import reactor.util.context.ContextView;
 
 /**
- * Holds a lock from the subscription to a publisher until its end. No thread waits. If the lock is lost, it cancels the
- * publisher, and a reactive transaction rolls back. The class needs Reactor.
+ * Holds a lock from the time a publisher is subscribed to until it terminates. Spring turns a call of a Kotlin suspend
+ * function into such a publisher. No thread blocks on the lock. If the lock is lost, the publisher is cancelled, and a
+ * reactive transaction rolls back. Requires Reactor.
  */
 final class ReactiveLock {
-    /** The key of the current observation in Reactor's context, from Micrometer's ObservationThreadLocalAccessor. */
-    private static final String OBSERVATION = "micrometer.observation";
+    private static final boolean HAS_TRANSACTIONS = ClassUtils.isPresent(
+            "org.springframework.transaction.support.TransactionSynchronizationManager",
+            ReactiveLock.class.getClassLoader());
 
+    private final BatonClient client;
+    private final Mutex mutex;
     private final LockRequest request;
-    private final Supplier<CompletableFuture<LockHandle>> lock;
     private final LockObservations observations;
+    private final GuardedCall call;
+    private final CurrentLease.@Nullable Scope caller = CurrentLease.scope();
 
-    /** A lock that one subscription holds. */
-    private record Held(LockHandle handle, Observation observation) {
-        Mono<Void> release() {
-            LockObservations.endHold(observation, handle);
-            return Mono.fromFuture(handle.releaseAsync());
-        }
-
-        /** Returns a publisher that fails when the lock is lost, and otherwise never ends. */
-        Mono<Object> loss() {
-            return Mono.fromFuture(handle.lost()).flatMap(reason -> Mono.fromRunnable(handle::requireHeld));
-        }
-    }
-
-    /**
-     * Creates the lock of one call.
-     *
-     * @param lock begins an acquisition
-     */
-    ReactiveLock(LockRequest request, Supplier<CompletableFuture<LockHandle>> lock, LockObservations observations) {
+    /** Creates the lock for one call, on the caller's thread. */
+    ReactiveLock(
+            BatonClient client, Mutex mutex, LockRequest request, LockObservations observations, GuardedCall call) {
+        this.client = client;
+        this.mutex = mutex;
         this.request = request;
-        this.lock = lock;
         this.observations = observations;
+        this.call = call;
     }
 
-    Object call(ReactiveAdapter adapter, MethodInvocation invocation) {
-        Mono<Held> acquired = Mono.deferContextual(this::acquire);
-        Publisher<?> result = adapter.isMultiValue()
-                ? Flux.usingWhen(
-                        acquired,
-                        held -> Flux.from(publisher(adapter, held, invocation))
-                                .takeUntilOther(held.loss())
-                                .contextWrite(context -> context.put(OBSERVATION, held.observation())),
-                        Held::release)
-                : Mono.usingWhen(
-                        acquired,
-                        held -> Mono.from(publisher(adapter, held, invocation))
-                                .takeUntilOther(held.loss())
-                                .contextWrite(context -> context.put(OBSERVATION, held.observation())),
-                        Held::release);
-        return adapter.fromPublisher(result);
+    /** Returns a publisher that calls the method under the lock, adapted to the method's return type. */
+    Object call() {
+        Flux<Object> locked = Flux.deferContextual(context -> {
+            if (HAS_TRANSACTIONS && ReactiveTransaction.canCommitChanges(context)) {
+                OwnTransaction.require(call.method(), call.type(), request);
+            }
+            // The managed resource is the attempt rather than the lock, because a lock acquired during a cancellation
+            // would be dropped without being released.
+            return Flux.usingWhen(Mono.just(new Attempt(context)), Attempt::run, Attempt::end);
+        });
+        return ReactiveCalls.resultOf(call.method(), locked);
     }
 
-    private Mono<Held> acquire(ContextView context) {
-        Observation parent = context.getOrDefault(OBSERVATION, observations.current());
-        Observation wait = observations.startWait(request.path(), parent);
-        // The wait must end before the next operator has the lock, because that operator calls the method at once.
-        return Mono.fromFuture(lock)
-                .doOnError(wait::error)
-                .doOnError(e -> LockObservations.endWait(wait, false))
-                .doOnCancel(() -> LockObservations.endWait(wait, false))
-                .doOnSuccess(handle -> LockObservations.endWait(wait, true))
-                .map(handle -> new Held(handle, observations.startHold(request.path(), handle, parent)))
-                .onErrorMap(
-                        BatonException.class, e -> new LockNotAcquiredException(request.method(), request.path(), e));
+    /** One subscription, which acquires the lock and calls the method. */
+    private final class Attempt {
+        private final CurrentLease.@Nullable Scope outer;
+        private final CompletableFuture<?> acquisition;
+
+        /** Completes with null if the acquisition is cancelled. */
+        private final CompletableFuture<@Nullable Hold> hold;
+
+        private final CompletableFuture<@Nullable Void> released = new CompletableFuture<>();
+
+        /** Counts the subscription and any code that is still running, which cancellation does not stop. */
+        private final UseCount users = new UseCount(this::release);
+
+        Attempt(ContextView context) {
+            outer = context.getOrDefault(CurrentLease.Scope.class, null);
+            Hold joined = Hold.join(outer, client, request.path());
+            if (joined == null) {
+                joined = Hold.join(caller, client, request.path());
+            }
+            if (joined != null) {
+                hold = CompletableFuture.completedFuture(joined);
+                acquisition = hold;
+                return;
+            }
+            Observation parent = context.getOrDefault(ReactiveCalls.OBSERVATION, observations.current());
+            Observation wait = observations.startWait(request.path(), parent);
+            CompletableFuture<Optional<LockHandle>> outcome;
+            if (request.timeout().isZero()) {
+                outcome = Hold.previousDeletion(client, request.path()).thenCompose(gone -> mutex.tryAcquireAsync());
+                // Let a cancellation affect only a copy. Cancelling the composed future could leave the lock acquired
+                // with nobody to release it, and tryAcquireAsync completes soon anyway.
+                acquisition = outcome.copy();
+            } else {
+                CompletableFuture<LockHandle> waiting = mutex.acquireAsync(request.timeout());
+                outcome = waiting.thenApply(Optional::of);
+                acquisition = waiting;
+            }
+            hold = outcome.handle(
+                    (handle, error) -> error == null ? acquired(handle, wait, parent) : notAcquired(error, wait));
+        }
+
+        private Hold acquired(Optional<LockHandle> outcome, Observation wait, @Nullable Observation parent) {
+            LockObservations.endWait(wait, outcome.isPresent());
+            LockHandle handle = outcome.orElseThrow(request::busy);
+            return new Hold(client, request.path(), handle, observations.startHold(request.path(), handle, parent));
+        }
+
+        private @Nullable Hold notAcquired(Throwable error, Observation wait) {
+            Throwable cause =
+                    error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+            if (cause instanceof CancellationException) {
+                LockObservations.endWait(wait, false);
+                return null;
+            }
+            LockObservations.endWait(wait.error(cause), false);
+            throw request.failed(client, cause);
+        }
+
+        Flux<Object> run() {
+            return Mono.fromFuture(hold, true).flatMapMany(this::runWith);
+        }
+
+        private Flux<Object> runWith(Hold held) {
+            LockHandle handle = held.handle();
+            CurrentLease.Scope scope = new CurrentLease.Scope(handle, held, outer);
+            return ReactiveCalls.untilLost(call, scope, users, handle.lost())
+                    .contextWrite(Context.of(ReactiveCalls.OBSERVATION, held.observation()));
+        }
+
+        /**
+         * Cleans up after the subscription. The caller gets the terminal signal when the returned publisher completes.
+         */
+        Mono<Void> end() {
+            users.release();
+            return Mono.fromFuture(released, true).publishOn(Schedulers.boundedElastic());
+        }
+
+        private void release() {
+            acquisition.cancel(false);
+            var unused = hold.whenComplete((held, error) -> {
+                if (held != null) {
+                    held.release();
+                }
+                released.complete(null);
+            });
+        }
     }
 
-    /** Calls the method. Each subscription needs its own copy of the invocation. */
-    private static Publisher<Object> publisher(ReactiveAdapter adapter, Held held, MethodInvocation invocation) {
-        MethodInvocation once = ((ProxyMethodInvocation) invocation).invocableClone();
-        try {
-            Object result = CurrentLease.call(held.handle(), null, once::proceed);
-            return adapter.toPublisher(result);
-        } catch (Throwable e) {
-            return Mono.error(e);
+    /** A separate class, since spring-tx can be missing at run time. */
+    private static final class ReactiveTransaction {
+        static boolean canCommitChanges(ContextView context) {
+            return context.<TransactionContext>getOrEmpty(TransactionContext.class)
+                    .filter(transaction ->
+                            transaction.isActualTransactionActive() && !transaction.isCurrentTransactionReadOnly())
+                    .isPresent();
         }
     }
 }

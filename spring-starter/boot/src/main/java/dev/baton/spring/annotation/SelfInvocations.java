@@ -11,11 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.asm.ClassReader;
 import org.springframework.asm.ClassVisitor;
+import org.springframework.asm.Handle;
 import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.Opcodes;
 import org.springframework.asm.Type;
 
-/** Finds calls of annotated methods in the byte code of the same class. Such calls do not pass the proxy. */
+/**
+ * Scans the bytecode of a class and its superclasses for self-invocations of annotated methods, which bypass the proxy.
+ */
 final class SelfInvocations extends ClassVisitor {
     private static final Logger LOG = LoggerFactory.getLogger(SelfInvocations.class);
 
@@ -33,26 +36,37 @@ final class SelfInvocations extends ClassVisitor {
 
     /** Returns the calls as {@code Type.caller calls method}. */
     static Set<String> find(Class<?> type, Set<Method> methods) {
-        SelfInvocations calls = new SelfInvocations(type, methods);
+        Set<String> found = new TreeSet<>();
+        for (Class<?> at = type; at != null && at != Object.class; at = at.getSuperclass()) {
+            found.addAll(new SelfInvocations(at, methods).read());
+        }
+        return found;
+    }
+
+    private Set<String> read() {
         String file = type.getName().substring(type.getName().lastIndexOf('.') + 1) + ".class";
         try (InputStream in = type.getResourceAsStream(file)) {
             if (in != null) {
-                new ClassReader(in).accept(calls, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+                new ClassReader(in).accept(this, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
             }
         } catch (IOException | IllegalArgumentException e) {
-            // an ASM that is older than the class throws the latter
-            LOG.debug("the code of a class could not be read class={}", type.getName(), e);
+            // ASM throws the unchecked exception if the class file version is too new for it
+            LOG.debug("cannot read the bytecode of a class class={}", type.getName(), e);
         }
-        return calls.found;
+        return found;
     }
 
     @Override
-    public MethodVisitor visitMethod(
+    public @Nullable MethodVisitor visitMethod(
             int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
-        return new Caller(name);
+        // bridges and Kotlin's methods for default arguments only forward a call that goes through the proxy
+        return (access & Opcodes.ACC_BRIDGE) != 0 || name.endsWith("$default") ? null : new Caller(name);
     }
 
-    /** Collects the calls in one method, unless it has another reference to its type, which can be the proxy. */
+    /**
+     * Collects the self-invocations in one method. A method that also uses another reference of the bean's type is not
+     * reported, because its calls may go through the proxy.
+     */
     private final class Caller extends MethodVisitor {
         private final String caller;
         private final Set<String> calls = new TreeSet<>();
@@ -67,6 +81,17 @@ final class SelfInvocations extends ClassVisitor {
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean ofInterface) {
             if (owner.equals(Type.getInternalName(type)) && annotated.contains(name + descriptor)) {
                 calls.add(type.getSimpleName() + "." + caller + " calls " + name);
+            }
+        }
+
+        /** Finds method references, such as {@code this::ship}. */
+        @Override
+        public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
+            for (Object argument : arguments) {
+                if (argument instanceof Handle target) {
+                    visitMethodInsn(
+                            Opcodes.INVOKEVIRTUAL, target.getOwner(), target.getName(), target.getDesc(), false);
+                }
             }
         }
 

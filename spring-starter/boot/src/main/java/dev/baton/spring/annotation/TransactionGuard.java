@@ -9,8 +9,8 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Prevents the commit of a transaction if the client cannot prove that it still holds what the annotated methods on
- * this thread need. It adds itself to all transaction managers.
+ * Prevents a transaction from committing unless the client can prove that it still holds the leases of the annotated
+ * methods on this thread. Registers itself with all transaction managers.
  */
 final class TransactionGuard implements BeanPostProcessor, TransactionExecutionListener {
     @Override

@@ -1,9 +1,10 @@
 /**
- * Annotations for methods that one instance at a time may run: {@link dev.baton.spring.annotation.ClusterLock},
- * {@link dev.baton.spring.annotation.LeaderOnly} and {@link dev.baton.spring.annotation.ClusterScheduled}.
+ * Annotations for methods that must run on only one instance at a time:
+ * {@link dev.baton.spring.annotation.ClusterLock}, {@link dev.baton.spring.annotation.LeaderOnly} and
+ * {@link dev.baton.spring.annotation.ClusterScheduled}.
  *
- * <p>Inside such a method, {@link dev.baton.spring.annotation.CurrentLease} has the fencing token. A transaction that
- * the method begins commits only while the client can prove that it still is the holder.
+ * <p>Inside such a method, {@link dev.baton.spring.annotation.CurrentLease} provides the fencing token. A transaction
+ * that the method begins commits only while the client can prove that it still holds the lease.
  */
 @NullMarked
 package dev.baton.spring.annotation;

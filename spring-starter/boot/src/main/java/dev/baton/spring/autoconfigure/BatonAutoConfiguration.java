@@ -31,8 +31,8 @@ public final class BatonAutoConfiguration {
     }
 
     /**
-     * Creates the client and its lifecycle bean together. An application with its own client also decides when it
-     * connects.
+     * Creates the client together with its lifecycle bean. An application that defines its own client also controls
+     * when it connects.
      */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnMissingBean(BatonClient.class)

@@ -9,11 +9,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Starts before all other lifecycle beans. With {@link StartupMode#WAIT} its start waits for a session.
+ * Starts before all other lifecycle beans. With {@link StartupMode#WAIT}, it blocks until a session is established.
  *
- * <p>Its stop does nothing, because Spring closes the client when it destroys the client's bean. That happens after all
- * phases have stopped and after the beans that depend on the client are destroyed. So these beans can still use the
- * session to clean up.
+ * <p>Stopping does nothing. Spring closes the client when it destroys the client bean, which happens after all phases
+ * have stopped and all dependent beans have been destroyed, so those beans can still use the session to clean up.
  */
 final class BatonClientLifecycle implements SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(BatonClientLifecycle.class);

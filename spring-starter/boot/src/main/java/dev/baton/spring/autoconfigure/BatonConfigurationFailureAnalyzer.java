@@ -3,7 +3,7 @@ package dev.baton.spring.autoconfigure;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Names the wrong property and the remedy. */
+/** Reports the invalid property and how to fix it. */
 final class BatonConfigurationFailureAnalyzer extends AbstractFailureAnalyzer<BatonConfigurationException> {
     @Override
     protected FailureAnalysis analyze(Throwable rootFailure, BatonConfigurationException cause) {

@@ -1,15 +1,16 @@
 package dev.baton.spring.autoconfigure;
 
 import dev.baton.client.AuthInfo;
+import dev.baton.client.SaslOptions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.service.connection.ConnectionDetails;
 import org.springframework.boot.ssl.SslBundle;
 
 /**
- * Says where the servers are and how the client authenticates. A bean of this type replaces the properties
- * {@code baton.connect-string}, {@code baton.auth} and {@code baton.ssl}. A container with {@code @ServiceConnection}
- * provides such a bean.
+ * The server addresses and credentials required to connect to an ensemble. A bean of this type replaces the properties
+ * {@code baton.connect-string}, {@code baton.auth}, {@code baton.sasl} and {@code baton.ssl}. A container with
+ * {@code @ServiceConnection} provides such a bean.
  */
 public interface BatonConnectionDetails extends ConnectionDetails {
     /** Returns the servers and an optional chroot: {@code host:port,host:port/chroot}. */
@@ -20,12 +21,17 @@ public interface BatonConnectionDetails extends ConnectionDetails {
         return List.of();
     }
 
-    /** Returns the certificates for TLS, or null for connections without TLS. */
+    /** Returns the SASL options, or null to connect without SASL. */
+    default @Nullable SaslOptions getSasl() {
+        return null;
+    }
+
+    /** Returns the SSL bundle, or null to connect without TLS. */
     default @Nullable SslBundle getSslBundle() {
         return null;
     }
 
-    /** Returns who has set the connect string. Messages to the developer put this text after "set by". */
+    /** Describes where the connect string comes from. Error messages show this text after "set by". */
     default String describeSource() {
         return "a bean of type " + getClass().getName();
     }

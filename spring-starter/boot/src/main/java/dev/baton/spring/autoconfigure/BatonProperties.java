@@ -1,6 +1,7 @@
 package dev.baton.spring.autoconfigure;
 
 import dev.baton.client.OverloadPolicy;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -9,25 +10,33 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Properties of the client. Editors show these texts.
+ * Configuration properties for the client. The descriptions become configuration metadata.
  *
- * @param connectString Addresses of the servers and an optional path that precedes every path of this application:
+ * @param connectString Server addresses and an optional chroot that is prepended to all paths:
  *     host:port,host:port/chroot.
- * @param sessionTimeout Session timeout that the client requests. The server can grant another one.
- * @param connectTimeout Timeout for one connection attempt to one server, including DNS, TLS and the session request.
- * @param operationTimeout Default timeout of requests.
- * @param closeTimeout Time in which the server must confirm the end of the session when the client closes.
- * @param backoff Pause after the client has tried all servers without success.
- * @param maxInFlight Largest number of requests without a reply.
- * @param overloadPolicy Whether a request fails or waits if baton.max-in-flight requests have no reply yet.
- * @param maxFrameSize Size of the largest request and reply. Corresponds to jute.maxbuffer of ZooKeeper.
- * @param readOnlyAllowed Whether the client also connects to a server that has no quorum and only serves reads.
- * @param shuffleServers Whether the client tries the servers in random order. This distributes the clients over the
- *     servers.
+ * @param sessionTimeout Session timeout to request. The server may negotiate a different value.
+ * @param connectTimeout Timeout for a single connection attempt to one server, including DNS, TLS and the session
+ *     request.
+ * @param operationTimeout Default timeout for requests.
+ * @param closeTimeout Maximum time to wait for the server to confirm that the session is closed when the client shuts
+ *     down.
+ * @param backoff Delay before retrying after all servers have been tried without success.
+ * @param maxInFlight Maximum number of outstanding requests.
+ * @param overloadPolicy Whether a request fails or waits when baton.max-in-flight requests are already outstanding.
+ * @param maxFrameSize Maximum size of a request or reply. Corresponds to ZooKeeper's jute.maxbuffer.
+ * @param readOnlyAllowed Whether the client may connect to a read-only server, which has no quorum.
+ * @param shuffleServers Whether to try the servers in random order, which spreads clients across the ensemble.
  * @param auth Credentials that the client sends on each connection.
- * @param ssl Encryption of the connections to the servers.
- * @param startup Whether the start of the application waits for a session (wait) or not (background).
- * @param startupTimeout Longest time that the start of the application waits for a session with baton.startup=wait.
+ * @param sasl SASL authentication, with a password or Kerberos.
+ * @param acl ACL of the znodes that the client creates. Each entry is scheme:id:permissions, for example
+ *     sasl:orders:cdrwa, or auth::cdrwa for the identities of this client. By default, everyone has all permissions.
+ * @param ssl TLS settings for connections to the servers.
+ * @param startup Whether application startup waits for a session (wait) or not (background).
+ * @param startupTimeout Maximum time that startup waits for a session with baton.startup=wait.
+ * @param scope Namespace for jobs, elections and ShedLock names. Applications with the same scope share them. The
+ *     default is spring.application.name. Locks are not scoped.
+ * @param firstElectionTimeout Maximum time that calls to LeaderOnly methods wait for the first result of their
+ *     election.
  */
 @ConfigurationProperties("baton")
 public record BatonProperties(
@@ -43,15 +52,19 @@ public record BatonProperties(
         @DefaultValue("false") boolean readOnlyAllowed,
         @DefaultValue("true") boolean shuffleServers,
         @DefaultValue List<Auth> auth,
+        @DefaultValue Sasl sasl,
+        @DefaultValue List<String> acl,
         @DefaultValue Ssl ssl,
         @DefaultValue("background") StartupMode startup,
-        @DefaultValue("10s") Duration startupTimeout) {
+        @DefaultValue("10s") Duration startupTimeout,
+        @Nullable String scope,
+        @DefaultValue("10s") Duration firstElectionTimeout) {
 
     /**
-     * Pause after the client has tried all servers without success. It doubles each time, with jitter.
+     * Delay before retrying after all servers have been tried without success. It doubles each time, with jitter.
      *
-     * @param min First pause after the client has tried all servers without success.
-     * @param max Longest pause after the client has tried all servers without success.
+     * @param min Initial delay before retrying after all servers have been tried without success.
+     * @param max Maximum delay before retrying after all servers have been tried without success.
      */
     public record Backoff(
             @DefaultValue("50ms") Duration min,
@@ -72,13 +85,42 @@ public record BatonProperties(
     }
 
     /**
-     * Encryption of the connections to the servers.
+     * SASL authentication. Set either the user name and password, or the Kerberos properties.
+     *
+     * @param username User name for SASL with DIGEST-MD5.
+     * @param password Password for SASL with DIGEST-MD5. It never appears in logs.
+     * @param kerberos Kerberos authentication.
+     */
+    public record Sasl(
+            @Nullable String username,
+            @Nullable String password,
+            @DefaultValue Kerberos kerberos) {
+        @Override
+        public String toString() {
+            return "Sasl[" + username + ", ***, " + kerberos + "]";
+        }
+    }
+
+    /**
+     * Kerberos authentication. Set either the principal and the keytab, or use the ticket cache.
+     *
+     * @param principal Kerberos principal of this application, for example orders@EXAMPLE.COM.
+     * @param keytab Keytab file with the key of the Kerberos principal.
+     * @param ticketCache Whether to log in with the Kerberos ticket cache, as populated by kinit.
+     */
+    public record Kerberos(
+            @Nullable String principal,
+            @Nullable Path keytab,
+            @DefaultValue("false") boolean ticketCache) {}
+
+    /**
+     * TLS settings for connections to the servers.
      *
      * @param enabled Whether the client uses TLS. The default is true if baton.ssl.bundle is set.
      * @param bundle Name of the SSL bundle (spring.ssl.bundle.*) with the trusted certificates. It also contains the
-     *     application's own certificate if the servers ask for one. After a reload of the bundle, new connections use
-     *     its new content.
-     * @param verifyHostname Whether the certificate of a server must contain the host name in the connect string.
+     *     application's own certificate if the servers require one. When the bundle is reloaded, new connections use
+     *     the new certificates.
+     * @param verifyHostname Whether the server certificate must match the host name in the connect string.
      */
     public record Ssl(
             @Nullable Boolean enabled,

@@ -9,26 +9,45 @@ import org.springframework.boot.autoconfigure.ssl.SslProperties;
 import org.springframework.boot.context.properties.bind.BindableRuntimeHintsRegistrar;
 import org.springframework.util.ClassUtils;
 
-/** Tells a native image what the starter finds by name, where Spring cannot derive that from beans and annotations. */
+/** Registers native image hints for reflective access that Spring cannot derive from beans and annotations. */
 final class BatonRuntimeHints implements RuntimeHintsRegistrar {
-    /** The starter asks at run time whether these classes exist. */
+    /** The starter checks for these classes at run time. */
     private static final List<String> OPTIONAL_CLASSES = List.of(
             "org.springframework.transaction.support.TransactionSynchronizationManager",
             "org.springframework.test.context.transaction.TestTransaction",
-            "io.netty.channel.IoHandlerFactory");
+            "reactor.core.publisher.Flux",
+            "kotlinx.coroutines.reactor.MonoKt");
+
+    /** The fence calls {@code getDataSource} of these classes by reflection. */
+    private static final List<String> TRANSACTION_MANAGERS = List.of(
+            "org.springframework.jdbc.datasource.DataSourceTransactionManager",
+            "org.springframework.orm.jpa.JpaTransactionManager",
+            "org.springframework.orm.jpa.hibernate.HibernateTransactionManager",
+            "org.springframework.orm.hibernate5.HibernateTransactionManager");
 
     @Override
     public void registerHints(RuntimeHints hints, @Nullable ClassLoader loader) {
         hints.resources().registerPattern(SpringBootVersionCheck.STARTER_FILE);
         OPTIONAL_CLASSES.forEach(name -> hints.reflection().registerTypeIfPresent(loader, name));
-        // The key of @ClusterLock reads its properties as #root.
+        hints.resources().registerPattern("dev/baton/bindings/jdbc/schema-*.sql");
+        TRANSACTION_MANAGERS.forEach(
+                name -> hints.reflection().registerTypeIfPresent(loader, name, MemberCategory.INVOKE_PUBLIC_METHODS));
+        // Queues call the JSON mapper by reflection.
+        List.of(
+                        "tools.jackson.databind.json.JsonMapper",
+                        "tools.jackson.databind.ObjectMapper",
+                        "com.fasterxml.jackson.databind.ObjectMapper")
+                .forEach(name ->
+                        hints.reflection().registerTypeIfPresent(loader, name, MemberCategory.INVOKE_PUBLIC_METHODS));
+        // Key expressions of @ClusterLock read these properties through #root.
         hints.reflection()
                 .registerTypeIfPresent(
                         loader, "dev.baton.spring.annotation.LockRequest$Root", MemberCategory.INVOKE_PUBLIC_METHODS);
-        // The import of a configuration binds these before any bean exists, and also if they are no beans.
+        // The config import binds these before any bean exists, even if they are not registered as beans.
         BindableRuntimeHintsRegistrar.forTypes(
                         BatonProperties.class,
                         SslProperties.class,
+                        ClassUtils.resolveClassName("dev.baton.spring.annotation.BatonFenceProperties", loader),
                         ClassUtils.resolveClassName("dev.baton.spring.config.BatonConfigProperties", loader))
                 .registerHints(hints);
     }

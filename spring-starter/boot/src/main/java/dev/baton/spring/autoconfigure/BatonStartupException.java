@@ -6,9 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/**
- * The application waited for a session because of {@code baton.startup=wait}, but the client did not get one in time.
- */
+/** Thrown when {@code baton.startup=wait} is set and the client does not establish a session in time. */
 public final class BatonStartupException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1L;
@@ -27,7 +25,7 @@ public final class BatonStartupException extends RuntimeException {
             String source,
             boolean encrypted,
             List<ProbeResult> results) {
-        super("no session within " + waited.toMillis() + " ms, the state of the client is " + state + "; "
+        super("no session within " + waited.toMillis() + " ms, the client is " + state + "; "
                 + results.stream().map(ProbeResult::toString).collect(Collectors.joining("; ")));
         this.state = state;
         this.waited = waited;
@@ -37,12 +35,12 @@ public final class BatonStartupException extends RuntimeException {
         this.results = List.copyOf(results);
     }
 
-    /** Returns what the probe found at the address of each server. */
+    /** Returns the probe result for each server address. */
     List<ProbeResult> results() {
         return results;
     }
 
-    /** Returns the state of the client when the wait ended. */
+    /** Returns the state of the client when startup stopped waiting. */
     public ConnectionState state() {
         return state;
     }
@@ -62,7 +60,7 @@ public final class BatonStartupException extends RuntimeException {
         return encrypted;
     }
 
-    /** Returns who has set the connect string. */
+    /** Returns where the connect string comes from. */
     String source() {
         return source;
     }

@@ -6,7 +6,7 @@ import java.util.Set;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Reports what the probe found at the address of each server, and the remedy for it. */
+/** Reports the probe result for each server address and suggests a fix. */
 final class BatonStartupFailureAnalyzer extends AbstractFailureAnalyzer<BatonStartupException> {
     private static final Set<ProbeResult.Kind> ABSENT =
             EnumSet.of(ProbeResult.Kind.NOTHING_LISTENS, ProbeResult.Kind.UNKNOWN_HOST);
@@ -24,7 +24,7 @@ final class BatonStartupFailureAnalyzer extends AbstractFailureAnalyzer<BatonSta
                         .append(result.detail()));
         StringBuilder action = new StringBuilder();
         if (cause.state() == ConnectionState.AUTH_FAILED) {
-            description.append("\n\nThe servers reject the credentials.");
+            description.append("\n\nThe servers rejected the credentials.");
             line(action, "Correct baton.auth.");
         } else {
             advise(cause, action);
@@ -41,26 +41,26 @@ final class BatonStartupFailureAnalyzer extends AbstractFailureAnalyzer<BatonSta
             line(action, "Start a server at this address, or correct the address" + now);
             line(
                     action,
-                    "For development, set baton.embedded.enabled=true: it starts a server inside the application"
-                            + " (needs dev.baton:baton-server).");
+                    "For development, set baton.embedded.enabled=true to start a server inside the application"
+                            + " (requires dev.baton:baton-server).");
         }
         if (kinds.contains(ProbeResult.Kind.OTHER_PROTOCOL)) {
             line(action, "Use the client port of the servers, by default 2181" + now);
-            line(action, "The ports 2888 and 3888 are for other servers, and 8080 is for administration.");
+            line(action, "Ports 2888 and 3888 are for traffic between servers, and 8080 is for the admin HTTP API.");
         }
         if (kinds.contains(ProbeResult.Kind.NOT_SERVING)) {
-            line(action, "Find out in the logs of the servers why they have no quorum.");
+            line(action, "Check the server logs to see why there is no quorum.");
         }
         if (kinds.contains(ProbeResult.Kind.SILENT)) {
-            line(action, "Check whether the server hangs, and whether a firewall blocks the connection" + now);
+            line(action, "Check whether the server is hung or a firewall is blocking the connection" + now);
         }
         if (kinds.contains(ProbeResult.Kind.ENCRYPTED)) {
             line(
                     action,
                     cause.encrypted()
-                            ? "Find out in the log above why the TLS handshake fails, and correct baton.ssl.bundle or"
-                                    + " baton.ssl.verify-hostname."
-                            : "Set baton.ssl.bundle, or use the servers' port without TLS" + now);
+                            ? "Check the log above to see why the TLS handshake failed, and correct baton.ssl.bundle"
+                                    + " or baton.ssl.verify-hostname."
+                            : "Set baton.ssl.bundle, or use the servers' plaintext port" + now);
         }
         if (kinds.contains(ProbeResult.Kind.SERVES)) {
             line(
@@ -68,7 +68,7 @@ final class BatonStartupFailureAnalyzer extends AbstractFailureAnalyzer<BatonSta
                     cause.encrypted()
                             ? "This port does not use TLS, but baton.ssl enables it. Remove baton.ssl, or use the"
                                     + " servers' TLS port" + now
-                            : "Increase baton.startup-timeout, or find out in the logs of the servers why they refuse"
+                            : "Increase baton.startup-timeout, or check the server logs to see why they refuse to open"
                                     + " a session.");
         }
     }

@@ -3,14 +3,27 @@ package dev.baton.spring.autoconfigure;
 import dev.baton.client.AuthInfo;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
+import dev.baton.client.SaslOptions;
 import dev.baton.client.TlsOptions;
+import dev.baton.data.Acl;
+import dev.baton.data.AclId;
+import dev.baton.data.Perms;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.springframework.boot.ssl.SslBundle;
 
 /** Creates the client from the properties, the connection details and the customizers. */
 final class ClientFactory {
+    /** The id may contain colons, as it does in the digest and ip schemes. */
+    private static final Pattern ACL_ENTRY = Pattern.compile("([^:]+):(.*):([cdrwa]+)");
+
+    private static final Map<Character, Integer> PERMISSIONS =
+            Map.of('c', Perms.CREATE, 'd', Perms.DELETE, 'r', Perms.READ, 'w', Perms.WRITE, 'a', Perms.ADMIN);
+
     private ClientFactory() {}
 
     static BatonClient connect(
@@ -26,7 +39,7 @@ final class ClientFactory {
         String servers = details.getConnectString();
         ClientOptions options = BatonConfigurationException.checked(
                 details.describeSource(),
-                servers.indexOf('@') < 0 ? servers : "(hidden, because it can contain a password)",
+                servers.indexOf('@') < 0 ? servers : "(hidden because it may contain a password)",
                 () -> ClientOptions.of(servers));
         options = set(options, "session-timeout", p.sessionTimeout(), o -> o.withSessionTimeout(p.sessionTimeout()));
         options = set(options, "connect-timeout", p.connectTimeout(), o -> o.withConnectTimeout(p.connectTimeout()));
@@ -37,7 +50,8 @@ final class ClientFactory {
         options = set(
                 options,
                 "backoff",
-                backoff.min() + " to " + backoff.max(),
+                BatonConfigurationException.format(backoff.min()) + " to "
+                        + BatonConfigurationException.format(backoff.max()),
                 o -> o.withBackoff(backoff.min(), backoff.max()));
         options = set(options, "max-in-flight", p.maxInFlight(), o -> o.withMaxInFlight(p.maxInFlight()));
         options = set(
@@ -52,13 +66,36 @@ final class ClientFactory {
         for (AuthInfo auth : details.getAuth()) {
             options = options.withAuth(auth);
         }
+        SaslOptions sasl = details.getSasl();
+        if (sasl != null) {
+            options = options.withSasl(sasl);
+        }
+        if (!p.acl().isEmpty()) {
+            List<Acl> acl = p.acl().stream().map(ClientFactory::parseAcl).toList();
+            options = options.withAclProvider(path -> acl);
+        }
         return encrypted(options, p, details);
     }
 
-    /**
-     * Adds TLS. The client asks the details for the bundle with each connection, so it uses a reloaded bundle for the
-     * next one.
-     */
+    private static Acl parseAcl(String entry) {
+        Matcher parts = ACL_ENTRY.matcher(entry);
+        if (!parts.matches()) {
+            throw new BatonConfigurationException(
+                    "baton.acl",
+                    // a digest id contains a password hash
+                    entry.startsWith("digest:") ? "digest:***" : entry,
+                    "expected scheme:id:permissions",
+                    "Use for example sasl:orders:cdrwa, auth::cdrwa or world:anyone:r. The letters stand for create,"
+                            + " delete, read, write and admin.");
+        }
+        int perms = 0;
+        for (char letter : parts.group(3).toCharArray()) {
+            perms |= PERMISSIONS.getOrDefault(letter, 0);
+        }
+        return new Acl(perms, new AclId(parts.group(1), parts.group(2)));
+    }
+
+    /** Enables TLS. The bundle is looked up for each connection, so a reloaded bundle applies to the next one. */
     private static ClientOptions encrypted(
             ClientOptions options, BatonProperties properties, BatonConnectionDetails details) {
         SslBundle bundle = details.getSslBundle();
@@ -69,11 +106,11 @@ final class ClientFactory {
                         .createSslContext())
                 .withHostNameVerified(properties.ssl().verifyHostname());
         String[] protocols = bundle.getOptions().getEnabledProtocols();
-        if (protocols != null) {
+        if (protocols != null && protocols.length > 0) {
             ssl = ssl.withProtocols(List.of(protocols));
         }
         String[] ciphers = bundle.getOptions().getCiphers();
-        if (ciphers != null) {
+        if (ciphers != null && ciphers.length > 0) {
             ssl = ssl.withCiphers(List.of(ciphers));
         }
         return options.withTls(ssl);

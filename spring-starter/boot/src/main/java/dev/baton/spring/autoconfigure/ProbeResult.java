@@ -4,12 +4,12 @@ package dev.baton.spring.autoconfigure;
  * What a {@link ServerProbe} found at the port of one server.
  *
  * @param server host and port from the connect string
- * @param kind kind of the program at this port
+ * @param kind what kind of program listens on the port
  * @param detail description for the developer
  */
 record ProbeResult(String server, Kind kind, String detail) {
     enum Kind {
-        /** DNS has no address for the host name. */
+        /** The host name cannot be resolved. */
         UNKNOWN_HOST,
         /** The connection fails. */
         NOTHING_LISTENS,
@@ -19,9 +19,11 @@ record ProbeResult(String server, Kind kind, String detail) {
         OTHER_PROTOCOL,
         /** The program answers with a TLS alert. */
         ENCRYPTED,
-        /** The server uses the ZooKeeper protocol but refuses clients: it has no quorum, or it is starting. */
+        /**
+         * The server speaks the ZooKeeper protocol but rejects clients, because it has no quorum or is still starting.
+         */
         NOT_SERVING,
-        /** The server uses the ZooKeeper protocol and serves clients. */
+        /** The server speaks the ZooKeeper protocol and serves clients. */
         SERVES
     }
 

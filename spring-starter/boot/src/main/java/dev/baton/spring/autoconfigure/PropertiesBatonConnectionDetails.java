@@ -1,7 +1,10 @@
 package dev.baton.spring.autoconfigure;
 
 import dev.baton.client.AuthInfo;
+import dev.baton.client.SaslOptions;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,11 +39,55 @@ final class PropertiesBatonConnectionDetails implements BatonConnectionDetails {
                         "baton.auth[" + i + "].credentials",
                         null,
                         "the property is missing",
-                        "Set the credentials of the scheme " + entry.scheme() + ". For digest they are user:password.");
+                        "Set the credentials for the scheme " + entry.scheme()
+                                + ". For digest, the format is user:password.");
             }
             auth.add(AuthInfo.of(entry.scheme(), credentials.getBytes(StandardCharsets.UTF_8)));
         }
         return auth;
+    }
+
+    @Override
+    public @Nullable SaslOptions getSasl() {
+        BatonProperties.Sasl sasl = properties.sasl();
+        BatonProperties.Kerberos kerberos = sasl.kerberos();
+        boolean byPassword = sasl.username() != null || sasl.password() != null;
+        boolean byKeytab = kerberos.principal() != null || kerberos.keytab() != null;
+        if (byPassword ? byKeytab || kerberos.ticketCache() : byKeytab && kerberos.ticketCache()) {
+            throw new BatonConfigurationException(
+                    "baton.sasl",
+                    null,
+                    "more than one login method is configured",
+                    "Set either username and password, or kerberos.principal and kerberos.keytab, or"
+                            + " kerberos.ticket-cache.");
+        }
+        if (byPassword) {
+            return SaslOptions.digestMd5(required("username", sasl.username()), required("password", sasl.password()));
+        }
+        if (byKeytab) {
+            Path keytab = required("kerberos.keytab", kerberos.keytab());
+            String principal = required("kerberos.principal", kerberos.principal());
+            if (!Files.isReadable(keytab)) {
+                throw new BatonConfigurationException(
+                        "baton.sasl.kerberos.keytab",
+                        keytab.toString(),
+                        "the file does not exist or is not readable",
+                        "Correct the path or the permissions of the file.");
+            }
+            return SaslOptions.kerberos(principal, keytab);
+        }
+        return kerberos.ticketCache() ? SaslOptions.kerberosTicketCache() : null;
+    }
+
+    private static <T> T required(String name, @Nullable T value) {
+        if (value == null) {
+            throw new BatonConfigurationException(
+                    "baton.sasl." + name,
+                    null,
+                    "the property is missing",
+                    "Set it, or remove the other properties of baton.sasl.");
+        }
+        return value;
     }
 
     @Override

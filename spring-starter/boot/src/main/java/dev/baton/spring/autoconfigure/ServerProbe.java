@@ -13,9 +13,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Finds out what program uses the ports of the servers, after the client got no session. The probe connects without TLS
- * and sends the four-letter word {@code srvr}. Every server with the ZooKeeper protocol answers it, also if it is not
- * in the whitelist.
+ * Diagnoses what is listening on the server ports after the client has failed to establish a session. The probe
+ * connects without TLS and sends the four-letter word {@code srvr}, which every ZooKeeper-compatible server answers,
+ * even if it is not in the whitelist.
  */
 final class ServerProbe {
     private static final int DEFAULT_PORT = 2181;
@@ -23,14 +23,14 @@ final class ServerProbe {
     private static final int SHOWN_CHARS_MAX = 60;
     private static final int TLS_ALERT = 0x15;
     private static final byte[] WORD = "srvr".getBytes(StandardCharsets.US_ASCII);
-    /** Line ends make programs answer that wait for a complete line, such as web servers. */
+    /** Provokes a response from programs that wait for a complete line, such as web servers. */
     private static final byte[] LINE_ENDS = "\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
     private final int timeoutMillis;
 
     /**
-     * Creates a probe. The timeout applies to each step separately: the connection, the answer, and the answer to the
-     * line ends.
+     * Creates a probe. The timeout applies separately to connecting, to the response, and to the response to the line
+     * breaks.
      */
     ServerProbe(Duration timeout) {
         timeoutMillis = (int) Math.max(1, timeout.toMillis());
@@ -52,16 +52,14 @@ final class ServerProbe {
     private ProbeResult look(String server) {
         InetSocketAddress address = address(server);
         if (address.isUnresolved()) {
-            return new ProbeResult(server, ProbeResult.Kind.UNKNOWN_HOST, "DNS has no address for this name");
+            return new ProbeResult(server, ProbeResult.Kind.UNKNOWN_HOST, "cannot be resolved to an address");
         }
         try (Socket socket = new Socket()) {
             socket.connect(address, timeoutMillis);
             return converse(server, socket);
         } catch (IOException e) {
             return new ProbeResult(
-                    server,
-                    ProbeResult.Kind.NOTHING_LISTENS,
-                    "no program accepts connections there (" + e.getMessage() + ")");
+                    server, ProbeResult.Kind.NOTHING_LISTENS, "does not accept connections (" + e.getMessage() + ")");
         }
     }
 
@@ -81,12 +79,12 @@ final class ServerProbe {
             }
             return judge(server, concat(answer, rest(socket.getInputStream())));
         } catch (SocketTimeoutException silence) {
-            return new ProbeResult(server, ProbeResult.Kind.SILENT, "accepts connections but does not answer");
+            return new ProbeResult(server, ProbeResult.Kind.SILENT, "accepts connections but does not respond");
         } catch (IOException e) {
             return new ProbeResult(
                     server,
                     ProbeResult.Kind.OTHER_PROTOCOL,
-                    "closes the connection without an answer: " + e.getMessage());
+                    "closes the connection without responding: " + e.getMessage());
         }
     }
 
@@ -109,20 +107,20 @@ final class ServerProbe {
     private static ProbeResult judge(String server, byte[] answer) {
         String text = new String(answer, StandardCharsets.ISO_8859_1);
         if (text.startsWith("Zookeeper version:") || text.startsWith("srvr is not executed")) {
-            return new ProbeResult(server, ProbeResult.Kind.SERVES, "is a ZooKeeper server that serves clients");
+            return new ProbeResult(server, ProbeResult.Kind.SERVES, "is a ZooKeeper server that is serving clients");
         }
         if (text.contains("ZooKeeper instance is not currently serving")) {
             return new ProbeResult(
                     server,
                     ProbeResult.Kind.NOT_SERVING,
-                    "is a ZooKeeper server that refuses clients now: it has no quorum, or it is starting");
+                    "is a ZooKeeper server that is not serving clients: it has no quorum, or is still starting");
         }
         if (answer.length > 0 && answer[0] == TLS_ALERT) {
-            return new ProbeResult(server, ProbeResult.Kind.ENCRYPTED, "accepts only connections with TLS");
+            return new ProbeResult(server, ProbeResult.Kind.ENCRYPTED, "accepts only TLS connections");
         }
         String what = answer.length == 0
-                ? "closes the connection without an answer"
-                : "answers in another protocol: \"" + shown(text) + "\"";
+                ? "closes the connection without responding"
+                : "responds in another protocol: \"" + shown(text) + "\"";
         return new ProbeResult(server, ProbeResult.Kind.OTHER_PROTOCOL, what);
     }
 
@@ -145,7 +143,7 @@ final class ServerProbe {
         return all;
     }
 
-    /** Reads one address. The client has already accepted the connect string, so the address is valid. */
+    /** Parses one address, which is known to be valid because the client has accepted the connect string. */
     private static InetSocketAddress address(String server) {
         int bracket = server.indexOf(']');
         String host = bracket < 0 ? server : server.substring(1, bracket);

@@ -14,13 +14,13 @@ import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Stops the start of an application whose version of Spring Boot does not fit the starter. Without this check, classes
- * would be missing, or the health of the client. Each starter has a file with the name of its artifact.
+ * Fails startup if the starter does not support the application's Spring Boot version. Otherwise classes or the health
+ * indicator would be missing. Each starter contains a resource with its artifact name.
  */
 final class SpringBootVersionCheck implements ApplicationContextInitializer<ConfigurableApplicationContext> {
     static final String STARTER_FILE = "META-INF/baton-starter";
 
-    /** The starters, and the beginnings of the versions that they support. */
+    /** The starters and the version prefixes that they support. */
     private enum Starter {
         BOOT3("baton-spring-boot3-starter", "3.5."),
         BOOT4("baton-spring-boot-starter", "4.");
@@ -49,11 +49,11 @@ final class SpringBootVersionCheck implements ApplicationContextInitializer<Conf
     }
 
     /**
-     * Compares the version with the starters.
+     * Checks the Spring Boot version against the starters on the class path.
      *
      * @param springBoot the version of Spring Boot
      * @param present the artifacts of the starters on the class path. Without a starter, only the version counts
-     * @throws UnsupportedSpringBootException if they do not fit
+     * @throws UnsupportedSpringBootException if they are incompatible
      */
     static void check(String springBoot, List<String> present) {
         Starter needed = Starter.of(springBoot);

@@ -8,14 +8,14 @@ import org.springframework.boot.autoconfigure.ssl.SslProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 
-/** Connects a client by properties alone, before the application has beans. */
+/** Creates a client from the properties alone, before any beans exist. */
 public final class StartupClient {
     private static final ThreadLocal<@Nullable BatonConnectionDetails> OF_TEST = new ThreadLocal<>();
 
     private final BatonProperties properties;
     private final BatonConnectionDetails details;
 
-    /** Reads the properties, and sends no request. */
+    /** Binds the properties without contacting a server. */
     public StartupClient(Binder binder) {
         properties = binder.bindOrCreate("baton", BatonProperties.class);
         DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry();
@@ -28,10 +28,10 @@ public final class StartupClient {
     }
 
     /**
-     * Replaces the connection properties for each application that starts on this thread. Tests need this, because the
+     * Overrides the connection properties for each application that starts on this thread. Tests need this, because the
      * beans of a test do not exist yet when the application reads its configuration.
      *
-     * @param details the server of the test, or null for the properties
+     * @param details the server of the test, or null to use the properties
      */
     public static void useOnThisThread(@Nullable BatonConnectionDetails details) {
         if (details == null) {
@@ -46,7 +46,7 @@ public final class StartupClient {
         return details.getConnectString();
     }
 
-    /** Returns a new client. The caller closes it. */
+    /** Returns a new client, which the caller must close. */
     public BatonClient connect() {
         return ClientFactory.connect(properties, details, List.of());
     }

@@ -1,12 +1,12 @@
 package dev.baton.spring.autoconfigure;
 
-/** Says whether the start of the application waits for a session. */
+/** Whether application startup waits for a session. */
 public enum StartupMode {
     /**
-     * The application starts at once, and the client connects in the background. Requests wait for the session until
-     * their timeout.
+     * The application starts immediately and the client connects in the background. Requests wait for the session until
+     * they time out.
      */
     BACKGROUND,
-    /** The start waits for a session. It fails if there is none after {@code baton.startup-timeout}. */
+    /** Startup waits for a session, and fails if none is established within {@code baton.startup-timeout}. */
     WAIT
 }

@@ -4,7 +4,7 @@ import java.io.Serial;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The version of Spring Boot does not fit the starter. The message says which artifact to use. */
+/** Thrown when the starter does not support the Spring Boot version. The message says which artifact to use. */
 public final class UnsupportedSpringBootException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1L;
@@ -24,7 +24,7 @@ public final class UnsupportedSpringBootException extends RuntimeException {
         }
     }
 
-    /** Returns what the developer can do, in complete sentences. */
+    /** Returns how to fix the problem, in complete sentences. */
     public String action() {
         return action;
     }

@@ -1,11 +1,9 @@
 /**
- * Auto-configuration of the client for Spring Boot: its properties, its bean, its place in the application's lifecycle,
- * and the analysis of failed starts.
+ * Spring Boot auto-configuration for the client: its properties, bean, lifecycle and startup failure analyzers.
  *
- * <p>An application can replace {@link BatonConnectionDetails}, which say where the servers are, and
- * {@code BatonClient} by its own beans. It can change other options with {@link BatonClientCustomizer} beans. The start
- * of the application waits for a server only with {@code baton.startup=wait}, and at most for
- * {@code baton.startup-timeout}.
+ * <p>An application can define its own {@link BatonConnectionDetails} or {@code BatonClient} bean, and can change other
+ * options with {@link BatonClientCustomizer} beans. Startup waits for a server only with {@code baton.startup=wait},
+ * and for no longer than {@code baton.startup-timeout}.
  */
 @NullMarked
 package dev.baton.spring.autoconfigure;

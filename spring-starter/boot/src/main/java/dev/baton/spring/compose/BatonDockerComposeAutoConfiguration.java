@@ -14,8 +14,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 
 /**
- * Connects the client to all {@code baton} and {@code zookeeper} services of a Docker Compose file. Several services are
- * the members of one ensemble.
+ * Connects the client to all {@code baton} and {@code zookeeper} services of a Docker Compose file. Multiple services
+ * are treated as members of one ensemble.
  */
 @AutoConfiguration(before = BatonAutoConfiguration.class)
 @ConditionalOnClass(DockerComposeConnectionDetailsFactory.class)

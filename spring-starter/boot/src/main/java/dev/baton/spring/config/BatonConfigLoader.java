@@ -5,10 +5,17 @@ import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
 
-/** Reads the properties of an import at the start of the application. */
+/** Loads the properties of an import at application startup. */
 final class BatonConfigLoader implements ConfigDataLoader<BatonConfigResource> {
     @Override
     public ConfigData load(ConfigDataLoaderContext context, BatonConfigResource resource) {
-        return new ConfigData(List.of(resource.read()));
+        // These options give each source the same precedence as with Spring Cloud Zookeeper. In particular, a
+        // profile-specific source overrides the local files of that profile.
+        ConfigData.Options options =
+                ConfigData.Options.of(ConfigData.Option.IGNORE_IMPORTS, ConfigData.Option.IGNORE_PROFILES);
+        return new ConfigData(
+                List.of(resource.read()),
+                ConfigData.PropertySourceOptions.always(
+                        resource.isProfileSpecific() ? options.with(ConfigData.Option.PROFILE_SPECIFIC) : options));
     }
 }

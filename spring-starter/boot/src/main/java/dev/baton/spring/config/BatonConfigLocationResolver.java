@@ -1,8 +1,11 @@
 package dev.baton.spring.config;
 
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.commons.logging.Log;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationResolver;
@@ -10,22 +13,30 @@ import org.springframework.boot.context.config.ConfigDataLocationResolverContext
 import org.springframework.boot.context.config.Profiles;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.logging.DeferredLogFactory;
+import org.springframework.util.StringUtils;
 
 /**
- * Finds the sources of an import.
+ * Resolves an import to its sources.
  *
  * <ul>
- *   <li>{@code baton:} has the sources of Spring Cloud Zookeeper: {@code /config/application} and
+ *   <li>{@code baton:} resolves to the same sources as in Spring Cloud Zookeeper: {@code /config/application} and
  *       {@code /config/<application name>}, each also with every active profile. Later ones take precedence.
- *   <li>{@code baton:/path} is one source, the active version of the configuration at this path.
+ *   <li>{@code baton:/path} is the subtree at this path: one property per znode, or the active version of a
+ *       {@code ConfigStore}.
+ *   <li>{@code baton:/path.yaml} and {@code baton:/path[.yaml]} are a znode that holds a document. The other extensions
+ *       are {@code .yml} and {@code .properties}.
+ *   <li>{@code baton:/first;/second} imports several paths.
  * </ul>
  */
 final class BatonConfigLocationResolver implements ConfigDataLocationResolver<BatonConfigResource> {
     private static final String PREFIX = "baton:";
 
+    /** A path, and optionally the format of its data in Spring Boot's notation for files without an extension. */
+    private static final Pattern PATH = Pattern.compile("(?<path>(/[^/\\[\\]]+)+)(\\[(?<format>\\.\\w+)])?");
+
     private final Log log;
 
-    /** Creates the resolver. Spring Boot writes the messages when the log is configured. */
+    /** Creates the resolver. Its log messages are deferred until logging is configured. */
     BatonConfigLocationResolver(DeferredLogFactory logs) {
         log = logs.getLog(BatonConfigLocationResolver.class);
     }
@@ -35,48 +46,74 @@ final class BatonConfigLocationResolver implements ConfigDataLocationResolver<Ba
         return location.hasPrefix(PREFIX);
     }
 
+    /** Returns nothing. As with Spring Cloud Zookeeper, all sources are resolved once the profiles are known. */
     @Override
     public List<BatonConfigResource> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-        String path = location.getNonPrefixedValue(PREFIX);
-        if (path.isEmpty()) {
-            return List.of();
-        }
-        if (!path.startsWith("/") || path.endsWith("/")) {
-            throw new BatonConfigurationException(
-                    "spring.config.import",
-                    location.toString(),
-                    "the path must begin with a slash and must not end with one",
-                    "Write baton: for one property per znode, or baton:/settings/shop for a published configuration.");
-        }
-        return resources(context.getBinder(), location, List.of(new ConfigSource(ConfigSource.Kind.VERSIONS, path)));
+        return List.of();
     }
 
     @Override
     public List<BatonConfigResource> resolveProfileSpecific(
             ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles profiles) {
         Binder binder = context.getBinder();
-        if (!location.getNonPrefixedValue(PREFIX).isEmpty()) {
-            return List.of();
-        }
-        BatonConfigProperties properties = StartupReader.properties(binder);
-        String root = BatonConfigurationException.checkedPath("baton.config.root", properties.root());
-        String name = binder.bind("spring.application.name", String.class).orElse("application");
-        List<ConfigSource> sources = new ArrayList<>();
-        for (String owner : List.of(properties.defaultContext(), name)) {
-            String path = root + "/" + owner;
-            sources.add(new ConfigSource(ConfigSource.Kind.ZNODES, path));
-            for (String profile : profiles.getAccepted()) {
-                sources.add(new ConfigSource(ConfigSource.Kind.ZNODES, path + properties.profileSeparator() + profile));
+        String paths = location.getNonPrefixedValue(PREFIX);
+        String servers = StartupReader.connectString(binder);
+        Map<ConfigSource, Boolean> isProfileSpecific = new LinkedHashMap<>();
+        if (paths.isEmpty()) {
+            BatonConfigProperties properties = StartupReader.properties(binder);
+            String root = BatonConfigurationException.checkedPath("baton.config.root", properties.root());
+            String name = StringUtils.hasText(properties.name())
+                    ? properties.name()
+                    : binder.bind("spring.application.name", String.class).orElse("application");
+            for (String owner : List.of(properties.defaultContext(), name)) {
+                String path = (root.equals("/") ? "" : root) + (owner.startsWith("/") ? "" : "/") + owner;
+                isProfileSpecific.put(context(path, servers), false);
+                for (String profile : profiles.getAccepted()) {
+                    isProfileSpecific.put(context(path + properties.profileSeparator() + profile, servers), true);
+                }
+            }
+        } else {
+            for (String path : paths.split(";", -1)) {
+                isProfileSpecific.put(named(location, path, profiles, servers), false);
             }
         }
-        return resources(binder, location, sources.stream().distinct().toList());
+        StartupReader reader = new StartupReader(binder, location, List.copyOf(isProfileSpecific.keySet()), log);
+        return isProfileSpecific.entrySet().stream()
+                .map(entry -> new BatonConfigResource(entry.getKey(), location.isOptional(), entry.getValue(), reader))
+                .toList();
     }
 
-    private List<BatonConfigResource> resources(
-            Binder binder, ConfigDataLocation location, List<ConfigSource> sources) {
-        StartupReader reader = new StartupReader(binder, location, sources, log);
-        return sources.stream()
-                .map(source -> new BatonConfigResource(source, location.isOptional(), reader))
-                .toList();
+    private static ConfigSource context(String path, String servers) {
+        return new ConfigSource(ConfigSource.Kind.CONTEXT, path, List.of(), servers);
+    }
+
+    private static ConfigSource named(ConfigDataLocation location, String text, Profiles profiles, String servers) {
+        Matcher parts = PATH.matcher(text);
+        if (!parts.matches()) {
+            throw invalid(location, "the path must begin with a slash and must not end with one");
+        }
+        String path = parts.group("path");
+        String format = parts.group("format");
+        String name = format == null ? path : format;
+        ConfigSource.Kind kind;
+        if (name.endsWith(".yaml") || name.endsWith(".yml")) {
+            kind = ConfigSource.Kind.YAML;
+        } else if (name.endsWith(".properties")) {
+            kind = ConfigSource.Kind.PROPERTIES;
+        } else if (format == null) {
+            kind = ConfigSource.Kind.SUBTREE;
+        } else {
+            throw invalid(location, "the format must be .yaml, .yml or .properties");
+        }
+        return new ConfigSource(kind, path, profiles.getAccepted(), servers);
+    }
+
+    private static BatonConfigurationException invalid(ConfigDataLocation location, String why) {
+        return new BatonConfigurationException(
+                "spring.config.import",
+                location.toString(),
+                why,
+                "Use baton: for the Spring Cloud Zookeeper paths, baton:/shared/mysql for a subtree or a"
+                        + " ConfigStore, or baton:/shared/mysql.yaml for a document.");
     }
 }

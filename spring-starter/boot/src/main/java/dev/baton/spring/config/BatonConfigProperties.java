@@ -8,25 +8,26 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Properties of the configuration from the ensemble. Editors show these texts.
+ * Properties for importing configuration from the ensemble. The descriptions become configuration metadata.
  *
  * @param enabled Whether spring.config.import=baton: has an effect.
- * @param root Path below which the import baton: finds the configuration of each application. The default is that of
- *     Spring Cloud Zookeeper.
+ * @param root Root path under which the baton: import looks for each application's configuration. The default is the
+ *     same as in Spring Cloud Zookeeper.
+ * @param name Name of this application's configuration. The default is spring.application.name.
  * @param defaultContext Name of the configuration that all applications share.
- * @param profileSeparator Text between the name of an application and a profile.
- * @param readTimeout Longest time that the start of the application waits for its configuration.
- * @param refreshPause Shortest time between two refreshes. All changes in this time cause one refresh.
- * @param lastKnownDir Directory for copies of the configuration. With it, the application can start while no server is
- *     available. The copies are readable text, so protect the directory as you protect the configuration.
- * @param instanceId Id with which this application acknowledges versions. The default is the host name and the process
- *     id.
- * @param labels Labels that select this application for a roll-out.
+ * @param profileSeparator Separator between the application name and a profile.
+ * @param readTimeout Maximum time that startup waits for the configuration.
+ * @param refreshPause Minimum interval between refreshes. Changes within this interval are combined into one refresh.
+ * @param lastKnownDir Directory for local copies of the configuration, which let the application start while no server
+ *     is available. The copies are plain text, so protect the directory as you would the configuration.
+ * @param instanceId ID under which this application acknowledges versions. The default is the host name and process ID.
+ * @param labels Labels that select this application for a rollout.
  */
 @ConfigurationProperties("baton.config")
 public record BatonConfigProperties(
         @DefaultValue("true") boolean enabled,
         @DefaultValue("/config") String root,
+        @Nullable String name,
         @DefaultValue("application") String defaultContext,
         @DefaultValue(",") String profileSeparator,
         @DefaultValue("5s") Duration readTimeout,

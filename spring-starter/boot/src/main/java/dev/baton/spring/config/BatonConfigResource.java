@@ -4,15 +4,21 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataResource;
 
-/** One source that an import names, together with what reads it. */
+/** One source of an import, together with its reader. */
 final class BatonConfigResource extends ConfigDataResource {
     private final ConfigSource source;
+    private final boolean profileSpecific;
     private final StartupReader reader;
 
-    BatonConfigResource(ConfigSource source, boolean optional, StartupReader reader) {
+    BatonConfigResource(ConfigSource source, boolean optional, boolean profileSpecific, StartupReader reader) {
         super(optional);
         this.source = source;
+        this.profileSpecific = profileSpecific;
         this.reader = reader;
+    }
+
+    boolean isProfileSpecific() {
+        return profileSpecific;
     }
 
     BatonPropertySource read() {

@@ -8,7 +8,7 @@ import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.OriginLookup;
 import org.springframework.core.env.MapPropertySource;
 
-/** The properties of one source at one moment. Never changes: a refresh replaces it in the environment. */
+/** An immutable snapshot of one source's properties. A refresh replaces it in the environment. */
 final class BatonPropertySource extends MapPropertySource implements OriginLookup<String> {
     private final ConfigSource from;
     private final Map<String, String> values;
@@ -17,7 +17,7 @@ final class BatonPropertySource extends MapPropertySource implements OriginLooku
     /**
      * Creates the property source.
      *
-     * @param complete whether these are properties that a server has sent, or a copy of them
+     * @param complete whether the values came from a server, directly or through a local copy
      */
     BatonPropertySource(ConfigSource from, Map<String, String> values, boolean complete) {
         super(from.propertySourceName(), Collections.unmodifiableMap(new TreeMap<>(values)));
@@ -43,7 +43,7 @@ final class BatonPropertySource extends MapPropertySource implements OriginLooku
         return values.containsKey(key) ? new ZnodeOrigin(from) : null;
     }
 
-    /** Says in messages where a property comes from. */
+    /** Describes the origin of a property in error messages. */
     private record ZnodeOrigin(ConfigSource from) implements Origin {
         @Override
         public String toString() {

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -20,8 +21,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Follows the imported configuration while the application runs. All changes that arrive during a refresh, or in the
- * pause after it, cause one further refresh. After a lost connection, it compares everything again.
+ * Watches the imported configuration while the application runs. Changes that arrive during a refresh, or in the
+ * interval after it, are combined into one more refresh. After a reconnect, everything is compared again.
  */
 final class ConfigFollower implements SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigFollower.class);
@@ -32,6 +33,10 @@ final class ConfigFollower implements SmartLifecycle {
     private final BatonConfigProperties properties;
     private final LastKnownProperties copies;
     private final Map<ConfigSource, FollowedSource> followed = new ConcurrentHashMap<>();
+
+    /** The last problem that was logged for each source, so that further refreshes do not repeat it. */
+    private final Map<ConfigSource, String> problems = new ConcurrentHashMap<>();
+
     private volatile @Nullable CoalescedTask refresh;
 
     ConfigFollower(BatonClient client, EnvironmentUpdate environment, BatonConfigProperties properties) {
@@ -50,12 +55,15 @@ final class ConfigFollower implements SmartLifecycle {
         for (BatonPropertySource source : environment.current()) {
             followed.put(source.from(), FollowedSource.start(client, source.from(), instance, task::request));
         }
+        if (!followed.isEmpty()) {
+            var unused = task.request(); // a source may have requested a refresh before it was added to the map
+        }
         if (environment.current().stream().anyMatch(source -> !source.isComplete())) {
             awaitFirst(task);
         }
     }
 
-    /** Waits for the configuration if the start of the application could not read it. */
+    /** Waits for the configuration if it could not be read at startup. */
     private void awaitFirst(CoalescedTask task) {
         CompletableFuture<?>[] ready =
                 followed.values().stream().map(FollowedSource::ready).toArray(CompletableFuture[]::new);
@@ -64,7 +72,7 @@ final class ConfigFollower implements SmartLifecycle {
                     .thenCompose(done -> task.request())
                     .get(properties.readTimeout().toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            LOG.warn("the application starts without its configuration, and applies it later: {}", e.toString());
+            LOG.warn("starting without the configuration; it will be applied when it is available: {}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -86,12 +94,49 @@ final class ConfigFollower implements SmartLifecycle {
 
     private void refresh() {
         Map<ConfigSource, Map<String, String>> latest = new HashMap<>();
-        followed.forEach((source, one) -> one.latest().ifPresent(values -> latest.put(source, values)));
-        Set<String> changed = environment.apply(latest);
-        if (!changed.isEmpty()) {
-            LOG.info("the configuration has changed keys={}", changed);
-            latest.forEach(copies::save);
+        List<BatonPropertySource> before = environment.current();
+        for (BatonPropertySource source : before) {
+            FollowedSource one = followed.get(source.from());
+            Reading reading = one == null ? FollowedSource.UNKNOWN : one.latest();
+            if (reading instanceof Reading.Found found) {
+                latest.put(source.from(), found.values());
+                problems.remove(source.from());
+            } else if (reading instanceof Reading.Rejected rejected) {
+                report(source.from(), rejected.problem());
+            } else if (reading instanceof Reading.Missing && !source.values().isEmpty()) {
+                report(source.from(), "nothing is stored there");
+            }
         }
+        try {
+            Set<String> changed = environment.apply(latest);
+            if (!changed.isEmpty()) {
+                LOG.info("the configuration has changed keys={}", changed);
+            }
+        } finally {
+            saveCopies(before, latest.keySet());
+        }
+    }
+
+    private void report(ConfigSource source, String problem) {
+        if (!problem.equals(problems.put(source, problem))) {
+            LOG.warn("keeping the current properties from {}: {}", source.path(), problem);
+        }
+    }
+
+    /** Saves the values in use, which excludes those that a bean has rejected. */
+    private void saveCopies(List<BatonPropertySource> before, Set<ConfigSource> read) {
+        List<BatonPropertySource> now = environment.current();
+        boolean changed = !valuesOf(now).equals(valuesOf(before));
+        // a completely empty configuration is probably an accident, so keep the previous copies
+        if (changed && now.stream().anyMatch(source -> !source.values().isEmpty())) {
+            now.stream()
+                    .filter(source -> read.contains(source.from()))
+                    .forEach(source -> copies.save(source.from(), source.values()));
+        }
+    }
+
+    private static List<Map<String, String>> valuesOf(List<BatonPropertySource> sources) {
+        return sources.stream().map(BatonPropertySource::values).toList();
     }
 
     @Override

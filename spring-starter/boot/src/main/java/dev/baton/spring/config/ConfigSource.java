@@ -1,26 +1,44 @@
 package dev.baton.spring.config;
 
+import java.util.List;
+import java.util.Locale;
+
 /**
  * One source of properties in the ensemble.
  *
  * @param kind the format of the znodes
- * @param path the path below which they are
+ * @param path the path of the znode or subtree
+ * @param profiles the profiles of the application, which select the parts of a document
+ * @param connectString the value of {@code baton.connect-string} at the time of the import; empty if it was not set
  */
-record ConfigSource(Kind kind, String path) {
+record ConfigSource(Kind kind, String path, List<String> profiles, String connectString) {
     enum Kind {
-        /** One property per znode, in the format of Spring Cloud Zookeeper. */
-        ZNODES,
-        /** The versions of a {@link dev.baton.recipes.config.ConfigStore}. */
-        VERSIONS
+        /** One of the subtrees of {@code baton:}, with one property per znode. It need not exist. */
+        CONTEXT,
+        /** A subtree that the import names: one property per znode, or the versions of a {@code ConfigStore}. */
+        SUBTREE,
+        /** A znode that holds a YAML document. */
+        YAML,
+        /** A znode that holds a properties document. */
+        PROPERTIES
+    }
+
+    boolean isDocument() {
+        return kind == Kind.YAML || kind == Kind.PROPERTIES;
     }
 
     /** Returns the name of the property source, which the actuator shows. */
     String propertySourceName() {
-        return (kind == Kind.ZNODES ? "baton znodes " : "baton versions ") + path;
+        return "baton " + label() + " " + path;
     }
 
-    /** Returns the name of the file with the last known properties. */
+    /** Returns the name of the file with the last known properties. Different paths have different files. */
     String fileName() {
-        return path.substring(1).replace('/', '_') + (kind == Kind.ZNODES ? ".znodes" : ".versions") + ".properties";
+        String escaped = path.substring(1).replace("%", "%25").replace("_", "%5F");
+        return escaped.replace('/', '_') + "." + label() + ".properties";
+    }
+
+    private String label() {
+        return kind == Kind.CONTEXT ? "znodes" : kind.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -30,8 +30,7 @@ final class EnvironmentUpdate {
     }
 
     /**
-     * Applies new properties. If a bean refuses the value of a property, this property keeps its old value, and all
-     * others change.
+     * Applies new properties. A property whose value a bean rejects keeps its old value; all others are updated.
      *
      * @param latest the new properties of some sources
      * @return the names of the changed properties, empty if there was no change
@@ -79,7 +78,7 @@ final class EnvironmentUpdate {
         }
     }
 
-    /** Gives a property its old value again, and returns the path of its source. */
+    /** Restores the old value of a property and returns the path of its source. */
     private String restore(String key, Set<BatonPropertySource> before) {
         String path = "";
         for (BatonPropertySource old : before) {

@@ -3,6 +3,7 @@ package dev.baton.spring.config;
 import dev.baton.client.BatonClient;
 import dev.baton.client.cache.TreeCache;
 import dev.baton.client.cache.TreeCacheListener;
+import dev.baton.client.error.NoNodeException;
 import dev.baton.client.stream.Freshness;
 import dev.baton.client.stream.StreamItem;
 import dev.baton.recipes.config.ConfigInstance;
@@ -10,17 +11,19 @@ import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigSubscriber;
 import dev.baton.recipes.config.ConfigVersion;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Follows one source in the ensemble, and asks for a refresh after each change. */
+/** Watches one source in the ensemble and requests a refresh after each change. */
 interface FollowedSource extends AutoCloseable {
-    /** Returns the latest properties, or empty if they are not known at the moment. */
-    Optional<Map<String, String>> latest();
+    /** The result for a source whose state is currently unknown. */
+    Reading UNKNOWN = new Reading.Unavailable("not read yet");
+
+    /** Returns the latest state of the source. */
+    Reading latest();
 
     /** Completes when the latest properties are known for the first time. */
     CompletableFuture<Void> ready();
@@ -29,32 +32,117 @@ interface FollowedSource extends AutoCloseable {
     void close();
 
     /**
-     * Starts to follow a source.
+     * Starts watching a source.
      *
      * @param instance the instance that acknowledges versions
-     * @param refresh asks for a refresh; the future completes after it
+     * @param refresh requests a refresh and returns a future for its completion
      */
     static FollowedSource start(
             BatonClient client,
             ConfigSource source,
             ConfigInstance instance,
             Supplier<CompletableFuture<Void>> refresh) {
-        return source.kind() == ConfigSource.Kind.ZNODES
-                ? new Znodes(client, source.path(), refresh)
-                : new Versions(client, source.path(), instance, refresh);
+        return source.kind() == ConfigSource.Kind.SUBTREE
+                ? new Subtree(client, source, instance, refresh)
+                : new Znodes(client, source, refresh);
     }
 
-    /** Follows one property per znode. */
+    /** Finds out whether a path belongs to a {@link ConfigStore}. */
+    static CompletableFuture<Boolean> isStore(BatonClient client, String path) {
+        return client.getChildrenAsync(path)
+                .thenApply(children -> ZnodeProperties.isStore(children.names()))
+                .exceptionallyCompose(error -> error.getCause() instanceof NoNodeException
+                        ? CompletableFuture.completedFuture(false)
+                        : CompletableFuture.failedFuture(error));
+    }
+
+    /** Watches a subtree as plain znodes, unless it is or becomes a {@link ConfigStore}. */
+    final class Subtree implements FollowedSource {
+        private final Supplier<FollowedSource> versions;
+        private final CompletableFuture<Void> ready;
+        private @Nullable FollowedSource current; // guarded by this
+        private boolean closed; // guarded by this
+
+        Subtree(
+                BatonClient client,
+                ConfigSource source,
+                ConfigInstance instance,
+                Supplier<CompletableFuture<Void>> refresh) {
+            versions = () -> new Versions(client, source.path(), instance, refresh);
+            // Check for a ConfigStore first, since watching one as plain znodes would cache all of its versions. If the
+            // check fails, assume plain znodes; latest() detects a store later.
+            ready = isStore(client, source.path())
+                    .exceptionally(error -> false)
+                    .thenCompose(isStore -> follow(isStore ? versions.get() : new Znodes(client, source, refresh))
+                            .ready()
+                            // a refresh that ran before follow() found no source, so request another
+                            .thenRun(() -> {
+                                var unused = refresh.get();
+                            }));
+        }
+
+        private FollowedSource follow(FollowedSource next) {
+            FollowedSource obsolete;
+            synchronized (this) {
+                obsolete = closed ? next : current;
+                current = next;
+            }
+            if (obsolete != null) {
+                obsolete.close();
+            }
+            return next;
+        }
+
+        @Override
+        public Reading latest() {
+            FollowedSource now;
+            synchronized (this) {
+                now = current;
+            }
+            if (now == null) {
+                return UNKNOWN;
+            }
+            // Read before the check, so that a store created in between is not mistaken for plain properties.
+            Reading reading = now.latest();
+            return now instanceof Znodes znodes && znodes.isStore()
+                    ? follow(versions.get()).latest()
+                    : reading;
+        }
+
+        @Override
+        public CompletableFuture<Void> ready() {
+            return ready;
+        }
+
+        @Override
+        public void close() {
+            FollowedSource last;
+            synchronized (this) {
+                closed = true;
+                last = current;
+            }
+            if (last != null) {
+                last.close();
+            }
+        }
+    }
+
+    /** Watches a subtree with one property per znode, or a document. */
     final class Znodes implements FollowedSource {
-        private final String root;
+        private final ConfigSource source;
         private final TreeCache cache;
 
-        Znodes(BatonClient client, String root, Supplier<CompletableFuture<Void>> refresh) {
-            this.root = root;
-            this.cache = TreeCache.on(client, root).start();
+        /** Whether the last change was a deletion observed while connected, rather than discovered after an outage. */
+        private volatile boolean deleted;
+
+        Znodes(BatonClient client, ConfigSource source, Supplier<CompletableFuture<Void>> refresh) {
+            this.source = source;
+            this.cache = TreeCache.on(client, source.path()).start();
             cache.addListener(new TreeCacheListener() {
                 @Override
                 public void onChange(StreamItem.Change change) {
+                    deleted = change.type() == StreamItem.ChangeType.DELETED
+                            && change.zxid() != StreamItem.Change.ZXID_UNKNOWN;
                     var unused = refresh.get();
                 }
 
@@ -63,14 +151,27 @@ interface FollowedSource extends AutoCloseable {
                     var unused = refresh.get();
                 }
             });
+            // a cache without permission to read its root calls no listener, so this refresh reports the problem
+            var unused = cache.ready().handle((done, error) -> refresh.get());
         }
 
-        /** A copy that is not live can be incomplete. The listener refreshes when it is live again. */
+        boolean isStore() {
+            return cache.unreadable().isEmpty() && ZnodeProperties.isStore(cache.children(source.path()));
+        }
+
+        /** A cache that is not live may be incomplete. The listener triggers a refresh when it is live again. */
         @Override
-        public Optional<Map<String, String>> latest() {
-            return cache.freshness().level() == Freshness.Level.LIVE
-                    ? Optional.of(ZnodeProperties.read(root, cache.snapshot()))
-                    : Optional.empty();
+        public Reading latest() {
+            if (cache.freshness().level() != Freshness.Level.LIVE
+                    && cache.unreadable().isEmpty()) {
+                return UNKNOWN;
+            }
+            Reading reading = ZnodeProperties.read(source, cache);
+            // If the client saw the znodes being deleted, an operator has removed the properties, so report them as
+            // empty. A wiped ensemble sends no delete events, so its sources are still reported as missing.
+            return reading instanceof Reading.Missing && deleted && !source.isDocument()
+                    ? new Reading.Found(Map.of())
+                    : reading;
         }
 
         @Override
@@ -85,7 +186,7 @@ interface FollowedSource extends AutoCloseable {
     }
 
     /**
-     * Follows the versions of a {@link ConfigStore}. The subscriber acknowledges a version after the refresh that
+     * Watches the versions of a {@link ConfigStore}. The subscriber acknowledges a version after the refresh that
      * includes it, or reports that the refresh has failed.
      */
     final class Versions implements FollowedSource {
@@ -110,13 +211,15 @@ interface FollowedSource extends AutoCloseable {
             try {
                 refresh.join();
             } catch (CancellationException closed) {
-                // The application closes, and its acknowledgement ends with it.
+                // The refresh was cancelled because the application is shutting down. It does not matter that the
+                // version gets acknowledged, since the acknowledgement disappears with the application.
             }
         }
 
         @Override
-        public Optional<Map<String, String>> latest() {
-            return Optional.ofNullable(latest.get());
+        public Reading latest() {
+            Map<String, String> values = latest.get();
+            return values == null ? UNKNOWN : new Reading.Found(values);
         }
 
         @Override

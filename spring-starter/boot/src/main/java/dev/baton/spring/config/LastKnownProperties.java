@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a copy of the properties of each source in a file, for a start without a server. */
+/** Keeps a local copy of each source's properties, so that the application can start without a server. */
 final class LastKnownProperties {
     private static final Logger LOG = LoggerFactory.getLogger(LastKnownProperties.class);
 
@@ -40,7 +40,7 @@ final class LastKnownProperties {
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException | IllegalArgumentException e) {
-            LOG.warn("cannot read the copy of the configuration path={} dir={}", source.path(), dir, e);
+            LOG.warn("cannot read the last known copy of the configuration path={} dir={}", source.path(), dir, e);
             return Optional.empty();
         }
         Map<String, String> values = new TreeMap<>();
@@ -48,7 +48,7 @@ final class LastKnownProperties {
         return Optional.of(values);
     }
 
-    /** Replaces the copy as a whole. A failure is only logged, because the application has its configuration. */
+    /** Replaces the whole copy. A failure is only logged, because the application already has its configuration. */
     void save(ConfigSource source, Map<String, String> values) {
         if (dir == null) {
             return;
@@ -57,7 +57,7 @@ final class LastKnownProperties {
         properties.putAll(values);
         try {
             Files.createDirectories(dir);
-            Path unfinished = Files.createTempFile(dir, source.fileName(), ".tmp"); // only the owner can read it
+            Path unfinished = Files.createTempFile(dir, source.fileName(), ".tmp"); // readable only by the owner
             try (Writer out = Files.newBufferedWriter(unfinished)) {
                 properties.store(out, source.propertySourceName());
             }
@@ -67,7 +67,7 @@ final class LastKnownProperties {
                     StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            LOG.warn("cannot write the copy of the configuration path={} dir={}", source.path(), dir, e);
+            LOG.warn("cannot write the last known copy of the configuration path={} dir={}", source.path(), dir, e);
         }
     }
 }

@@ -2,7 +2,7 @@ package dev.baton.spring.config;
 
 import java.util.Set;
 
-/** Makes beans use changed properties. */
+/** Propagates property changes to beans. */
 @FunctionalInterface
 interface RefreshListener {
     /**

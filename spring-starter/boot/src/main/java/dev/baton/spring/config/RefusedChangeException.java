@@ -3,8 +3,8 @@ package dev.baton.spring.config;
 import java.io.Serial;
 
 /**
- * Beans have refused some changed properties, which keep their old values. The message names them, so there is no stack
- * trace.
+ * Thrown when beans reject changed properties, which then keep their old values. It has no stack trace, because the
+ * message names the properties.
  */
 final class RefusedChangeException extends RuntimeException {
     @Serial

@@ -11,12 +11,12 @@ import org.springframework.boot.context.properties.bind.validation.BindValidatio
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.validation.FieldError;
 
-/** Finds the properties whose values a bean has refused, because the type or a validation does not allow them. */
+/** Finds the properties whose values a bean rejected during type conversion or validation. */
 final class RefusedValues {
     private RefusedValues() {}
 
     /**
-     * Returns the refused ones of some properties; empty if the exception has another cause.
+     * Returns those of the given properties that were rejected; empty if the exception has another cause.
      *
      * @param keys the names of the properties that have changed
      */

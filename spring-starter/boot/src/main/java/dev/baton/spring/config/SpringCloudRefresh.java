@@ -20,8 +20,8 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.util.StringUtils;
 
 /**
- * Does what the refresh endpoint of Spring Cloud does: binds the {@code @ConfigurationProperties} beans again, and
- * creates the beans in {@code @RefreshScope} anew when they are used next.
+ * Refreshes beans as Spring Cloud's refresh endpoint does: rebinds {@code @ConfigurationProperties} beans, and has
+ * {@code @RefreshScope} beans recreated on their next use.
  */
 final class SpringCloudRefresh implements RefreshListener {
     private static final Logger LOG = LoggerFactory.getLogger(SpringCloudRefresh.class);
@@ -31,7 +31,7 @@ final class SpringCloudRefresh implements RefreshListener {
     private final ConfigurableApplicationContext context;
     private final RefreshScope scope;
 
-    /** The beans that cannot change, by the prefix of their properties. Only the thread of the refreshes uses it. */
+    /** The immutable beans by property prefix. Confined to the refresh thread. */
     private @Nullable Map<ConfigurationPropertyName, String> immutable;
 
     SpringCloudRefresh(ConfigurableApplicationContext context, RefreshScope scope) {
@@ -52,8 +52,8 @@ final class SpringCloudRefresh implements RefreshListener {
     }
 
     /**
-     * Excludes the beans that Spring Boot binds by a constructor, such as records. They cannot change, and Spring Cloud
-     * would log a warning with a stack trace for each of them at each refresh.
+     * Excludes constructor-bound beans, such as records. They cannot change, and Spring Cloud would log a warning with
+     * a stack trace for each of them at each refresh.
      */
     private Map<ConfigurationPropertyName, String> excludeImmutableBeans() {
         Map<ConfigurationPropertyName, String> found = new HashMap<>();
@@ -81,8 +81,8 @@ final class SpringCloudRefresh implements RefreshListener {
                     .map(source -> ((BatonPropertySource) source).from().path())
                     .collect(Collectors.joining(", "));
             LOG.warn(
-                    "a property has changed, but its bean has no setters and keeps the old value until the application"
-                            + " starts again property={} path={} bean={}",
+                    "a property has changed, but its bean has no setters and keeps the old value until the"
+                            + " application restarts property={} path={} bean={}",
                     key,
                     paths,
                     bean);

@@ -2,17 +2,18 @@ package dev.baton.spring.config;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.cache.TreeCache;
+import dev.baton.client.event.ConnectionState;
 import dev.baton.recipes.config.ConfigStore;
-import dev.baton.recipes.config.ConfigVersion;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.autoconfigure.StartupClient;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -23,10 +24,12 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.aot.AbstractAotProcessor;
 
 /**
- * Reads all sources of one import at the start of the application. A separate client does that and closes at once,
- * because the client of the application does not exist yet.
+ * Reads all sources of one import at startup. It uses a short-lived client, because the application's client does not
+ * exist yet.
  *
- * <p>If a source cannot be read in time, its last known copy replaces it.
+ * <p>If a source cannot be read in time or has disappeared, its last known copy is used instead. A required import that
+ * is rejected, for example because of a wrong password, fails even if there is a copy, since that error is not
+ * transient.
  */
 final class StartupReader {
     private final ConfigDataLocation location;
@@ -37,8 +40,7 @@ final class StartupReader {
     private final boolean enabled;
     private final boolean embedded;
     private final Log log;
-    private @Nullable Map<ConfigSource, Map<String, String>> found;
-    private String problem = "";
+    private @Nullable Map<ConfigSource, Reading> readings;
 
     StartupReader(Binder binder, ConfigDataLocation location, List<ConfigSource> sources, Log log) {
         this.location = location;
@@ -57,76 +59,141 @@ final class StartupReader {
         return binder.bindOrCreate("baton.config", BatonConfigProperties.class);
     }
 
+    static String connectString(Binder binder) {
+        return binder.bind("baton.connect-string", String.class).orElse("");
+    }
+
     BatonPropertySource read(ConfigSource source) {
         if (enabled && Boolean.getBoolean(AbstractAotProcessor.AOT_PROCESSING)) {
-            log.info(
-                    "the build does not read " + source.path() + ", so its properties cannot decide which beans exist");
+            log.info(source.path()
+                    + " is not read during AOT processing, so its properties cannot affect which beans exist");
             return new BatonPropertySource(source, Map.of(), true);
         }
         if (!enabled || embedded) {
             // An embedded server starts later, with the beans. ConfigFollower then waits for the properties.
             return new BatonPropertySource(source, Map.of(), !enabled);
         }
-        Map<ConfigSource, Map<String, String>> all = found;
+        Map<ConfigSource, Reading> all = readings;
         if (all == null) {
             all = readAll();
-            found = all;
+            readings = all;
+            if (sources.get(0).kind() == ConfigSource.Kind.CONTEXT && isEmpty(all)) {
+                log.warn("the servers have no properties at "
+                        + sources.stream().map(ConfigSource::path).toList()
+                        + ". Check baton.config.root, spring.application.name and the chroot of "
+                        + startup.connectString());
+            }
         }
-        Map<String, String> values = all.get(source);
-        if (values != null) {
-            copies.save(source, values);
-            return new BatonPropertySource(source, values, true);
+        return new BatonPropertySource(source, valuesOf(source, all), true);
+    }
+
+    private static boolean isEmpty(Map<ConfigSource, Reading> all) {
+        return all.values().stream()
+                .allMatch(reading -> reading instanceof Reading.Missing
+                        || (reading instanceof Reading.Found found
+                                && found.values().isEmpty()));
+    }
+
+    private Map<String, String> valuesOf(ConfigSource source, Map<ConfigSource, Reading> all) {
+        Reading reading = Objects.requireNonNull(all.get(source));
+        if (reading instanceof Reading.Found found) {
+            // a completely empty configuration is probably an accident, so keep the previous copy
+            if (!isEmpty(all) || copies.load(source).isEmpty()) {
+                copies.save(source, found.values());
+            }
+            return found.values();
         }
         Optional<Map<String, String>> copy = copies.load(source);
+        String problem;
+        String action = "Make the configuration available, or correct baton.connect-string, which is "
+                + startup.connectString() + ". If the application can start without this configuration, begin the"
+                + " import with \"optional:\".";
+        if (reading instanceof Reading.Rejected rejected) {
+            problem = rejected.problem();
+            if (!location.isOptional()) {
+                throw failure(source, problem, rejected.action());
+            }
+        } else if (reading instanceof Reading.Unavailable unavailable) {
+            problem = unavailable.problem();
+        } else if (source.kind() == ConfigSource.Kind.CONTEXT
+                && copy.orElse(Map.of()).isEmpty()) {
+            // It is normal for a default path such as /config/application not to exist. Save an empty copy, so that a
+            // later startup without a server knows that this source had no properties.
+            copies.save(source, Map.of());
+            return Map.of();
+        } else {
+            problem = source.kind() == ConfigSource.Kind.SUBTREE
+                    ? "it has no znodes, and no version is published there"
+                    : "nothing is stored there";
+        }
         if (copy.isPresent()) {
-            log.warn("the application starts with the last known copy of " + source.path() + ": " + problem);
-            return new BatonPropertySource(source, copy.get(), true);
+            log.warn("starting with the last known copy of " + source.path() + ": " + problem
+                    + (reading instanceof Reading.Missing
+                            ? ". If it was removed on purpose, delete " + source.fileName()
+                                    + " in baton.config.last-known-dir"
+                            : ""));
+            return copy.get();
         }
         if (location.isOptional()) {
-            log.warn("the application starts without the configuration at " + source.path() + ": " + problem);
-            return new BatonPropertySource(source, Map.of(), true);
+            log.warn("starting without the configuration at " + source.path() + ": " + problem);
+            return Map.of();
         }
-        throw new BatonConfigurationException(
+        throw failure(source, problem, action);
+    }
+
+    private BatonConfigurationException failure(ConfigSource source, String problem, String action) {
+        return new BatonConfigurationException(
                 "spring.config.import",
                 location.toString(),
                 "the application needs the configuration at " + source.path() + ", but " + problem,
-                "Make the configuration available, or correct baton.connect-string, which is "
-                        + startup.connectString()
-                        + ". If the application can start without this configuration, begin the import with"
-                        + " \"optional:\".");
+                action);
     }
 
-    private Map<ConfigSource, Map<String, String>> readAll() {
-        Map<ConfigSource, Map<String, String>> read = new ConcurrentHashMap<>();
-        problem = "no version is published there";
+    private Map<ConfigSource, Reading> readAll() {
         try (BatonClient client = startup.connect()) {
-            CompletableFuture<?>[] reads = sources.stream()
-                    .map(source ->
-                            read(client, source).thenAccept(values -> values.ifPresent(it -> read.put(source, it))))
-                    .toArray(CompletableFuture[]::new);
-            try {
-                CompletableFuture.allOf(reads).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            } catch (TimeoutException e) {
-                problem = "no server has sent it within " + timeout.toMillis() + " ms; the client is " + client.state()
-                        + " (" + client.diagnostics().lastEvent() + ")";
-            } catch (ExecutionException e) {
-                problem = String.valueOf(e.getCause());
-            }
+            Map<ConfigSource, CompletableFuture<Reading>> reads = new HashMap<>();
+            sources.forEach(source -> reads.put(source, read(client, source).exceptionally(Reading::of)));
+            String late = awaitAll(client, reads.values());
+            Map<ConfigSource, Reading> all = new HashMap<>();
+            reads.forEach((source, read) -> {
+                Reading reading = read.getNow(new Reading.Unavailable(late));
+                all.put(
+                        source,
+                        reading instanceof Reading.Unavailable && client.state() == ConnectionState.AUTH_FAILED
+                                ? Reading.denied("the server rejected the credentials")
+                                : reading);
+            });
+            return all;
+        }
+    }
+
+    /** Waits for the reads, and returns the reason to report for those that did not complete. */
+    private String awaitAll(BatonClient client, Collection<CompletableFuture<Reading>> reads) {
+        try {
+            CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
+                    .get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return "";
+        } catch (TimeoutException | ExecutionException e) {
+            return "no server responded within " + timeout.toMillis() + " ms; the client is " + client.state() + " ("
+                    + client.diagnostics().lastEvent() + ")";
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            problem = "the thread was interrupted";
+            return "the thread was interrupted";
         }
-        return new HashMap<>(read);
     }
 
-    private static CompletableFuture<Optional<Map<String, String>>> read(BatonClient client, ConfigSource source) {
-        if (source.kind() == ConfigSource.Kind.VERSIONS) {
-            return ConfigStore.on(client, source.path())
-                    .currentAsync()
-                    .thenApply(version ->
-                            version.equals(ConfigVersion.NONE) ? Optional.empty() : Optional.of(version.values()));
+    private static CompletableFuture<Reading> read(BatonClient client, ConfigSource source) {
+        if (source.kind() != ConfigSource.Kind.SUBTREE) {
+            return readZnodes(client, source);
         }
+        return FollowedSource.isStore(client, source.path())
+                .thenCompose(isStore -> isStore
+                        ? ConfigStore.on(client, source.path()).currentAsync().thenApply(Reading::of)
+                        : readZnodes(client, source));
+    }
+
+    private static CompletableFuture<Reading> readZnodes(BatonClient client, ConfigSource source) {
         TreeCache cache = TreeCache.on(client, source.path()).start();
-        return cache.ready().thenApply(done -> Optional.of(ZnodeProperties.read(source.path(), cache.snapshot())));
+        return cache.ready().thenApply(done -> ZnodeProperties.read(source, cache));
     }
 }

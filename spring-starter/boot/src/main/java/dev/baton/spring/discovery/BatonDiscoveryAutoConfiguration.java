@@ -77,7 +77,7 @@ public final class BatonDiscoveryAutoConfiguration {
         }
     }
 
-    /** Needs Reactor. */
+    /** Requires Reactor. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "reactor.core.publisher.Flux")
     @ConditionalOnReactiveDiscoveryEnabled
@@ -88,7 +88,7 @@ public final class BatonDiscoveryAutoConfiguration {
         }
     }
 
-    /** Needs Spring Cloud LoadBalancer. */
+    /** Requires Spring Cloud LoadBalancer. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(ServiceInstanceListSupplier.class)
     @ConditionalOnBooleanProperty(name = "spring.cloud.loadbalancer.enabled", matchIfMissing = true)
@@ -141,6 +141,10 @@ public final class BatonDiscoveryAutoConfiguration {
                 "baton.discovery.port", port, () -> ServiceInstance.of(name, "sample", port));
         BatonConfigurationException.checked(
                 "baton.discovery.weight", properties.weight(), () -> sample.withWeight(properties.weight()));
+        if (address != null) {
+            BatonConfigurationException.checked(
+                    "baton.discovery.address", address, () -> ServiceInstance.of(name, address, port));
+        }
         return new BatonRegistration(
                 name,
                 or(properties.instanceId(), UUID.randomUUID().toString()),
@@ -156,7 +160,7 @@ public final class BatonDiscoveryAutoConfiguration {
         return value == null || value.isBlank() ? other : value;
     }
 
-    /** Returns whether the web server uses TLS, by the properties that Spring Boot reads for that. */
+    /** Returns whether the web server uses TLS, according to Spring Boot's properties. */
     private static boolean isSecure(Environment environment) {
         boolean configured = environment.containsProperty("server.ssl.bundle")
                 || environment.containsProperty("server.ssl.key-store")

@@ -5,8 +5,8 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
 /**
- * Finds the instances of services. Only the first call for a service waits for a server. The result has the instances
- * that serve requests now, or the last known ones while there is no connection.
+ * Looks up service instances. Only the first call for a service waits for a server. The result contains the instances
+ * that are currently serving requests, or the last known ones while the client is disconnected.
  */
 public final class BatonDiscoveryClient implements DiscoveryClient {
     private final ServiceViews views;

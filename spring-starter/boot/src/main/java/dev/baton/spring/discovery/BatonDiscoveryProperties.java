@@ -8,23 +8,24 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Properties of service discovery. Editors show these texts.
+ * Configuration properties for service discovery. The descriptions become configuration metadata.
  *
- * @param root Path below which all services register. The default is that of Spring Cloud Zookeeper.
+ * @param root Root path under which all services register. The default is the same as in Spring Cloud Zookeeper.
  * @param register Whether this application registers itself.
  * @param serviceName Name under which this application registers. The default is spring.application.name.
- * @param instanceId Id of this instance, unique within its service. The default is random.
- * @param address Host name or IP address at which others reach this instance. The default is the address of the first
- *     network interface that is not the loopback interface.
- * @param port Port at which others reach this instance. The default is the port of the web server. An application
- *     without a web server registers only with this property.
- * @param zone Zone in which this instance runs. It is also the metadata entry that Spring Cloud LoadBalancer reads.
- * @param weight Share of requests relative to other instances, 1 to 1000.
- * @param metadata Further entries that other applications can read.
- * @param drainTime Time between the state DRAINING and the end of the registration when the application closes. The web
- *     server serves requests meanwhile.
- * @param readTimeout Longest time that the first request for a service waits for its instances.
- * @param lastKnownDir Directory for the last known instances. With it, the application finds other services even if it
+ * @param instanceId ID of this instance, unique within its service. The default is random.
+ * @param address Host name or IP address to advertise. The default is the address of the first non-loopback network
+ *     interface.
+ * @param port Port to advertise. The default is the port of the web server. An application without a web server
+ *     registers only if this is set.
+ * @param zone Zone in which this instance runs. Also published as the metadata entry that Spring Cloud LoadBalancer
+ *     reads.
+ * @param weight Share of requests relative to other instances, from 1 to 1000.
+ * @param metadata Additional metadata that other applications can read.
+ * @param drainTime How long the instance stays registered as DRAINING during a graceful shutdown. The web server keeps
+ *     serving requests in the meantime.
+ * @param readTimeout Maximum time that the first lookup of a service waits for its instances.
+ * @param lastKnownDir Directory for the last known instances, which let the application find other services even if it
  *     starts while no server is available.
  */
 @ConfigurationProperties("baton.discovery")

@@ -17,18 +17,18 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Gives the load balancer the instances that serve requests now. It has no cache with a lifetime, so an instance that
- * has left gets no further calls.
+ * Supplies the load balancer with the instances that are currently serving requests. There is no time-based cache, so
+ * an instance that has left gets no further calls.
  *
- * <p>The znode of a killed process stays until its session ends. So an instance that accepts no connection gets no calls
- * for ten seconds, unless there is no other one.
+ * <p>The znode of a killed process remains until its session expires. An instance that cannot be connected to is
+ * therefore skipped for ten seconds, unless there is no other one.
  */
 final class BatonInstanceListSupplier
         implements ServiceInstanceListSupplier, LoadBalancerLifecycle<Object, Object, ServiceInstance> {
     private final String serviceId;
     private final ServiceViews views;
 
-    /** The instances that accepted no connection, by their ids. */
+    /** The IDs of the instances that could not be connected to. */
     private final Cache<String, Boolean> unreachable =
             Caffeine.newBuilder().expireAfterWrite(Duration.ofSeconds(10)).build();
 

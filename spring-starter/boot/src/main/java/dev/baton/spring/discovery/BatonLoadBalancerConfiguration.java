@@ -8,9 +8,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
 /**
- * Configures the load balancer of each service. If {@code spring.cloud.loadbalancer.configurations} selects another
- * supplier of Spring Cloud, that one asks the {@code DiscoveryClient}. The class is public for the code that Spring
- * AOT generates.
+ * Configures the load balancer of each service. If {@code spring.cloud.loadbalancer.configurations} selects one of
+ * Spring Cloud's own suppliers, that supplier queries the {@code DiscoveryClient}. The class is public for the code
+ * that Spring AOT generates.
  */
 public final class BatonLoadBalancerConfiguration {
     BatonLoadBalancerConfiguration() {}

@@ -6,7 +6,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Does the same as {@link BatonDiscoveryClient} without blocking. */
+/** The non-blocking counterpart of {@link BatonDiscoveryClient}. */
 public final class BatonReactiveDiscoveryClient implements ReactiveDiscoveryClient {
     private final ServiceViews views;
     private final ServiceCatalog catalog;

@@ -15,11 +15,11 @@ public final class BatonRegistration implements Registration {
     private volatile int port;
 
     /**
-     * Creates a registration, and sends no request.
+     * Creates a registration without contacting a server.
      *
      * @param secure whether the port expects TLS
-     * @param metadata entries for other applications; {@code zone} and {@code weight} also have an effect on Baton's
-     *     load balancer
+     * @param metadata entries for other applications; {@code zone} and {@code weight} are also used by Baton's load
+     *     balancer
      */
     public BatonRegistration(
             String serviceId, String instanceId, String host, int port, boolean secure, Map<String, String> metadata) {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
 /**
- * Registers instances of services. All methods return at once, and the client does the rest in the background. After a
- * lost session, it registers the instances again. Thread-safe.
+ * Registers service instances. All methods return immediately, and the work is done in the background. Instances are
+ * registered again after a session expires. Thread-safe.
  */
 public final class BatonServiceRegistry implements ServiceRegistry<BatonRegistration>, RecipeSource {
     private final ServiceDiscovery discovery;
@@ -47,7 +47,7 @@ public final class BatonServiceRegistry implements ServiceRegistry<BatonRegistra
     }
 
     /**
-     * Ends a registration after others have seen it as draining for a while.
+     * Marks an instance as draining, and deregisters it after the given time.
      *
      * @return a future that completes when the znode is deleted
      */
@@ -63,7 +63,7 @@ public final class BatonServiceRegistry implements ServiceRegistry<BatonRegistra
     /**
      * Sets whether an instance receives requests.
      *
-     * @param status {@code UP}, {@code STARTING}, or any other text for an instance that leaves
+     * @param status {@code UP}, {@code STARTING}, or any other value to drain the instance
      */
     @Override
     public void setStatus(BatonRegistration registration, String status) {
@@ -84,7 +84,7 @@ public final class BatonServiceRegistry implements ServiceRegistry<BatonRegistra
 
     /** Returns {@code UP}, {@code STARTING} or {@code DRAINING}, or {@code UNKNOWN} for an unregistered instance. */
     @Override
-    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the signature of Spring Cloud
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the signature is dictated by Spring Cloud
     public <T> T getStatus(BatonRegistration registration) {
         return (T) Optional.ofNullable(active.get(registration))
                 .map(known -> known.instance().state().name())
@@ -96,7 +96,7 @@ public final class BatonServiceRegistry implements ServiceRegistry<BatonRegistra
         return active.values().stream();
     }
 
-    /** Ends all registrations. */
+    /** Deregisters all instances. */
     @Override
     public void close() {
         active.keySet().forEach(this::deregister);

@@ -11,13 +11,13 @@ import java.util.concurrent.CompletableFuture;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 
-/** One service that the application calls, with its instances as Spring Cloud's type. Thread-safe. */
+/** A watched service, with its instances converted to Spring Cloud's type. Thread-safe. */
 final class FollowedService implements AutoCloseable {
     private final ServiceView view;
     private final CompletableFuture<ServiceSnapshot> ready;
     private volatile Converted latest;
 
-    /** The load balancer asks for each request, so the result is kept until the view has a new snapshot. */
+    /** Cached until the view has a new snapshot, because the load balancer asks on every request. */
     private record Converted(ServiceSnapshot snapshot, List<ServiceInstance> instances) {}
 
     FollowedService(ServiceView view) {
@@ -31,8 +31,13 @@ final class FollowedService implements AutoCloseable {
         return ready;
     }
 
+    /** Returns whether the view has no instance, not even one that is down. */
+    boolean isUnknown() {
+        return view.snapshot().instances().isEmpty();
+    }
+
     /** Returns the instances that serve requests now. */
-    @SuppressWarnings("ReferenceEquality") // a new object is enough for a new conversion
+    @SuppressWarnings("ReferenceEquality") // comparing by identity at worst repeats a conversion
     List<ServiceInstance> instances() {
         Converted known = latest;
         ServiceSnapshot snapshot = view.snapshot();

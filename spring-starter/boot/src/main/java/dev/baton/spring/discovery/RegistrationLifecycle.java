@@ -25,18 +25,21 @@ import org.springframework.core.annotation.Order;
  *
  * <ul>
  *   <li><b>The web server has started:</b> others see the instance as {@code STARTING}.
- *   <li><b>The application is ready:</b> the instance is {@code UP}. It follows the readiness of the application.
- *   <li><b>The context begins to close:</b> the instance is {@code DRAINING} for a while, and then the registration
- *       ends. Meanwhile the web server and all pools still work.
+ *   <li><b>The application is ready:</b> the instance is {@code UP}. From then on, it tracks the application's
+ *       readiness state.
+ *   <li><b>The context begins to close:</b> the instance is {@code DRAINING} for a while, and is then deregistered.
+ *       Meanwhile the web server and all pools still work.
  * </ul>
  */
 final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(RegistrationLifecycle.class);
 
-    /** Added to the drain time, for the deletion of the znode. */
+    /** Extra time after the drain time, for deleting the znode. */
     private static final Duration END_TIMEOUT = Duration.ofSeconds(2);
 
-    /** A singleton that only {@code SpringApplication} registers. It also publishes the readiness. */
+    /**
+     * A singleton registered only by {@code SpringApplication}, so its presence means that readiness events will come.
+     */
     private static final String OF_SPRING_APPLICATION = "springApplicationArguments";
 
     private final ApplicationContext context;
@@ -64,7 +67,8 @@ final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifec
         if (registration.getPort() == 0) {
             Integer port = webServerPort();
             if (port == null) {
-                LOG.debug("no registration, since there is neither a web server nor baton.discovery.port");
+                LOG.debug("not registering this instance, because it has no web server and baton.discovery.port is"
+                        + " not set");
                 return;
             }
             registration.setPort(port);
@@ -103,7 +107,10 @@ final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifec
             registry.drainAsync(registration, drainTime)
                     .get(drainTime.plus(END_TIMEOUT).toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            LOG.warn("the registration ends with its session instance={} reason={}", registration, e.toString());
+            LOG.warn(
+                    "cannot deregister the instance; it will disappear with its session instance={} reason={}",
+                    registration,
+                    e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

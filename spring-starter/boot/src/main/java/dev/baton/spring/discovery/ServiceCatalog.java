@@ -2,6 +2,7 @@ package dev.baton.spring.discovery;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.BatonException;
+import dev.baton.client.error.RequestInterruptedException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.data.AddWatchMode;
@@ -17,8 +18,8 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Knows the names of all services. While the application runs, it publishes a {@link HeartbeatEvent} when they change,
- * for example for the routes of Spring Cloud Gateway.
+ * Tracks the names of all services. While the application runs, it publishes a {@link HeartbeatEvent} when they change,
+ * so that, for example, Spring Cloud Gateway updates its routes.
  */
 final class ServiceCatalog implements SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceCatalog.class);
@@ -29,8 +30,8 @@ final class ServiceCatalog implements SmartLifecycle {
     private final ServiceDiscovery discovery;
     private final ApplicationEventPublisher events;
     private volatile @Nullable CoalescedTask update;
-    private @Nullable ListenerRegistration states; // only start and stop use it, which Spring does not call at a time
-    private long watchedSession; // only the thread of the updates uses it
+    private @Nullable ListenerRegistration states; // only for start and stop, which never run concurrently
+    private long watchedSession; // confined to the update thread
     private volatile @Nullable List<String> names;
 
     ServiceCatalog(BatonClient client, ServiceDiscovery discovery, ApplicationEventPublisher events) {
@@ -39,11 +40,14 @@ final class ServiceCatalog implements SmartLifecycle {
         this.events = events;
     }
 
-    /** Does not run earlier, because the event reaches beans, and another thread must not create them. */
+    /**
+     * Starts tracking the service names. This must not happen earlier, because publishing an event from the update
+     * thread could instantiate listener beans on that thread.
+     */
     @Override
     public void start() {
         update = new CoalescedTask("baton-service-names", GATHER, PAUSE, this::update);
-        // The watch ends with its session, and reports no event of a disconnection.
+        // The watch is lost with its session, and does not report changes made while disconnected.
         states = client.addConnectionStateListener(change -> {
             if (change.state() == ConnectionState.CONNECTED) {
                 requestUpdate();
@@ -85,10 +89,10 @@ final class ServiceCatalog implements SmartLifecycle {
         try {
             client.addWatch(discovery.base(), AddWatchMode.PERSISTENT, event -> requestUpdate());
             watchedSession = session;
+        } catch (RequestInterruptedException e) {
+            // An interrupt is not a failure of the registry, and its flag is still set.
         } catch (BatonException e) {
-            LOG.warn("cannot watch the services root={} reason={}", discovery.base(), e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            LOG.warn("cannot watch the service registry root={} reason={}", discovery.base(), e.getMessage());
         }
     }
 
@@ -97,10 +101,10 @@ final class ServiceCatalog implements SmartLifecycle {
             List<String> read = discovery.queryForNames();
             names = read;
             return read;
+        } catch (RequestInterruptedException e) {
+            // An interrupt is not a failure of the registry, and its flag is still set.
         } catch (BatonException e) {
-            LOG.warn("cannot read the names of the services root={} reason={}", discovery.base(), e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            LOG.warn("cannot read the service names root={} reason={}", discovery.base(), e.getMessage());
         }
         List<String> known = names;
         return known == null ? List.of() : known;

@@ -2,55 +2,165 @@ package dev.baton.spring.discovery;
 
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceViewOptions;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.ServiceInstance;
 
 /**
- * Follows each service that the application has asked for. Only the first question for a service waits for a server.
- * Without a connection, the instances are the last known ones. Thread-safe.
+ * Watches each service that the application has looked up. Only the first lookup of a service waits for a server. While
+ * disconnected, the last known instances are returned. Thread-safe.
+ *
+ * <p>Names can come from untrusted input, such as the URL of a gateway request, and each view holds a watch on the
+ * server. Views without instances are therefore closed when they are idle or too numerous. The number of other views is
+ * bounded by the size of the registry.
  */
 final class ServiceViews implements AutoCloseable {
+    static final int MAX_UNKNOWN = 100;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ServiceViews.class);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
+
     private final ServiceDiscovery discovery;
     private final Duration readTimeout;
     private final @Nullable Path lastKnownDir;
-    private final Map<String, FollowedService> followed = new ConcurrentHashMap<>();
+    private final Duration idleTimeout;
+    private final Map<String, Entry> followed = new ConcurrentHashMap<>();
+    private final AtomicBoolean timerStarted = new AtomicBoolean();
+    private volatile boolean closed;
+
+    /**
+     * A view and its usage.
+     *
+     * @param readers the number of calls waiting for the view, which would get an empty list if it were closed
+     * @param askedNanos the time of the last call that found no instance
+     */
+    private record Entry(FollowedService service, int readers, long askedNanos) {
+        boolean isEvictable() {
+            return readers == 0 && service.isUnknown();
+        }
+    }
 
     ServiceViews(ServiceDiscovery discovery, Duration readTimeout, @Nullable Path lastKnownDir) {
+        this(discovery, readTimeout, lastKnownDir, IDLE_TIMEOUT);
+    }
+
+    ServiceViews(ServiceDiscovery discovery, Duration readTimeout, @Nullable Path lastKnownDir, Duration idleTimeout) {
         this.discovery = discovery;
         this.readTimeout = readTimeout;
         this.lastKnownDir = lastKnownDir;
+        this.idleTimeout = idleTimeout;
     }
 
     /** Returns the instances that serve requests now. */
     CompletableFuture<List<ServiceInstance>> instances(String service) {
-        FollowedService known = followed.computeIfAbsent(service, this::follow);
-        List<ServiceInstance> instances = known.instances();
-        if (known.ready().isDone() || !instances.isEmpty()) {
+        Entry known = followed.get(service);
+        List<ServiceInstance> instances =
+                known == null ? List.of() : known.service().instances();
+        if (!instances.isEmpty()) {
             return CompletableFuture.completedFuture(instances);
         }
-        return known.ready()
+        Entry entry = followed.compute(
+                service,
+                (name, old) -> old == null
+                        ? new Entry(follow(name), 1, System.nanoTime())
+                        : new Entry(old.service(), old.readers() + 1, System.nanoTime()));
+        if (timerStarted.compareAndSet(false, true)) {
+            evictRegularly();
+        }
+        // Return a copy. If the caller cancelled the whenComplete stage itself, its action would be skipped and the
+        // reader count would never be decremented.
+        return read(entry.service())
+                .whenComplete((result, error) -> {
+                    followed.computeIfPresent(
+                            service, (name, old) -> new Entry(old.service(), old.readers() - 1, old.askedNanos()));
+                    if (known == null) {
+                        evict();
+                    }
+                })
+                .copy();
+    }
+
+    private CompletableFuture<List<ServiceInstance>> read(FollowedService service) {
+        if (service.ready().isDone() || !service.instances().isEmpty()) {
+            return CompletableFuture.completedFuture(service.instances());
+        }
+        return service.ready()
                 .handle((snapshot, error) -> true)
                 .completeOnTimeout(false, readTimeout.toNanos(), TimeUnit.NANOSECONDS)
-                .thenApply(inTime -> known.instances());
+                .thenApply(inTime -> service.instances());
     }
 
     private FollowedService follow(String service) {
         ServiceViewOptions options = ServiceViewOptions.DEFAULT;
         if (lastKnownDir != null) {
-            options = options.withSnapshotFile(lastKnownDir.resolve(service + ".instances"));
+            options = options.withSnapshotFile(fileOf(lastKnownDir, service));
         }
         return new FollowedService(discovery.view(service, options));
     }
 
+    private static Path fileOf(Path dir, String service) {
+        return dir.resolve(service + ".instances");
+    }
+
+    private void evictRegularly() {
+        if (!closed) {
+            CompletableFuture.delayedExecutor(idleTimeout.toNanos() / 2, TimeUnit.NANOSECONDS)
+                    .execute(() -> {
+                        evictRegularly();
+                        evict();
+                    });
+        }
+    }
+
+    /** Closes the views without instances that are idle, and the least recently used ones above the limit. */
+    private void evict() {
+        long now = System.nanoTime();
+        List<Map.Entry<String, Entry>> newestFirst = followed.entrySet().stream()
+                .filter(one -> one.getValue().isEvictable())
+                .sorted(Comparator.comparingLong(one -> now - one.getValue().askedNanos()))
+                .toList();
+        for (int i = 0; i < newestFirst.size(); i++) {
+            String name = newestFirst.get(i).getKey();
+            Entry entry = newestFirst.get(i).getValue();
+            // a call that has arrived meanwhile has replaced the entry, so the removal fails
+            if ((i >= MAX_UNKNOWN || now - entry.askedNanos() >= idleTimeout.toNanos())
+                    && followed.remove(name, entry)) {
+                entry.service().close();
+                deleteSnapshot(name, entry.service());
+            }
+        }
+    }
+
+    private void deleteSnapshot(String name, FollowedService service) {
+        Path dir = lastKnownDir;
+        // Delete the file of last known instances only if the view has read the registry. Until then, the service may
+        // still exist.
+        if (dir != null && service.ready().isDone()) {
+            var unused = CompletableFuture.runAsync(() -> {
+                try {
+                    Files.deleteIfExists(fileOf(dir, name));
+                } catch (IOException e) {
+                    LOG.warn("cannot delete the last known instances of a service name={}", name, e);
+                }
+            });
+        }
+    }
+
     @Override
     public void close() {
-        followed.values().forEach(FollowedService::close);
+        closed = true;
+        followed.values().forEach(entry -> entry.service().close());
     }
 }

@@ -42,12 +42,12 @@ final class ZookeeperPayload {
             out.writeEndObject();
             out.writeEndObject();
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // impossible, the text is in memory
+            throw new UncheckedIOException(e); // cannot happen when writing to memory
         }
         return text.toString();
     }
 
-    /** Returns whether the metadata let a load balancer use the instance. */
+    /** Returns whether the metadata allows a load balancer to use the instance. */
     static boolean isInService(Map<String, String> metadata) {
         return UP.equalsIgnoreCase(metadata.getOrDefault(STATUS, UP));
     }

@@ -15,11 +15,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.Profiles;
-import org.springframework.util.ClassUtils;
 
 /**
- * Starts a server inside the application if {@code baton.embedded.enabled=true} and no bean provides the connection
- * details or the client. Without {@code dev.baton:baton-server} on the class path the start of the application fails.
+ * Starts an embedded server if {@code baton.embedded.enabled=true} and no bean provides the connection details or the
+ * client. Startup fails if {@code dev.baton:baton-server} is not on the class path.
  */
 @AutoConfiguration(before = BatonAutoConfiguration.class)
 @ConditionalOnClass(BatonClient.class)
@@ -29,7 +28,6 @@ import org.springframework.util.ClassUtils;
 @EnableConfigurationProperties(BatonEmbeddedProperties.class)
 public final class BatonEmbeddedAutoConfiguration {
     private static final String PROPERTY = "baton.embedded.enabled";
-    private static final String NETTY = "4.2.18.Final";
 
     BatonEmbeddedAutoConfiguration() {}
 
@@ -45,14 +43,6 @@ public final class BatonEmbeddedAutoConfiguration {
                         "the embedded server is for development only, but a production profile is active",
                         "Remove the property from this profile, and set baton.connect-string to the addresses of the"
                                 + " ensemble.");
-            }
-            if (!ClassUtils.isPresent("io.netty.channel.IoHandlerFactory", BatonServer.class.getClassLoader())) {
-                throw new BatonConfigurationException(
-                        PROPERTY,
-                        "true",
-                        "the server needs Netty 4.2, but the class path has an older version",
-                        "Set the property netty.version of your build to " + NETTY + " or later. Spring Boot 3.5 uses"
-                                + " Netty 4.1 by default.");
             }
             return EmbeddedBatonServer.start(properties);
         }
@@ -72,8 +62,8 @@ public final class BatonEmbeddedAutoConfiguration {
                     PROPERTY,
                     "true",
                     "the server is not on the class path",
-                    "Add the dependency dev.baton:baton-server. Add it for development only, for example in a Maven"
-                            + " profile.");
+                    "Add the dependency dev.baton:baton-server, or dev.baton:baton-testing-shaded with Spring Boot 3.5."
+                            + " Add it for development only, for example in a Maven profile.");
         }
     }
 

@@ -6,10 +6,10 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Properties of the embedded server.
+ * Configuration properties for the embedded server.
  *
- * @param enabled Whether a server starts inside the application, for development. It replaces baton.connect-string and
- *     needs dev.baton:baton-server on the class path.
+ * @param enabled Whether to start an embedded server, for development. Overrides baton.connect-string and requires
+ *     dev.baton:baton-server on the class path.
  * @param port Port of the embedded server on the loopback address. 0 means any free port.
  * @param dataDir Data directory of the embedded server. The default is a temporary directory that the server deletes
  *     when it stops.

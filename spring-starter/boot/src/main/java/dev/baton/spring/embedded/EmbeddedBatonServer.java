@@ -1,6 +1,7 @@
 package dev.baton.spring.embedded;
 
 import dev.baton.server.BatonServer;
+import dev.baton.server.DataDirectories;
 import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
@@ -14,7 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A server inside the application. It deletes its data directory when it stops if the directory is temporary. */
+/** A server embedded in the application. A temporary data directory is deleted when the server stops. */
 public final class EmbeddedBatonServer implements AutoCloseable {
     private final BatonServer server;
     private final @Nullable Path temporary;
@@ -24,7 +25,7 @@ public final class EmbeddedBatonServer implements AutoCloseable {
         this.temporary = temporary;
     }
 
-    /** Starts a server and returns when it serves clients. */
+    /** Starts a server and waits until it serves clients. */
     static EmbeddedBatonServer start(BatonEmbeddedProperties properties) {
         Path given = properties.dataDir();
         return given == null ? startIn(temporaryDirectory(), properties, true) : startIn(given, properties, false);
@@ -37,6 +38,11 @@ public final class EmbeddedBatonServer implements AutoCloseable {
                     .withDataDir(dir)
                     .with(OptionTable.CLIENT_PORT_ADDRESS, "127.0.0.1")
                     .withClientPort(properties.port());
+            if (ownDir) {
+                // The developer's database outlives this directory and still holds the fencing tokens of the previous
+                // run, so the new tokens must be higher.
+                DataDirectories.initialize(List.of(dir));
+            }
             return new EmbeddedBatonServer(BatonServer.start(options), temporary);
         } catch (InvalidOptionException e) {
             delete(temporary);
@@ -52,7 +58,7 @@ public final class EmbeddedBatonServer implements AutoCloseable {
         }
     }
 
-    /** Returns the underlying server, which can for example expire a session. */
+    /** Returns the underlying server, for example to expire a session. */
     public BatonServer server() {
         return server;
     }

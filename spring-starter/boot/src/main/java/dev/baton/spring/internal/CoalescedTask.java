@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a task on a separate thread, once for many requests. All requests that arrive before a run begins share this
- * run. A request that arrives during a run causes one more run. Thread-safe.
+ * Runs a task on a separate thread, coalescing requests. All requests that arrive before a run begins share that run. A
+ * request that arrives during a run causes one more run. Thread-safe.
  */
 public final class CoalescedTask implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CoalescedTask.class);
@@ -26,11 +26,11 @@ public final class CoalescedTask implements AutoCloseable {
     private long lastBegunNanos; // guarded by this
 
     /**
-     * Creates the thread, which runs only while there are requests.
+     * Creates the task, whose thread runs only while there are requests.
      *
      * @param name the name of the thread
-     * @param gather the time from a request to its run, so that further requests can join
-     * @param pause the shortest time between the beginnings of two runs
+     * @param gather the delay between a request and its run, so that further requests can join
+     * @param pause the minimum interval between the starts of two runs
      */
     public CoalescedTask(String name, Duration gather, Duration pause, Runnable task) {
         this.task = task;
@@ -48,8 +48,8 @@ public final class CoalescedTask implements AutoCloseable {
     }
 
     /**
-     * Asks for a run that begins after this call. The future completes after that run, with its exception if there is
-     * one. It is cancelled if the task is closed before.
+     * Requests a run that starts after this call. The future completes with the outcome of that run, or is cancelled if
+     * the task is closed first.
      */
     public synchronized CompletableFuture<Void> request() {
         CompletableFuture<Void> run = next;
@@ -80,12 +80,13 @@ public final class CoalescedTask implements AutoCloseable {
             task.run();
             mine.complete(null);
         } catch (Throwable e) {
-            LOG.warn("a task failed thread={}", Thread.currentThread().getName(), e);
+            LOG.warn(
+                    "a background task failed thread={}", Thread.currentThread().getName(), e);
             mine.completeExceptionally(e);
         }
     }
 
-    /** Cancels all requests. Waits for the end of the current run, but not longer than five seconds. */
+    /** Cancels all requests, and waits up to five seconds for the current run to finish. */
     @Override
     public void close() {
         thread.shutdown();
@@ -98,7 +99,7 @@ public final class CoalescedTask implements AutoCloseable {
         }
         try {
             if (!thread.awaitTermination(END_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("a task still runs after {} s", END_SECONDS);
+                LOG.warn("a task is still running after {} s", END_SECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -1,4 +1,4 @@
-/** Parts that several packages of the starter share. Applications do not use them. */
+/** Internal classes shared by several packages of the starter. Not part of the API. */
 @NullMarked
 package dev.baton.spring.internal;
 

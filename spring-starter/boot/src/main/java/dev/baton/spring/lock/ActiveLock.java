@@ -10,20 +10,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock that a thread of this process holds or waits for, for operators. It covers the locks of {@code @ClusterLock}
- * and of the {@code LockRegistry}.
+ * A lock that a thread of this process holds or is waiting for, as shown to operators. It covers the locks of
+ * {@code @ClusterLock} and of the {@code LockRegistry}.
  *
  * @param path the path of the lock
  * @param thread the name of the thread that acquired the lock or waits for it
- * @param since when the thread began to hold the lock, or to wait for it
+ * @param since when the thread acquired the lock or started waiting for it
  * @param handle the handle, or null while the thread waits
  */
 public record ActiveLock(
         String path, String thread, Instant since, @Nullable LockHandle handle) {
-    /** By handle, or by the object of the wait. */
+    /** Keyed by lock handle, or by the key object of a wait. */
     private static final Map<Object, Entry> ALL = new ConcurrentHashMap<>();
 
-    /** A lock with the observation of the time in which it is held. */
+    /** A lock and the observation that lasts while it is held. */
     private record Entry(ActiveLock lock, Observation hold) {
         static Entry now(String path, @Nullable LockHandle handle, Observation hold) {
             return new Entry(new ActiveLock(path, Thread.currentThread().getName(), Instant.now(), handle), hold);
@@ -40,7 +40,7 @@ public record ActiveLock(
     /**
      * Reports that this thread holds a lock, until {@link #released}.
      *
-     * @param hold the observation, which ends with the release
+     * @param hold the observation, which is stopped on release
      */
     public static void held(String path, LockHandle handle, Observation hold) {
         ALL.put(handle, Entry.now(path, handle, hold));
@@ -64,7 +64,7 @@ public record ActiveLock(
         return ALL.values().stream().map(Entry::lock).toList();
     }
 
-    /** The time in which a thread waits for a lock. */
+    /** A thread's wait for a lock. */
     public interface Wait extends AutoCloseable {
         @Override
         void close();

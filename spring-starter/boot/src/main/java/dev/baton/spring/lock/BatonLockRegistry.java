@@ -9,15 +9,15 @@ import dev.baton.spring.metrics.LockObservations;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 
 /**
- * Provides a lock across processes for each key. Thread-safe.
+ * Provides a distributed lock for each key. Thread-safe.
  *
- * <p>The lock's path is the root and the text of the key, see {@link LockPath}.
+ * <p>The lock's path consists of the root and the string form of the key; see {@link LockPath}.
  *
  * <p>Spring Integration's registry for Apache ZooKeeper uses the same paths for keys without encoded characters, below
  * the root {@code /SpringIntegration-LockRegistry}. With this root, applications with either registry exclude each
  * other.
  *
- * <p>The registry returns the same object for a key while the application refers to it.
+ * <p>The registry returns the same object for a key as long as the application holds a reference to it.
  */
 public final class BatonLockRegistry implements ExpirableLockRegistry<FencedRegistryLock> {
     private final BatonClient client;
@@ -25,12 +25,12 @@ public final class BatonLockRegistry implements ExpirableLockRegistry<FencedRegi
     private final LockOptions options;
     private final LockObservations observations;
 
-    /** Locks by name. The garbage collector removes those that the application does not refer to. */
+    /** Locks by name, garbage-collected once the application no longer references them. */
     private final Cache<String, RegistryLock> locks =
             Caffeine.newBuilder().weakValues().build();
 
     /**
-     * Creates a registry below a path and sends no request.
+     * Creates a registry under the given root path, without contacting a server.
      *
      * @throws IllegalArgumentException if {@code root} is not a valid path
      */
@@ -39,7 +39,7 @@ public final class BatonLockRegistry implements ExpirableLockRegistry<FencedRegi
     }
 
     /**
-     * Creates a registry whose locks have these options, and sends no request.
+     * Creates a registry whose locks use the given options, without contacting a server.
      *
      * @throws IllegalArgumentException if {@code root} is not a valid path
      */
@@ -56,7 +56,7 @@ public final class BatonLockRegistry implements ExpirableLockRegistry<FencedRegi
     }
 
     /**
-     * Returns the lock of a key and sends no request.
+     * Returns the lock for a key, without contacting a server.
      *
      * @param lockKey its {@code toString()} identifies the lock and must not be empty
      */
@@ -73,8 +73,8 @@ public final class BatonLockRegistry implements ExpirableLockRegistry<FencedRegi
     }
 
     /**
-     * Removes the entries of locks that the application no longer refers to, whatever their age. The registry also does
-     * that without this call, so no application needs it.
+     * Removes the entries of locks that are no longer referenced, regardless of their age. The registry also does this
+     * automatically, so applications need not call this method.
      */
     @Override
     public void expireUnusedOlderThan(long age) {

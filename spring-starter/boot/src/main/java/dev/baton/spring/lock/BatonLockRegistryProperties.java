@@ -4,10 +4,10 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Properties of the lock registry.
+ * Configuration properties for the lock registry.
  *
- * @param enabled Whether there is a LockRegistry of Spring Integration that uses locks of the servers.
- * @param root Path below which the locks of the registry and of @ClusterLock are.
+ * @param enabled Whether to create a Spring Integration LockRegistry backed by Baton locks.
+ * @param root Root path for the locks of the registry and of @ClusterLock.
  */
 @ConfigurationProperties("baton.lock-registry")
 public record BatonLockRegistryProperties(

@@ -5,10 +5,10 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Lazy;
 
-/** Refuses a blocking acquisition of a lock in a transaction that commits only after the release. */
+/** Rejects a blocking lock acquisition inside a transaction that would commit only after the lock is released. */
 @AutoConfiguration
 @ConditionalOnClass(Mutex.class)
-@Lazy(false) // the constructor must run, also with lazy initialisation
+@Lazy(false) // the constructor must run even with lazy initialization
 public final class BatonTransactionCheckAutoConfiguration {
     BatonTransactionCheckAutoConfiguration() {
         TransactionCheck.install();

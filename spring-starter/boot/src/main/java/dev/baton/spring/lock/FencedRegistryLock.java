@@ -5,19 +5,19 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
 /**
- * A {@link Lock} across processes with a fencing token. A thread owns it, and the lock is reentrant.
+ * A distributed {@link Lock} with a fencing token. It is reentrant and owned by a thread.
  *
  * <ul>
- *   <li>In a transaction of Spring, {@link #unlock()} has an effect only after the transaction has ended. So the next
+ *   <li>Inside a Spring transaction, {@link #unlock()} takes effect only after the transaction completes, so the next
  *       holder sees the changes. If the lock was lost, the transaction rolls back.
- *   <li>{@link #lock()} waits without a time limit, also after the loss of the connection or of the session.
- *   <li>{@link #unlock()} throws {@link java.util.ConcurrentModificationException} if the lock was lost, as the other
- *       registries of Spring Integration do. Another holder can have worked at the same time. A resource that checks
+ *   <li>{@link #lock()} waits indefinitely, even across connection loss and session expiry.
+ *   <li>{@link #unlock()} throws {@link java.util.ConcurrentModificationException} if the lock was lost, as Spring
+ *       Integration's other registries do. Another holder may have been active at the same time. A resource that checks
  *       the fencing token rejects the late writes.
- *   <li>If a thread acquires the lock again after the loss, it gets a new hold with a larger fencing token. If
- *       {@code tryLock} then returns false, the thread holds the lock no longer.
+ *   <li>If a thread reacquires a lost lock, it gets a new hold with a larger fencing token. If {@code tryLock} then
+ *       returns false, the thread no longer holds the lock.
  *   <li>Failed requests throw {@link dev.baton.client.error.BatonException}.
- *   <li>The lock has no conditions.
+ *   <li>Conditions are not supported.
  * </ul>
  */
 public interface FencedRegistryLock extends Lock {
@@ -29,8 +29,8 @@ public interface FencedRegistryLock extends Lock {
     long fencingToken();
 
     /**
-     * Returns the handle of the current hold. Use it to check whether the lock is still held and to learn of its loss.
-     * Do not release it: {@link #unlock()} does.
+     * Returns the handle of the current hold. Use it to check whether the lock is still held or to be notified if it is
+     * lost. Do not release the handle; call {@link #unlock()} instead.
      *
      * @throws IllegalMonitorStateException if the calling thread does not hold the lock
      */
@@ -39,6 +39,6 @@ public interface FencedRegistryLock extends Lock {
     /** Throws {@link UnsupportedOperationException}. */
     @Override
     default Condition newCondition() {
-        throw new UnsupportedOperationException("a lock across processes has no conditions");
+        throw new UnsupportedOperationException("a distributed lock does not support conditions");
     }
 }

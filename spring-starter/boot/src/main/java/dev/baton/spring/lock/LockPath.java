@@ -3,8 +3,8 @@ package dev.baton.spring.lock;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Converts keys to paths of locks. Letters, digits and {@code -_.~:@+=,} stay as they are, and all other bytes are
- * percent-encoded. So each key is one path element.
+ * Converts keys to lock paths. Letters, digits and {@code -_.~:@+=,} are kept and all other bytes are percent-encoded,
+ * so each key becomes a single path element.
  */
 public final class LockPath {
     private static final String PLAIN = "-_.~:@+=,";
@@ -14,8 +14,8 @@ public final class LockPath {
     /**
      * Returns the path of the lock for a key.
      *
-     * @param root the path below which the locks are
-     * @param key not empty
+     * @param root the parent path of all locks
+     * @param key the key, which must not be empty
      */
     public static String of(String root, String key) {
         return (root.equals("/") ? "" : root) + "/" + nameOf(key);

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** A lock of the registry: a lock of the JDK that follows the conventions and the transactions of Spring. */
+/** A registry lock, which adapts a JDK-style lock to Spring's conventions and transactions. */
 final class RegistryLock implements FencedRegistryLock {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryLock.class);
 
@@ -31,10 +31,10 @@ final class RegistryLock implements FencedRegistryLock {
         boolean run() throws E;
     }
 
-    /** Acquires the lock without the check of the transaction, and reports it to operators. */
-    @SuppressWarnings("try") // the resources are only closed
+    /** Acquires the lock with the transaction check suspended, and reports it to operators. */
+    @SuppressWarnings("try") // the resources are never referenced, only closed
     private <E extends Exception> boolean acquire(Acquisition<E> acquisition) throws E {
-        // leader initiators acquire their lock all the time, outside of any observation
+        // do not observe leader initiators, which reacquire their lock constantly and outside any observation
         LockObservations inner = observations.current() == null ? LockObservations.NONE : observations;
         try (var suspension = TransactionCheck.suspend();
                 var wait = ActiveLock.await(mutex.path())) {
@@ -103,7 +103,7 @@ final class RegistryLock implements FencedRegistryLock {
         }
     }
 
-    /** Releases the lock when the transaction has ended, and prevents its commit if the lock was lost. */
+    /** Releases the lock after the transaction completes, and prevents the commit if the lock was lost. */
     private final class ReleaseAfterTransaction implements TransactionSynchronization {
         @Override
         public void beforeCommit(boolean readOnly) {
@@ -130,9 +130,8 @@ final class RegistryLock implements FencedRegistryLock {
 
     private ConcurrentModificationException lost(LockHandle handle) {
         return new ConcurrentModificationException("the lock " + mutex.path()
-                + " was lost while a thread held it. Its last fencing token is "
-                + handle.fencingToken()
-                + ". Another holder can have worked at the same time");
+                + " was lost while a thread held it, so another holder may have run at the same time. Its last"
+                + " fencing token was " + handle.fencingToken());
     }
 
     @Override

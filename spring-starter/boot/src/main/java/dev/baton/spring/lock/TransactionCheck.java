@@ -6,18 +6,18 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * Refuses a lock that the application would release before the current transaction commits. The next holder would not
- * see the changes.
+ * Rejects acquiring a lock that would be released before the current transaction commits, since the next holder would
+ * not see the changes.
  *
- * <p>Read-only transactions can use such locks. So can the transaction that Spring begins for a test method and rolls
- * back, because the tested code often begins its own transactions correctly.
+ * <p>Read-only transactions are exempt. So is the transaction that Spring starts for a test method and rolls back,
+ * because the code under test often manages its own transactions correctly.
  */
 public final class TransactionCheck {
     private static final boolean HAS_TRANSACTIONS =
             isPresent("org.springframework.transaction.support.TransactionSynchronizationManager");
     private static final boolean HAS_TESTS = isPresent("org.springframework.test.context.transaction.TestTransaction");
 
-    /** Present while this thread acquires a lock of the registry, which it releases after the transaction. */
+    /** Set while this thread acquires a registry lock, which is released only after the transaction. */
     private static final ThreadLocal<Boolean> SUSPENDED = new ThreadLocal<>();
 
     private TransactionCheck() {}
@@ -35,13 +35,13 @@ public final class TransactionCheck {
         return SUSPENDED::remove;
     }
 
-    /** Ends the suspension of the check. */
+    /** A suspension of the check, which lasts until it is closed. */
     public interface Suspension extends AutoCloseable {
         @Override
         void close();
     }
 
-    /** Makes each blocking acquisition of a lock in this process run the check. */
+    /** Installs the check for every blocking lock acquisition in this process. */
     static void install() {
         BlockingLockHook.set(TransactionCheck::check);
     }
@@ -60,7 +60,7 @@ public final class TransactionCheck {
         return HAS_TRANSACTIONS && isInTransaction() && canCommitChanges();
     }
 
-    /** Returns whether this thread has a transaction that can still commit. Callbacks after its end have none. */
+    /** Returns whether this thread has a transaction that can still commit; false in after-completion callbacks. */
     static boolean isInTransaction() {
         return TransactionSynchronizationManager.isSynchronizationActive()
                 && TransactionSynchronizationManager.isActualTransactionActive();

@@ -1,6 +1,6 @@
 /**
- * Spring Integration's {@code LockRegistry} with locks across processes. It works with everything that uses such a
- * registry: aggregators, pollers, leader initiators, and an application's own code. Each lock has a fencing token.
+ * A Spring Integration {@code LockRegistry} with distributed locks. It works with everything that uses such a registry:
+ * aggregators, pollers, leader initiators, and an application's own code. Each lock has a fencing token.
  */
 @NullMarked
 package dev.baton.spring.lock;

@@ -6,14 +6,14 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Map;
 
-/** Registers the {@link ConnectionMetrics} of clients. The tag {@code client} has the client's name. Thread-safe. */
+/** Registers the {@link ConnectionMetrics} of clients. The {@code client} tag holds the client's name. Thread-safe. */
 public final class BatonClientMetrics implements MeterBinder {
     private final Map<String, BatonClient> clients;
 
     /**
      * Creates meters for clients.
      *
-     * @param clients clients by the names for the tag {@code client}
+     * @param clients the clients, keyed by the value of their {@code client} tag
      */
     public BatonClientMetrics(Map<String, BatonClient> clients) {
         this.clients = Map.copyOf(clients);

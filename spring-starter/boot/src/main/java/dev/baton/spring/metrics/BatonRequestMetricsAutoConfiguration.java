@@ -18,8 +18,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Measures each request and each lock with {@code baton.metrics.detailed=true}. Creates an observation of each request
- * with {@code baton.tracing.enabled=true}, and Micrometer Tracing makes a span from it.
+ * Records metrics for each request and lock if {@code baton.metrics.detailed=true}. Creates an observation for each
+ * request if {@code baton.tracing.enabled=true}, which Micrometer Tracing turns into a span.
  */
 @AutoConfiguration(before = BatonAutoConfiguration.class)
 @ConditionalOnClass({BatonClient.class, RequestMetrics.class})
@@ -42,7 +42,7 @@ public final class BatonRequestMetricsAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(LockListener.class)
         LockListener batonLockMetrics(ObjectProvider<MeterRegistry> registry) {
-            // without a registry, a composite of none ignores everything
+            // without a registry bean, an empty composite discards everything
             return new NamedLockMetrics(() -> registry.getIfAvailable(CompositeMeterRegistry::new));
         }
     }

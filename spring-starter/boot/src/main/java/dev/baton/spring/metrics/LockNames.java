@@ -4,8 +4,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Returns names of locks without their keys, for tags of meters. After 100 names, the rest shares the name
- * {@code other}, so that the number of meters stays limited. Thread-safe.
+ * Derives meter tag values from lock paths by removing the key. To bound cardinality, all names after the first 100 are
+ * reported as {@code other}. Thread-safe.
  */
 final class LockNames {
     private static final int NAMES_MAX = 100;

@@ -13,12 +13,12 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Creates observations of locks. Micrometer makes spans and timers from them. Thread-safe.
+ * Creates lock observations, which Micrometer turns into spans and timers. Thread-safe.
  *
  * <ul>
- *   <li>{@code baton.lock.acquire}: the wait for a lock. The key {@code acquired} has the result.
- *   <li>{@code baton.lock.held}: the time from the acquisition to the release. The key {@code lost} has the value
- *       {@code true} if the client lost the lock before.
+ *   <li>{@code baton.lock.acquire}: the wait for a lock. The key {@code acquired} holds the result.
+ *   <li>{@code baton.lock.held}: the time from the acquisition to the release. The key {@code lost} is {@code true} if
+ *       the lock was lost before the release.
  * </ul>
  *
  * <p>Both have the key {@code lock}: the name of the lock without its key. Spans also have the {@code path}, and the
@@ -37,7 +37,7 @@ public final class LockObservations {
         this.registry = registry;
     }
 
-    /** Returns a factory that looks for the application's registry at its first use, since locks exist before it. */
+    /** Returns a factory that looks up the application's registry on first use, since locks are created before it. */
     public static LockObservations of(ObjectProvider<ObservationRegistry> registry) {
         return new LockObservations(
                 SingletonSupplier.of(() -> registry.getIfUnique(() -> ObservationRegistry.NOOP))::obtain);
@@ -51,7 +51,7 @@ public final class LockObservations {
     /**
      * Observes the wait for a lock on this thread.
      *
-     * @param isAcquired returns whether the result of the acquisition means that the client has the lock
+     * @param isAcquired tells from the result whether the lock was acquired
      */
     public <T, E extends Exception> T acquire(
             String path, Observation.CheckedCallable<T, E> acquisition, Predicate<T> isAcquired) throws E {
@@ -80,14 +80,14 @@ public final class LockObservations {
         return wait;
     }
 
-    /** Ends the observation of a wait. */
+    /** Stops the observation of a wait. */
     public static void endWait(Observation wait, boolean acquired) {
         quietly(() -> wait.lowCardinalityKeyValue("acquired", String.valueOf(acquired))
                 .stop());
     }
 
     /**
-     * Starts the observation of the time in which a lock is held.
+     * Starts the observation that lasts while a lock is held.
      *
      * @param parent null for the current observation of this thread
      */
@@ -98,7 +98,7 @@ public final class LockObservations {
         return hold;
     }
 
-    /** Ends the observation of a lock. Call it before the release, after which the client cannot lose the lock. */
+    /** Stops the observation of a held lock. Call this before the release, after which a loss is no longer reported. */
     public static void endHold(Observation hold, LockHandle handle) {
         quietly(() -> hold.lowCardinalityKeyValue("lost", String.valueOf(handle.state() == LockState.LOST))
                 .stop());
@@ -113,17 +113,17 @@ public final class LockObservations {
                     .highCardinalityKeyValue("path", path);
             return parent == null ? observation : observation.parentObservation(parent);
         } catch (RuntimeException e) {
-            LOG.warn("cannot observe a lock path={}", path, e);
+            LOG.warn("cannot create a Micrometer observation for a lock path={}", path, e);
             return Observation.NOOP;
         }
     }
 
-    /** Keeps errors of the application's handlers away from the lock, which would otherwise stay held. */
+    /** Suppresses exceptions from the application's observation handlers, which would otherwise leave the lock held. */
     private static void quietly(Runnable step) {
         try {
             step.run();
         } catch (RuntimeException e) {
-            LOG.warn("a handler for observations of locks failed", e);
+            LOG.warn("a lock observation handler failed", e);
         }
     }
 }

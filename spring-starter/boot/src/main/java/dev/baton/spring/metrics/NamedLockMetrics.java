@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Measures the locks of {@code @ClusterLock} and of the {@code LockRegistry}. The tag {@code lock} has the name of the
- * lock, see {@link LockNames}.
+ * Measures the locks of {@code @ClusterLock} and of the {@code LockRegistry}. The {@code lock} tag holds the lock name;
+ * see {@link LockNames}.
  */
 final class NamedLockMetrics implements LockListener {
     private final Supplier<MeterRegistry> registry;

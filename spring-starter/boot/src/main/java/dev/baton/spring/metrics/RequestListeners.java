@@ -5,9 +5,9 @@ import dev.baton.client.RequestListener;
 import dev.baton.client.error.BatonException;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the events of requests to two listeners, since the client has only one. */
+/** Forwards request events to two listeners, since the client accepts only one. */
 record RequestListeners(RequestListener first, RequestListener second) implements RequestListener {
-    /** Adds a listener to the one that the options have, if any. */
+    /** Adds a listener to the options, keeping any existing one. */
     static ClientOptions add(ClientOptions options, RequestListener listener) {
         RequestListener before = options.requestListener();
         return options.withRequestListener(before == null ? listener : new RequestListeners(before, listener));

@@ -1,4 +1,7 @@
-/** Micrometer meters for the connection state of clients. They add no cost to a request. */
+/**
+ * Micrometer metrics and observations for clients, locks and jobs. The connection meters add no per-request overhead;
+ * request metrics and tracing are opt-in.
+ */
 @NullMarked
 package dev.baton.spring.metrics;
 

@@ -8,17 +8,17 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Starts each {@code LeaderLatch} bean when the application is ready. Closes the beans that are latches, jobs, queue
- * consumers, registrations or members of a group before the application's thread pools close.
+ * Starts each {@code LeaderLatch} bean when the application is ready. Closes latch, job, queue consumer, registration
+ * and group member beans before the application's thread pools shut down.
  */
 @AutoConfiguration(after = BatonAutoConfiguration.class)
 @ConditionalOnClass(LeaderLatch.class)
 public final class BatonRecipesAutoConfiguration {
     BatonRecipesAutoConfiguration() {}
 
-    /** A pause cannot end these beans, since closed ones cannot start again. */
+    /** Pausing the context must not close these beans, since they cannot be restarted. */
     @Bean
     RecipeLifecycle<RecipeBeans> batonRecipeBeans(ListableBeanFactory beans) {
-        return new RecipeLifecycle<>(() -> RecipeBeans.start(beans), RecipeBeans::closeAsync, false);
+        return RecipeLifecycle.graceful(() -> RecipeBeans.start(beans), RecipeBeans::closeAsync, false);
     }
 }

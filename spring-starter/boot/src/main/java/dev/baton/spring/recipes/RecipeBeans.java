@@ -6,22 +6,23 @@ import dev.baton.recipes.group.PartitionAssigner;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.queue.WorkQueueConsumer;
 import dev.baton.recipes.scheduler.ScheduledJob;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.ListableBeanFactory;
 
 /**
- * The recipes that an application has declared as beans, and that do work for it. Views only read and are not included:
- * other beans can need them until the end.
+ * The recipe beans that do work for the application. Read-only views are excluded, since other beans may need them
+ * throughout shutdown.
  */
 final class RecipeBeans implements RecipeSource {
     private final ListableBeanFactory beans;
     private final List<Object> recipes = new ArrayList<>();
-    private final List<Supplier<CompletableFuture<?>>> closings = new ArrayList<>();
+    private final List<Function<Duration, CompletableFuture<?>>> closings = new ArrayList<>();
 
     private RecipeBeans(ListableBeanFactory beans) {
         this.beans = beans;
@@ -31,7 +32,7 @@ final class RecipeBeans implements RecipeSource {
     static RecipeBeans start(ListableBeanFactory beans) {
         RecipeBeans found = new RecipeBeans(beans);
         found.add(LeaderLatch.class, LeaderLatch::closeAsync);
-        found.add(ScheduledJob.class, ScheduledJob::closeAsync);
+        found.addGraceful(ScheduledJob.class, ScheduledJob::closeAsync);
         found.add(PartitionAssigner.class, PartitionAssigner::closeAsync);
         found.add(Membership.class, Membership::closeAsync);
         found.add(ServiceRegistration.class, ServiceRegistration::closeAsync);
@@ -41,9 +42,13 @@ final class RecipeBeans implements RecipeSource {
     }
 
     private <T> void add(Class<T> type, Function<T, CompletableFuture<?>> close) {
+        addGraceful(type, (bean, timeout) -> close.apply(bean));
+    }
+
+    private <T> void addGraceful(Class<T> type, BiFunction<T, Duration, CompletableFuture<?>> close) {
         for (T bean : beans.getBeansOfType(type, false, false).values()) {
             recipes.add(bean);
-            closings.add(() -> close.apply(bean));
+            closings.add(timeout -> close.apply(bean, timeout));
         }
     }
 
@@ -52,9 +57,10 @@ final class RecipeBeans implements RecipeSource {
         return recipes.stream();
     }
 
-    /** Closes all recipes at the same time. */
-    CompletableFuture<?> closeAsync() {
-        return CompletableFuture.allOf(closings.stream().map(Supplier::get).toArray(CompletableFuture[]::new));
+    /** Closes all recipes in parallel. */
+    CompletableFuture<?> closeAsync(Duration timeout) {
+        return CompletableFuture.allOf(
+                closings.stream().map(close -> close.apply(timeout)).toArray(CompletableFuture[]::new));
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationContextAware;
 import org.springframework.context.SmartLifecycle;
@@ -24,7 +26,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
 /**
- * A bean that runs a recipe while the application can do its work: a leader latch, a scheduled job, a registration.
+ * Ties a recipe, such as a leader latch, a scheduled job or a registration, to the application's lifecycle.
  *
  * <pre>{@code
  * @Bean
@@ -38,8 +40,8 @@ import org.springframework.core.annotation.Order;
  * <ul>
  *   <li><b>Start:</b> when Spring Boot reports that the application is ready, after all runners. A context without
  *       Spring Boot's {@code SpringApplication} starts the recipe in its last phase.
- *   <li><b>Stop:</b> first of all, when the context begins to close. At that moment Spring's thread pools still accept
- *       tasks. The context waits until the recipe has ended, at most for
+ *   <li><b>Stop:</b> as soon as the context begins to close, while Spring's thread pools still accept tasks. All
+ *       recipes stop in parallel, and the context waits for them for up to
  *       {@code spring.lifecycle.timeout-per-shutdown-phase}.
  *   <li><b>Restart:</b> a context that starts again creates a new recipe.
  * </ul>
@@ -51,30 +53,60 @@ public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, A
     private static final String STOP_TIMEOUT = "spring.lifecycle.timeout-per-shutdown-phase";
     private static final Duration STOP_TIMEOUT_DEFAULT = Duration.ofSeconds(30);
 
-    /** A singleton that only {@code SpringApplication} registers. It publishes the event that the application is ready. */
+    /** Lets work that is interrupted at the timeout roll back while its connection pool is still open. */
+    private static final Duration AFTER_INTERRUPT = Duration.ofSeconds(2);
+
+    /** A singleton registered only by {@code SpringApplication}, so its presence means that a ready event will come. */
     private static final String OF_SPRING_APPLICATION = "springApplicationArguments";
 
     private final Supplier<? extends T> start;
-    private final Function<? super T, ? extends CompletableFuture<?>> stop;
+    private final BiFunction<? super T, Duration, ? extends CompletableFuture<?>> stop;
+    private final Duration extraWait;
     private final boolean pauseable;
     private final AtomicBoolean running = new AtomicBoolean();
     private final AtomicReference<@Nullable T> current = new AtomicReference<>();
+    private final AtomicReference<@Nullable Stopping> stopping = new AtomicReference<>();
     private Duration stopTimeout = STOP_TIMEOUT_DEFAULT;
     private @Nullable ApplicationContext context;
     private volatile boolean ready = true;
 
+    private record Stopping(Object recipe, CompletableFuture<?> stopped, long sinceNanos) {}
+
     /**
-     * Creates the bean and starts nothing.
+     * Creates the bean without starting the recipe.
      *
      * @param start creates and starts the recipe
-     * @param stop ends the recipe; its future completes when the work of the recipe has ended
+     * @param stop stops the recipe and returns a future that completes when its work has finished
      */
     public RecipeLifecycle(Supplier<? extends T> start, Function<? super T, ? extends CompletableFuture<?>> stop) {
-        this(start, stop, true);
+        this(start, (recipe, timeout) -> stop.apply(recipe), Duration.ZERO, true);
     }
 
-    RecipeLifecycle(
-            Supplier<? extends T> start, Function<? super T, ? extends CompletableFuture<?>> stop, boolean pauseable) {
+    /**
+     * Returns a bean for a recipe with a graceful shutdown, such as {@code ScheduledJob::closeAsync}.
+     *
+     * @param start creates and starts the recipe
+     * @param stop stops the recipe, and receives {@code spring.lifecycle.timeout-per-shutdown-phase} as the time after
+     *     which it should interrupt its work. The context waits up to two seconds longer for its future
+     */
+    public static <T> RecipeLifecycle<T> graceful(
+            Supplier<? extends T> start, BiFunction<T, Duration, ? extends CompletableFuture<?>> stop) {
+        return graceful(start, stop, true);
+    }
+
+    static <T> RecipeLifecycle<T> graceful(
+            Supplier<? extends T> start,
+            BiFunction<T, Duration, ? extends CompletableFuture<?>> stop,
+            boolean pauseable) {
+        return new RecipeLifecycle<>(start, stop, AFTER_INTERRUPT, pauseable);
+    }
+
+    private RecipeLifecycle(
+            Supplier<? extends T> start,
+            BiFunction<? super T, Duration, ? extends CompletableFuture<?>> stop,
+            Duration extraWait,
+            boolean pauseable) {
+        this.extraWait = extraWait;
         this.start = start;
         this.stop = stop;
         this.pauseable = pauseable;
@@ -85,7 +117,7 @@ public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, A
         return Optional.ofNullable(current.get());
     }
 
-    /** Returns the recipe and, if it has several, all of them. Empty while it is not started. */
+    /** Returns the recipe and any recipes that it contains. Empty while it is not started. */
     @Override
     public Stream<?> recipes() {
         return recipe().stream()
@@ -96,8 +128,9 @@ public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, A
     public void setApplicationContext(ApplicationContext applicationContext) {
         context = applicationContext;
         ready = !applicationContext.containsLocalBean(OF_SPRING_APPLICATION);
-        stopTimeout =
-                applicationContext.getEnvironment().getProperty(STOP_TIMEOUT, Duration.class, STOP_TIMEOUT_DEFAULT);
+        stopTimeout = Binder.get(applicationContext.getEnvironment())
+                .bind(STOP_TIMEOUT, Duration.class)
+                .orElseGet(() -> STOP_TIMEOUT_DEFAULT);
     }
 
     /** Starts the recipe, unless the application is not ready yet. */
@@ -106,8 +139,11 @@ public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, A
         if (ready && running.compareAndSet(false, true)) {
             current.set(start.get());
             if (!running.get()) {
-                // the context closes on another thread
-                end();
+                // the context is being closed on another thread
+                stop();
+            } else if (context != null) {
+                context.getBeanProvider(RecipeListener.class)
+                        .forEach(listener -> recipes().forEach(listener::onStarted));
             }
         }
     }
@@ -121,9 +157,21 @@ public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, A
         }
     }
 
-    /** Runs before Spring's thread pools receive the event, since they then refuse new tasks. */
+    /**
+     * Begins to stop the recipe without waiting for it. Otherwise, other recipes would keep starting new work while the
+     * context waits for this one.
+     */
     @EventListener
     @Order(Ordered.HIGHEST_PRECEDENCE)
+    void onClosing(ContextClosedEvent event) {
+        if (event.getApplicationContext() == context) {
+            beginStop();
+        }
+    }
+
+    /** Runs before Spring's thread pools receive the event, since they then refuse new tasks. */
+    @EventListener
+    @Order(Ordered.HIGHEST_PRECEDENCE + 1)
     void onClosed(ContextClosedEvent event) {
         if (event.getApplicationContext() == context) {
             stop();
@@ -132,21 +180,34 @@ public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, A
 
     @Override
     public void stop() {
-        running.set(false);
-        end();
+        beginStop();
+        awaitStop();
     }
 
-    private void end() {
+    private void beginStop() {
+        running.set(false);
         T last = current.getAndSet(null);
-        if (last == null) {
+        if (last != null) {
+            stopping.set(new Stopping(last, stop.apply(last, stopTimeout), System.nanoTime()));
+        }
+    }
+
+    private void awaitStop() {
+        Stopping pending = stopping.getAndSet(null);
+        if (pending == null) {
             return;
         }
+        Object last = pending.recipe();
+        Duration left = stopTimeout.plus(extraWait).minusNanos(System.nanoTime() - pending.sinceNanos());
         try {
-            stop.apply(last).get(stopTimeout.toNanos(), TimeUnit.NANOSECONDS);
+            pending.stopped().get(left.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            LOG.warn("a recipe still runs after {}, and the application closes without it: {}", stopTimeout, last);
+            LOG.warn(
+                    "a recipe is still running after {} ms, continuing the shutdown without it: {}",
+                    stopTimeout.toMillis(),
+                    last);
         } catch (ExecutionException e) {
-            LOG.warn("a recipe ended with an error: {}", last, e.getCause());
+            LOG.warn("a recipe failed while stopping: {}", last, e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -2,8 +2,8 @@ package dev.baton.spring.recipes;
 
 import java.util.stream.Stream;
 
-/** A bean that runs recipes. The endpoint for operators shows them. */
+/** A bean that runs recipes, which the actuator endpoint shows. */
 public interface RecipeSource {
-    /** Returns the recipes that run now, for operators. */
+    /** Returns the recipes that are currently running. */
     Stream<?> recipes();
 }

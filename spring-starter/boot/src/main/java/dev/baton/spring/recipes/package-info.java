@@ -1,6 +1,6 @@
 /**
- * Starts leader latches, scheduled jobs and other recipes when the application is ready, and ends them before its
- * thread pools close.
+ * Starts leader latches, scheduled jobs and other recipes when the application is ready, and stops them before its
+ * thread pools shut down.
  */
 @NullMarked
 package dev.baton.spring.recipes;

@@ -4,6 +4,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.NodeData;
 import dev.baton.client.error.NoNodeException;
+import dev.baton.client.error.RequestInterruptedException;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.lock.LockPath;
@@ -18,44 +19,46 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 
 /**
- * Provides ShedLock with locks that end with the session of the client. Thread-safe.
+ * A ShedLock provider whose locks are tied to the client's session. Thread-safe.
  *
  * <ul>
- *   <li>If an instance dies, another one can run the task after the session timeout. It need not wait for
+ *   <li>If an instance dies, another one can run the task after the session timeout, without waiting for
  *       {@code lockAtMostFor}.
- *   <li>The client releases the lock after {@code lockAtMostFor} also if the task still runs, as ShedLock demands.
- *   <li>No instance runs the task again before {@code lockAtLeastFor} is over, even if the first one ends before. A
- *       persistent znode beside the lock holds this time. Only the clocks of the servers count.
+ *   <li>The client releases the lock after {@code lockAtMostFor} even if the task is still running, as ShedLock
+ *       requires.
+ *   <li>No instance runs the task again before {@code lockAtLeastFor} has elapsed, even if the first instance exits
+ *       earlier. This duration is stored in a persistent znode next to the lock, and is measured by the servers' clocks
+ *       only. Any instance deletes the znode in the background once it has expired.
  * </ul>
  *
- * <p>New code needs no ShedLock: {@link dev.baton.spring.annotation.LeaderOnly} and
+ * <p>New code does not need ShedLock: {@link dev.baton.spring.annotation.LeaderOnly} and
  * {@link dev.baton.spring.annotation.ClusterScheduled} do more.
  */
 public final class BatonLockProvider implements ExtensibleLockProvider {
-    /** The end of the name of the znode with {@code lockAtLeastFor} in milliseconds. {@link LockPath} never uses it. */
-    private static final String MINIMUM = "#minimum";
-
     private final BatonClient client;
     private final String root;
+    private final MinimumCleaner cleaner;
 
     /**
-     * Creates a provider and sends no request.
+     * Creates a provider without contacting a server.
      *
-     * @param root the path below which the locks are
+     * @param root the parent path of all locks
      */
     public BatonLockProvider(BatonClient client, String root) {
         this.client = client;
         this.root = root;
+        this.cleaner = new MinimumCleaner(client, root);
     }
 
     /**
-     * Acquires the lock if it is free, and does not wait for it.
+     * Acquires the lock if it is free, without waiting.
      *
      * @throws dev.baton.client.error.BatonException if no server answers
      */
     @Override
     public Optional<SimpleLock> lock(LockConfiguration task) {
         String path = LockPath.of(root, task.getName());
+        cleaner.start();
         try {
             LockHandle handle = Mutex.on(client, path).tryAcquire().orElse(null);
             if (handle == null) {
@@ -75,31 +78,33 @@ public final class BatonLockProvider implements ExtensibleLockProvider {
             return acquired
                     ? Optional.of(new HeldLock(path, handle, releaseAt(handle, task.getLockAtMostUntil())))
                     : Optional.empty();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        } catch (RequestInterruptedException e) {
+            // The scheduler is shutting down, so the task is skipped. The interrupt flag is still set.
             return Optional.empty();
         }
     }
 
-    /** Returns whether {@code lockAtLeastFor} of the previous run was over when this client created its lock. */
-    private boolean isMinimumOver(String path, LockHandle handle) throws InterruptedException {
+    /**
+     * Returns whether the previous run's {@code lockAtLeastFor} had elapsed when this client created its lock znode.
+     */
+    private boolean isMinimumOver(String path, LockHandle handle) {
         NodeData minimum;
         try {
-            minimum = client.getData(path + MINIMUM);
+            minimum = client.getData(path + MinimumCleaner.SUFFIX);
         } catch (NoNodeException e) {
             return true;
         }
-        long millis = Long.parseLong(new String(minimum.data(), StandardCharsets.US_ASCII));
         return client.exists(handle.path())
-                .filter(own -> own.ctime() >= minimum.stat().mtime() + millis)
+                .filter(own -> own.ctime() >= MinimumCleaner.endOf(minimum))
                 .isPresent();
     }
 
-    /** Writes the minimum before the task begins, since the process can end at any time. */
-    private void writeMinimum(String path, Duration lockAtLeastFor) throws InterruptedException {
+    /** Stores {@code lockAtLeastFor} before the task starts, since the process can die at any time. */
+    private void writeMinimum(String path, Duration lockAtLeastFor) {
         if (!lockAtLeastFor.isZero()) {
             byte[] millis = Long.toString(lockAtLeastFor.toMillis()).getBytes(StandardCharsets.US_ASCII);
-            client.create(path + MINIMUM, millis, CreateOptions.DEFAULT.withOverwrite());
+            client.create(path + MinimumCleaner.SUFFIX, millis, CreateOptions.DEFAULT.withOverwrite());
+            cleaner.cleanAfter(lockAtLeastFor.toMillis());
         }
     }
 
@@ -114,7 +119,7 @@ public final class BatonLockProvider implements ExtensibleLockProvider {
         private final String path;
         private final LockHandle handle;
 
-        /** Releases the lock after {@code lockAtMostFor}, unless it is cancelled before. */
+        /** Releases the lock after {@code lockAtMostFor}, unless cancelled first. */
         private final CompletableFuture<Void> end;
 
         HeldLock(String path, LockHandle handle, CompletableFuture<Void> end) {
@@ -137,8 +142,9 @@ public final class BatonLockProvider implements ExtensibleLockProvider {
             CompletableFuture<Void> newEnd = releaseAt(handle, Instant.now().plus(lockAtMostFor));
             try {
                 writeMinimum(path, lockAtLeastFor);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+            } catch (RequestInterruptedException e) {
+                // Return the extended lock despite the interrupt, or the caller could not unlock it. The interrupt flag
+                // is still set.
             }
             return Optional.of(new HeldLock(path, handle, newEnd));
         }

@@ -1,4 +1,4 @@
-/** Lets ShedLock use locks of the servers. */
+/** A ShedLock lock provider backed by Baton locks. */
 @NullMarked
 package dev.baton.spring.shedlock;
 

@@ -1,6 +1,8 @@
 package dev.baton.spring.test;
 
 import dev.baton.testing.BatonTest;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
@@ -27,10 +29,20 @@ final class AnnotatedClass {
         return null;
     }
 
+    /** Returns a value that is equal for annotated classes that have the same servers. */
+    static Object serversOf(Class<?> annotated) {
+        return Annotation.serversOf(annotated);
+    }
+
     /** A separate class, since the annotation can be missing at run time. */
     private static final class Annotation {
         static boolean isOn(Class<?> type) {
             return AnnotatedElementUtils.hasAnnotation(type, BatonTest.class);
+        }
+
+        static Object serversOf(Class<?> type) {
+            BatonTest test = Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(type, BatonTest.class));
+            return test.scope() == BatonTest.Scope.RUN ? List.of(test.members(), test.backend(), test.server()) : type;
         }
     }
 }

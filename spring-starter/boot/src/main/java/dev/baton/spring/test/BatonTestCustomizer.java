@@ -1,20 +1,45 @@
 package dev.baton.spring.test;
 
+import dev.baton.spring.autoconfigure.BatonConnectionDetails;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.MergedContextConfiguration;
 
 /**
  * Adds the connection details of the test's server to the application context. It is part of the key of Spring's
- * context cache, so classes with different servers have different contexts.
- *
- * @param testClass the class with the annotation
+ * context cache, so classes can share a context if and only if they share their servers.
  */
-record BatonTestCustomizer(Class<?> testClass) implements ContextCustomizer {
+final class BatonTestCustomizer implements ContextCustomizer {
+    private final Class<?> testClass;
+    private final Object servers;
+
+    /** @param testClass the class with the annotation */
+    BatonTestCustomizer(Class<?> testClass) {
+        this.testClass = testClass;
+        this.servers = AnnotatedClass.serversOf(testClass);
+    }
+
     @Override
     public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
         TestConnectionDetails details = new TestConnectionDetails(testClass);
-        details.getConnectString(); // fails here if there is no server
-        context.getBeanFactory().registerSingleton("batonTestConnectionDetails", details);
+        // Resolve the connect string now, because Spring's cache can keep the context after this test class has
+        // finished.
+        context.getBeanFactory()
+                .registerSingleton(
+                        "batonTestConnectionDetails",
+                        new Resolved(details.getConnectString(), details.describeSource()));
     }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof BatonTestCustomizer that && servers.equals(that.servers);
+    }
+
+    @Override
+    public int hashCode() {
+        return servers.hashCode();
+    }
+
+    private record Resolved(String getConnectString, String describeSource) implements BatonConnectionDetails {}
 }

@@ -1,6 +1,7 @@
 package dev.baton.spring.test;
 
 import dev.baton.spring.autoconfigure.StartupClient;
+import dev.baton.testing.RunningServers;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.Ordered;
 import org.springframework.test.annotation.DirtiesContext.HierarchyMode;
@@ -8,23 +9,23 @@ import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestExecutionListener;
 
 /**
- * Lets {@code spring.config.import=baton:} read from the test's server. Closes the application context after the class,
- * because its server stops then.
+ * Lets {@code spring.config.import=baton:} read from the test's server. Closes the application context just before
+ * that server stops. Until then the context stays in Spring's cache.
  */
 final class BatonTestListener implements TestExecutionListener, Ordered {
-    /** The first listener before a test, and the last one after a class. */
+    /** Runs first before a test and last after a test class. */
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;
     }
 
-    /** Tests that run in parallel have other threads than their class. */
+    /** Parallel tests may run on a different thread than the one that set up their class. */
     @Override
     public void prepareTestInstance(TestContext test) {
         connect(AnnotatedClass.of(test.getTestClass()));
     }
 
-    /** Selects the server for the applications that start on this thread; null for the properties. */
+    /** Selects the server for applications started on this thread; null means that the properties apply. */
     static void connect(@Nullable Class<?> owner) {
         StartupClient.useOnThisThread(owner == null ? null : new TestConnectionDetails(owner));
     }
@@ -32,8 +33,9 @@ final class BatonTestListener implements TestExecutionListener, Ordered {
     @Override
     public void afterTestClass(TestContext test) {
         connect(null);
-        if (test.getTestClass().equals(AnnotatedClass.of(test.getTestClass()))) {
-            test.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE);
+        Class<?> owner = AnnotatedClass.of(test.getTestClass());
+        if (owner != null) {
+            RunningServers.beforeStop(owner, () -> test.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE));
         }
     }
 }

@@ -1,6 +1,5 @@
 /**
- * Connects the application of a Spring test to the server of {@code @BatonTest}, if the test class has this annotation
- * too.
+ * Connects the application under test to the {@code @BatonTest} server, if the Spring test class has that annotation.
  */
 @NullMarked
 package dev.baton.spring.test;

@@ -6,7 +6,8 @@ import org.testcontainers.lifecycle.Startable;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * An ensemble in the form that {@code @ServiceConnection} accepts: as one container. It starts and stops the ensemble.
+ * Adapts an ensemble to a single container, as {@code @ServiceConnection} requires. Starting or stopping the container
+ * starts or stops the ensemble.
  *
  * <pre>{@code
  * @ServiceConnection
@@ -14,14 +15,14 @@ import org.testcontainers.utility.DockerImageName;
  * }</pre>
  */
 public final class EnsembleContainer extends GenericContainer<EnsembleContainer> {
-    /** Only a name: no container of this image starts. */
+    /** A placeholder: no container is started from this image. */
     private static final String IMAGE = "baton:ensemble";
 
     private final Startable lifecycle;
     private final TestEnsemble servers;
 
     /**
-     * Creates the container, and does not start the ensemble yet.
+     * Creates the container without starting the ensemble.
      *
      * @param ensemble an ensemble in containers, for example a {@code BatonEnsemble}
      */

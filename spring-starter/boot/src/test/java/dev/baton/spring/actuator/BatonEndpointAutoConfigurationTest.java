@@ -1,6 +1,7 @@
 package dev.baton.spring.actuator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 import static org.awaitility.Awaitility.await;
 
@@ -13,7 +14,12 @@ import dev.baton.spring.annotation.ClusterScheduled;
 import dev.baton.spring.annotation.CurrentLease;
 import dev.baton.spring.annotation.LeaderOnly;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import dev.baton.spring.metrics.BatonMetricsAutoConfiguration;
 import dev.baton.spring.recipes.RecipeSource;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -22,8 +28,17 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
+import org.springframework.boot.actuate.autoconfigure.endpoint.PropertiesEndpointAccessResolver;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
+import org.springframework.boot.actuate.endpoint.OperationFilter;
+import org.springframework.boot.actuate.endpoint.OperationType;
+import org.springframework.boot.actuate.endpoint.invoke.convert.ConversionServiceParameterValueMapper;
+import org.springframework.boot.actuate.endpoint.web.EndpointMediaTypes;
+import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpointDiscoverer;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -41,6 +56,7 @@ class BatonEndpointAutoConfigurationTest {
             .withPropertyValues(
                     "management.endpoints.web.exposure.include=baton",
                     "baton.connect-string=127.0.0.1:1",
+                    "baton.scope=shop",
                     "baton.close-timeout=100ms");
 
     static class Shop {
@@ -68,7 +84,10 @@ class BatonEndpointAutoConfigurationTest {
     @Test
     void showsTheSessionAndAllThatTheInstanceHolds(@TempDir Path dir) {
         try (TestServer server = TestServer.start(dir)) {
-            runner.withPropertyValues("baton.connect-string=" + server.connectString(), "baton.startup=wait")
+            runner.withPropertyValues(
+                            "baton.connect-string=" + server.connectString(),
+                            "baton.startup=wait",
+                            "baton.startup-timeout=60s")
                     .withBean(Shop.class)
                     .run(context -> {
                         BatonEndpoint endpoint = context.getBean(BatonEndpoint.class);
@@ -78,18 +97,77 @@ class BatonEndpointAutoConfigurationTest {
                                         () -> endpoint.state().toString(),
                                         text -> text.contains("leader=true") && text.contains("outcome=DONE"));
                         Map<String, Object> seen = context.getBean(Shop.class).look(7, endpoint::state);
-                        assertThat(seen).containsOnlyKeys("clients", "locks", "leaderships", "jobs", "registrations");
+                        assertThat(seen)
+                                .containsOnlyKeys(
+                                        "clients", "locks", "leaderships", "jobs", "consumers", "registrations");
                         assertThat(seen.get("clients"))
                                 .extracting("batonClient")
                                 .hasFieldOrPropertyWithValue("state", "CONNECTED")
                                 .extracting("history")
                                 .asString()
                                 .contains("SESSION_OPENED");
-                        assertThat(seen.get("leaderships")).asString().contains("path=/leaders/billing");
-                        assertThat(seen.get("jobs")).asString().contains("path=/jobs/clean-up");
+                        assertThat(seen.get("leaderships")).asString().contains("path=/scopes/shop/leaders/billing");
+                        assertThat(seen.get("jobs")).asString().contains("path=/scopes/shop/jobs/clean-up");
                         assertThat(endpoint.state().get("locks")).isEqualTo(List.of());
                     });
         }
+    }
+
+    static class Report {
+        @ClusterScheduled(name = "report", cron = "0 0 0 30 2 *")
+        public void report() {}
+    }
+
+    @Test
+    void operatesJobsAndMetersFollow(@TempDir Path dir) {
+        try (TestServer server = TestServer.start(dir)) {
+            runner.withPropertyValues("baton.connect-string=" + server.connectString())
+                    .withConfiguration(AutoConfigurations.of(BatonMetricsAutoConfiguration.class))
+                    .withBean(Report.class)
+                    .run(context -> {
+                        BatonEndpoint endpoint = context.getBean(BatonEndpoint.class);
+                        MeterRegistry meters = new SimpleMeterRegistry();
+                        context.getBeanProvider(MeterBinder.class).forEach(binder -> binder.bindTo(meters));
+                        Gauge paused = meters.get("baton.job.paused")
+                                .tag("name", "report")
+                                .gauge();
+
+                        assertThat(endpoint.operate("jobs", "report", "pause")).containsEntry("paused", true);
+                        await().atMost(PATIENCE).until(() -> paused.value() == 1);
+                        assertThat(endpoint.operate("jobs", "report", "run")).containsEntry("accepted", true);
+                        await().atMost(PATIENCE)
+                                .until(() -> endpoint.state().toString().contains("lastSuccess="));
+                        assertThat(endpoint.operate("jobs", "report", "resume")).containsEntry("paused", false);
+                        assertThatThrownBy(() -> endpoint.operate("jobs", "typo", "run"))
+                                .isInstanceOf(InvalidEndpointRequestException.class)
+                                .hasMessageContaining("expected one of [report]");
+                    });
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "unrelated=true, 1",
+        "management.endpoint.baton.access=UNRESTRICTED, 2",
+        "management.endpoints.access.default=UNRESTRICTED management.endpoints.access.max-permitted=READ_ONLY, 1"
+    })
+    void onlyReadsUnlessAccessIsUnrestricted(String properties, int operations) {
+        runner.withPropertyValues(properties.split(" ")).run(context -> {
+            WebEndpointDiscoverer discoverer = new WebEndpointDiscoverer(
+                    context,
+                    new ConversionServiceParameterValueMapper(),
+                    EndpointMediaTypes.DEFAULT,
+                    null,
+                    null,
+                    List.of(),
+                    List.of(),
+                    List.of(OperationFilter.byAccess(new PropertiesEndpointAccessResolver(context.getEnvironment()))));
+            assertThat(discoverer.getEndpoints())
+                    .singleElement()
+                    .satisfies(endpoint -> assertThat(endpoint.getOperations())
+                            .hasSize(operations)
+                            .anyMatch(operation -> operation.getType() == OperationType.READ));
+        });
     }
 
     @Test

@@ -7,16 +7,23 @@ import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.transaction.TransactionExecutionListener;
 
 class BatonAnnotationsAutoConfigurationTest {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(
                     AutoConfigurations.of(BatonAutoConfiguration.class, BatonAnnotationsAutoConfiguration.class))
-            .withPropertyValues("baton.connect-string=127.0.0.1:1", "baton.close-timeout=100ms");
+            .withPropertyValues(
+                    "baton.connect-string=127.0.0.1:1",
+                    "baton.close-timeout=100ms",
+                    "baton.scope=shop",
+                    "baton.first-election-timeout=50ms");
 
     static class Shop {
         @ClusterLock(name = "orders", timeout = "50ms")
@@ -36,13 +43,16 @@ class BatonAnnotationsAutoConfigurationTest {
     }
 
     @Test
-    void withoutAServerNothingRuns() {
+    @ExtendWith(OutputCaptureExtension.class)
+    void withoutAServerNothingRuns(CapturedOutput output) {
         runner.withBean(Shop.class).run(context -> {
             Shop shop = context.getBean(Shop.class);
             shop.bill();
+            assertThat(output).contains("skipping Shop.bill, because the election has no result yet");
             assertThatExceptionOfType(LockNotAcquiredException.class)
                     .isThrownBy(shop::ship)
-                    .withMessageContaining("Shop.ship did not run without the lock /locks/orders");
+                    .withMessageContaining("Shop.ship did not run because it could not acquire the lock /locks/orders")
+                    .matches(e -> !e.isBusy(), "is not busy");
         });
     }
 

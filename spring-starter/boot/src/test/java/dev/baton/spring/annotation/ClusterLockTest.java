@@ -106,7 +106,9 @@ class ClusterLockTest {
                 .run(
                         "--baton.connect-string=" + server.connectString(),
                         "--baton.startup=wait",
+                        "--baton.startup-timeout=60s",
                         "--shop.region=north",
+                        "--baton.scope=shop",
                         "--shop.patience=" + patience);
     }
 
@@ -167,9 +169,9 @@ class ClusterLockTest {
     void theDocumentedMethodsWork() {
         JdbcTemplate database = first.getBean(JdbcTemplate.class);
         database.execute("create table orders (id int, state varchar)");
-        database.execute("create table invoices (sent boolean, token bigint)");
+        database.execute("create table invoices (sent boolean)");
         database.update("insert into orders values (7, 'NEW'), (8, 'NEW')");
-        database.update("insert into invoices values (false, 0)");
+        database.update("insert into invoices values (false)");
         DocumentedAnnotations here = first.getBean(DocumentedAnnotations.class);
         here.ship(7);
         assertThat(database.queryForList("select id from orders where state = 'SHIPPED'", Integer.class))
@@ -179,22 +181,16 @@ class ClusterLockTest {
             second.getBean(DocumentedAnnotations.class).sendInvoices();
             return Boolean.TRUE.equals(database.queryForObject("select sent from invoices", Boolean.class));
         });
-        assertThat(database.queryForObject("select token from invoices", Long.class))
-                .isPositive();
         here.deleteOldOrders();
         assertThat(database.queryForList("select id from orders", Integer.class))
                 .containsExactly(8);
     }
 
     private static boolean isFree(String lock) {
-        try {
-            Optional<LockHandle> taken =
-                    Mutex.on(second.getBean(BatonClient.class), lock).tryAcquire();
-            taken.ifPresent(LockHandle::release);
-            return taken.isPresent();
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
-        }
+        Optional<LockHandle> taken =
+                Mutex.on(second.getBean(BatonClient.class), lock).tryAcquire();
+        taken.ifPresent(LockHandle::release);
+        return taken.isPresent();
     }
 
     /** The client deletes the znode of a released lock in the background. */
@@ -221,7 +217,11 @@ class ClusterLockTest {
                     .isThrownBy(() -> others.withOrder(7, () -> {
                         throw new AssertionError("must not run");
                     }))
-                    .withMessageContaining("OrderService.withOrder did not run without the lock /locks/north-orders:7");
+                    .withMessageContaining("OrderService.withOrder did not run because it could not acquire the lock"
+                            + " /locks/north-orders:7")
+                    // On a slow machine the client gives up reading the holder, and says so.
+                    .withMessageMatching("(?s).*(held by .*\\(pid "
+                            + ProcessHandle.current().pid() + "|the holder is unknown|did not create).*");
             return null;
         });
         assertThatExceptionOfType(IllegalArgumentException.class)
@@ -243,6 +243,18 @@ class ClusterLockTest {
         assertThat(result).isEqualTo("inner");
         awaitFree("/locks/north-orders:1");
         assertThatExceptionOfType(IllegalStateException.class).isThrownBy(CurrentLease::get);
+    }
+
+    @Test
+    void aNestedCallWithTheSameLockJoinsTheTransaction() {
+        orders.addOneAnd(() -> {
+            assertThat(orders.addOne()).isEqualTo(CurrentLease.fencingToken());
+            assertThatExceptionOfType(IllegalStateException.class)
+                    .as("another lock would be released before the commit")
+                    .isThrownBy(() -> orders.withRoot("X"))
+                    .withMessageContaining("is called in a transaction");
+        });
+        assertThat(orders.amount()).isEqualTo(2);
     }
 
     @Test

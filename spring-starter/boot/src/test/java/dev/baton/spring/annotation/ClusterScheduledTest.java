@@ -178,7 +178,7 @@ class ClusterScheduledTest {
 
     @Test
     void aJobNeedsTimesThatTheInstancesCanShare() {
-        assertThatThrownBy(() -> ofBaton(Map.of("fixedDelay", 999L))).hasMessageContaining("at least one second");
+        assertThatThrownBy(() -> ofBaton(Map.of("fixedDelay", 999L))).hasMessageContaining("must be between 1s and");
         assertThatThrownBy(() -> ofBaton(Map.of("initialDelay", 5000L))).hasMessageContaining("exactly one of");
     }
 
@@ -198,23 +198,26 @@ class ClusterScheduledTest {
     }
 
     @Test
-    void anApplicationRunsTheJobs(@TempDir Path dir) throws InterruptedException {
+    void anApplicationRunsTheJobs(@TempDir Path dir) {
         try (TestServer server = TestServer.start(dir);
                 ConfigurableApplicationContext context = new SpringApplicationBuilder(Shop.class)
                         .web(WebApplicationType.NONE)
                         .run(
                                 "--baton.connect-string=" + server.connectString(),
+                                "--baton.scope=shop",
                                 "--shop.job=paused",
                                 "--shop.seconds=1")) {
             Map<String, ScheduledJob> jobs = context.getBean(ClusterJobs.class)
                     .recipes()
                     .collect(Collectors.toMap(ScheduledJob::path, job -> job));
-            assertThat(jobs).containsOnlyKeys("/jobs/paused", "/jobs/later", "/jobs/composed");
+            assertThat(jobs)
+                    .containsOnlyKeys(
+                            "/scopes/shop/jobs/paused", "/scopes/shop/jobs/later", "/scopes/shop/jobs/composed");
             List<JobRun> runs = await().atMost(Duration.ofSeconds(60))
-                    .until(jobs.get("/jobs/paused")::history, history -> history.size() >= 2);
+                    .until(jobs.get("/scopes/shop/jobs/paused")::history, history -> history.size() >= 2);
             assertThat(runs.get(1).outcome()).isEqualTo(JobOutcome.DONE);
             assertThat(runs.get(0).due()).isEqualTo(runs.get(1).ended().plusSeconds(1));
-            assertThat(jobs.get("/jobs/later").history()).isEmpty();
+            assertThat(jobs.get("/scopes/shop/jobs/later").history()).isEmpty();
         }
     }
 }

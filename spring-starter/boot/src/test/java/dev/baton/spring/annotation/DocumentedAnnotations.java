@@ -22,11 +22,13 @@ public class DocumentedAnnotations {
 
     @LeaderOnly("billing") // does nothing on all instances but one
     @Scheduled(fixedDelay = 5, timeUnit = TimeUnit.SECONDS)
+    @Transactional
     public void sendInvoices() {
-        database.update("update invoices set sent = true, token = ?", CurrentLease.fencingToken());
+        database.update("update invoices set sent = true");
     }
 
     @ClusterScheduled(name = "clean-up", cron = "0 3 * * *", zone = "Europe/Berlin") // once, on any instance
+    @Transactional
     public void deleteOldOrders() {
         database.update("delete from orders where state = 'SHIPPED'");
     }

@@ -95,12 +95,18 @@ class LeaderEventsTest {
         first = start();
         awaitEvents(first, OnGrantedEvent.class);
         second = start();
+        // Otherwise the first instance could give up the leadership and win it again.
+        await("the second takes part")
+                .atMost(PATIENCE)
+                .until(() -> first.getBean(LeaderGates.class)
+                        .recipes()
+                        .anyMatch(latch -> latch.participants().size() == 2));
     }
 
     private ConfigurableApplicationContext start() {
         return new SpringApplicationBuilder(Shop.class)
                 .web(WebApplicationType.NONE)
-                .run("--baton.connect-string=" + server.connectString());
+                .run("--baton.connect-string=" + server.connectString(), "--baton.scope=shop");
     }
 
     /** Returns the target, whose fields the proxy does not have. */

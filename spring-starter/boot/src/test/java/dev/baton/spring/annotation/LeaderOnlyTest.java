@@ -43,13 +43,17 @@ class LeaderOnlyTest {
     static class Billing {
         final List<Long> invoices = new CopyOnWriteArrayList<>();
         final Map<Long, Thread> cleanUps = new ConcurrentHashMap<>();
+        final CountDownLatch paused = new CountDownLatch(1);
         volatile CountDownLatch pause = new CountDownLatch(0);
 
         @Scheduled(fixedDelay = 20)
         @LeaderOnly("${shop.job}")
         void sendInvoices() throws InterruptedException {
             invoices.add(CurrentLease.fencingToken());
-            pause.await();
+            if (pause.getCount() > 0) {
+                paused.countDown();
+                pause.await();
+            }
         }
 
         @ClusterScheduled(name = "clean-up", cron = "* * * * * *")
@@ -74,12 +78,18 @@ class LeaderOnlyTest {
         first = start();
         await("the first leads").atMost(PATIENCE).until(() -> !runs(first).isEmpty());
         second = start();
+        // Otherwise the first instance could give up the leadership and win it again.
+        await("the second takes part")
+                .atMost(PATIENCE)
+                .until(() -> first.getBean(LeaderGates.class)
+                        .recipes()
+                        .anyMatch(latch -> latch.participants().size() == 2));
     }
 
     private ConfigurableApplicationContext start() {
         return new SpringApplicationBuilder(Shop.class)
                 .web(WebApplicationType.NONE)
-                .run("--baton.connect-string=" + server.connectString(), "--shop.job=billing");
+                .run("--baton.connect-string=" + server.connectString(), "--baton.scope=shop", "--shop.job=billing");
     }
 
     /** Returns the target, whose fields the proxy does not have. */
@@ -117,8 +127,7 @@ class LeaderOnlyTest {
     void theNextLeaderWaitsForARunningMethod() throws Exception {
         Billing old = billing(first);
         old.pause = new CountDownLatch(1);
-        int before = runs(first).size();
-        await("a run that takes long").atMost(PATIENCE).until(() -> runs(first).size() > before);
+        old.paused.await();
         Thread closing = new Thread(first::close);
         closing.start();
         await("no other leader")
@@ -131,7 +140,7 @@ class LeaderOnlyTest {
     }
 
     @Test
-    void aScheduledMethodRunsOncePerClusterAndTime() throws InterruptedException {
+    void aScheduledMethodRunsOncePerClusterAndTime() {
         await("some runs")
                 .atMost(PATIENCE)
                 .until(() -> billing(first).cleanUps.size()

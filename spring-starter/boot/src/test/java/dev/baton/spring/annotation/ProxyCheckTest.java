@@ -14,7 +14,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** Checks what the start of an application says about annotations that cannot work. */
+/** Checks what application startup reports about annotations that cannot work. */
 @ExtendWith(OutputCaptureExtension.class)
 class ProxyCheckTest {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
@@ -41,6 +41,18 @@ class ProxyCheckTest {
     static final class FinalClass {
         @LeaderOnly("x")
         void work() {}
+    }
+
+    static final class FinalJob {
+        @ClusterScheduled(name = "x", cron = "0 3 * * *")
+        void work() {}
+    }
+
+    static class JobWithPlainFuture {
+        @ClusterScheduled(name = "x", cron = "0 3 * * *")
+        Future<String> work() {
+            return null;
+        }
     }
 
     static class PlainFuture {
@@ -96,14 +108,16 @@ class ProxyCheckTest {
         "FinalMethod, the method is final",
         "StaticMethod, the method is static",
         "FinalClass, the class is final",
+        "FinalJob, the class is final",
+        "JobWithPlainFuture, the method returns a Future",
         "PlainFuture, the method returns a Future",
-        "WrongTimeout, the timeout 2 seconds is not allowed",
-        "WrongKey, the key #id + is no expression",
+        "WrongTimeout, the timeout 2 seconds is invalid",
+        "WrongKey, the key #id + is not a valid expression",
         "LeaderWithResult, the method returns a value",
         "JobWithParameter, the method has parameters",
         "JobWithWrongCron, 25",
         "JobWithWrongZone, Atlantis",
-        "TwoJobsWithOneName, the name x belongs to",
+        "TwoJobsWithOneName, the name x is already used by",
     })
     void theStartFails(String type, String why) throws ClassNotFoundException {
         runner.withBean(Class.forName(getClass().getName() + "$" + type)).run(context -> {
@@ -153,7 +167,7 @@ class ProxyCheckTest {
                 .withBean(OverProxy.class)
                 .run(context -> assertThat(context).hasNotFailed());
         assertThat(output)
-                .contains("SelfInvocation.workTwice calls work: a call from the same object does not pass the proxy")
+                .contains("SelfInvocation.workTwice calls work: a call from the same object bypasses the proxy")
                 .doesNotContain("OverProxy.workTwice");
     }
 }

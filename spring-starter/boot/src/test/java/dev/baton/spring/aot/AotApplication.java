@@ -37,7 +37,6 @@ public class AotApplication {
         }
     }
 
-    /** Needs no proxy, so only the annotations cause hints. */
     static class Jobs {
         @ClusterScheduled(name = "clean-up", cron = "* * * * * *")
         void cleanUp() {

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -115,13 +116,13 @@ class AotTest {
                 "dev.baton.spring.autoconfigure.BatonStartupFailureAnalyzer",
                 "org.springframework.transaction.support.TransactionSynchronizationManager",
                 "org.springframework.test.context.transaction.TestTransaction",
-                "io.netty.channel.IoHandlerFactory"
+                "org.springframework.orm.jpa.JpaTransactionManager"
             })
     void aClassCanBeFoundByItsName(String name) throws ClassNotFoundException {
         assertThat(hints).matches(reflection().onType(Class.forName(name)));
     }
 
-    /** With {@code baton.enabled=false} these properties are no beans, and the import still binds them. */
+    /** With {@code baton.enabled=false} these properties are not beans, but the import still binds them. */
     @Test
     void theImportCanBindItsPropertiesWithoutBeans() {
         RuntimeHints own = new RuntimeHints();
@@ -136,6 +137,7 @@ class AotTest {
     }
 
     @Test
+    @Tag("extended")
     void theGeneratedCodeCompilesAndRuns() throws Exception {
         String classPath = dir.resolve("classes") + File.pathSeparator + System.getProperty("java.class.path");
         compile(classPath);
@@ -166,7 +168,10 @@ class AotTest {
         }
         assertThat(Files.readString(output))
                 .contains("generated code: true", "imported: open", "locked: true", "led: true", "ran: true")
-                .contains("generated proxy: true", "path=/jobs/weekly", "instances: BatonInstanceListSupplier");
+                .contains(
+                        "generated proxy: true",
+                        "path=/scopes/shop/jobs/weekly",
+                        "instances: BatonInstanceListSupplier");
     }
 
     private static void compile(String classPath) throws IOException {

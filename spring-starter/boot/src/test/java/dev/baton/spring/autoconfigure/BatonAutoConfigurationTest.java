@@ -155,7 +155,7 @@ class BatonAutoConfigurationTest {
                         assertThat(context.getStartupFailure())
                                 .hasRootCauseInstanceOf(BatonStartupException.class)
                                 .rootCause()
-                                .hasMessageContaining("no program accepts connections there");
+                                .hasMessageContaining("does not accept connections");
                     });
         }
     }
@@ -280,11 +280,11 @@ class BatonAutoConfigurationTest {
     @Test
     void wrongValuesNameTheirProperty() {
         wrong("baton.connect-string=host:port", "baton.connect-string=host:port");
-        wrong("baton.session-timeout=1ms", "baton.session-timeout=PT0.001S");
-        wrong("baton.connect-timeout=0s", "baton.connect-timeout=PT0S");
-        wrong("baton.operation-timeout=-1s", "baton.operation-timeout=PT-1S");
-        wrong("baton.close-timeout=2d", "baton.close-timeout=PT48H");
-        wrong("baton.backoff.max=1ms", "baton.backoff=PT0.05S to PT0.001S");
+        wrong("baton.session-timeout=1ms", "baton.session-timeout=1ms");
+        wrong("baton.connect-timeout=0s", "baton.connect-timeout=0s");
+        wrong("baton.operation-timeout=-1s", "baton.operation-timeout=-1s");
+        wrong("baton.close-timeout=2d", "baton.close-timeout=172800s");
+        wrong("baton.backoff.max=1ms", "baton.backoff=50ms to 1ms");
         wrong("baton.max-in-flight=0", "baton.max-in-flight=0");
         wrong("baton.max-frame-size=1B", "baton.max-frame-size=1B");
         wrong("baton.auth[0].scheme=digest", "baton.auth[0].credentials: the property is missing");

@@ -5,10 +5,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.client.ClientOptions;
 import dev.baton.client.OverloadPolicy;
+import dev.baton.data.Acl;
+import dev.baton.data.AclId;
+import dev.baton.data.Perms;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
@@ -67,8 +78,55 @@ class ClientFactoryTest {
     }
 
     @Test
+    void thePropertiesSelectKerberos(@TempDir Path dir) throws IOException {
+        String keytab = Files.createFile(dir.resolve("orders.keytab")).toString();
+
+        assertThat(options(Map.of()).sasl()).isNull();
+        assertThat(options(Map.of(
+                                "baton.sasl.kerberos.principal",
+                                "orders",
+                                "baton.sasl.kerberos.keytab",
+                                "file:" + keytab))
+                        .sasl())
+                .hasToString("SaslOptions[GSSAPI]");
+        assertThat(options(Map.of("baton.sasl.kerberos.ticket-cache", "true")).sasl())
+                .hasToString("SaslOptions[GSSAPI]");
+    }
+
+    @Test
+    void theAclAppliesToEachNewZnode() {
+        assertThat(options(Map.of("baton.acl", "digest:ops:aGFzaA==:cdrwa, auth::rw, world:anyone:r"))
+                        .aclProvider()
+                        .aclOf("/x"))
+                .containsExactly(
+                        new Acl(Perms.ALL, new AclId("digest", "ops:aGFzaA==")),
+                        new Acl(Perms.READ | Perms.WRITE, AclId.AUTH),
+                        new Acl(Perms.READ, AclId.ANYONE));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "sasl.username=a, baton.sasl.password: the property is missing",
+        "sasl.password=a, baton.sasl.username: the property is missing",
+        "sasl.kerberos.principal=a, baton.sasl.kerberos.keytab: the property is missing",
+        "sasl.kerberos.principal=a sasl.kerberos.keytab=none, the file does not exist",
+        "sasl.username=a sasl.kerberos.ticket-cache=true, more than one login method",
+        "acl=world:anyone, expected scheme:id:permissions",
+        "acl=world:anyone:x, expected scheme:id:permissions",
+    })
+    void anIncompleteLoginOrAclIsRejected(String properties, String message) {
+        Map<String, String> values = Stream.of(properties.split(" "))
+                .map(property -> property.split("=", 2))
+                .collect(Collectors.toMap(pair -> "baton." + pair[0], pair -> pair[1]));
+
+        assertThatThrownBy(() -> options(values))
+                .isInstanceOf(BatonConfigurationException.class)
+                .hasMessageContaining(message);
+    }
+
+    @Test
     void credentialsAreNotPrinted() {
-        assertThat(properties(Map.of("baton.auth[0].credentials", "user:secret"))
+        assertThat(properties(Map.of("baton.auth[0].credentials", "user:secret", "baton.sasl.password", "secret"))
                         .toString())
                 .doesNotContain("secret");
     }

@@ -33,8 +33,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.io.support.SpringFactoriesLoader;
 
 /**
- * Compares what a developer reads after a failed start with the files in {@code analyses}.
- * {@code -Dbaton.golden.write=true} writes the files; then check the differences.
+ * Compares the startup failure reports with the golden files in {@code analyses}. {@code -Dbaton.golden.write=true}
+ * regenerates the files; review the diff afterwards.
  */
 class FailureAnalysesTest {
     private static final Path GOLDEN = Path.of("src", "test", "resources", "analyses");

@@ -135,13 +135,14 @@ class ConfigImportTest {
                 .registerShutdownHook(false)
                 .properties(
                         "baton.connect-string=" + server.connectString(),
+                        "baton.config.read-timeout=60s",
                         "spring.application.name=orders",
                         "spring.config.import=" + location)
                 .properties(more)
                 .run();
     }
 
-    private void put(String path, String value) throws InterruptedException {
+    private void put(String path, String value) {
         byte[] data = value.getBytes(StandardCharsets.UTF_8);
         if (client.exists(path).isPresent()) {
             client.setData(path, data);
@@ -264,12 +265,14 @@ class ConfigImportTest {
                     .setData("/config/orders/address.city", "Hamburg".getBytes(StandardCharsets.UTF_8))
                     .commit();
             await().atMost(PATIENCE).until(() -> "Hamburg".equals(shop.getName()));
-            await().atMost(PATIENCE).until(() -> output.toString().contains("keep their old values"));
-            assertThat(shop.getTax()).isEqualTo(19);
-            assertThat(property(application, "shop.tax")).isEqualTo("19");
-            assertThat(output)
-                    .contains("these properties keep their old values: {shop.tax=/config/orders: ")
-                    .contains("property=address.city path=/config/orders bean=" + Address.class.getName());
+            // The three changes can arrive in separate refreshes, and each refresh resets the bean for a moment.
+            await().atMost(PATIENCE).untilAsserted(() -> {
+                assertThat(output)
+                        .contains("these properties keep their old values: {shop.tax=/config/orders: ")
+                        .contains("property=address.city path=/config/orders bean=" + Address.class.getName());
+                assertThat(shop.getTax()).isEqualTo(19);
+                assertThat(property(application, "shop.tax")).isEqualTo("19");
+            });
         }
     }
 
@@ -327,10 +330,13 @@ class ConfigImportTest {
     void onlyAnOptionalImportStartsWithoutServerAndCopy() throws Exception {
         server.stop();
         String[] quick = {"baton.config.read-timeout=300ms", "baton.close-timeout=100ms"};
-        assertThatThrownBy(() -> run("baton:", quick))
-                .isInstanceOf(BatonConfigurationException.class)
-                .hasMessageContaining("no server has sent it within 300 ms")
-                .hasMessageContaining("Connection refused");
+        // On a busy machine, the time can be up before the first connection attempt has failed.
+        await().atMost(PATIENCE)
+                .pollInSameThread()
+                .untilAsserted(() -> assertThatThrownBy(() -> run("baton:", quick))
+                        .isInstanceOf(BatonConfigurationException.class)
+                        .hasMessageContaining("no server responded within 300 ms")
+                        .hasMessageContaining("Connection refused"));
         try (ConfigurableApplicationContext application = run("optional:baton:", quick)) {
             assertThat(application.getBean(Shop.class).getTax()).isZero();
             server.restart();

@@ -131,6 +131,7 @@ class ServiceDiscoveryTest {
                         "spring.application.name=" + name,
                         "baton.discovery.instance-id=" + instance,
                         "baton.discovery.address=127.0.0.1",
+                        "baton.discovery.read-timeout=60s",
                         "baton.discovery.port=" + port)
                 .properties(more)
                 .run();
@@ -189,7 +190,7 @@ class ServiceDiscoveryTest {
         }
     }
 
-    /** The default supplier of Spring Cloud would return the instance for 35 seconds more. */
+    /** Spring Cloud's default supplier would keep returning the instance for another 35 seconds. */
     @Test
     void theLoadBalancerDoesNotChooseAnInstanceThatDrains() throws Exception {
         ServiceDiscovery discovery = ServiceDiscovery.on(client, "/services");
@@ -201,12 +202,12 @@ class ServiceDiscoveryTest {
             LoadBalancerClientFactory balancers = application.getBean(LoadBalancerClientFactory.class);
             assertThat(choose(balancers, 4)).containsExactlyInAnyOrder("p-1", "p-2");
             first.setState(InstanceState.DRAINING);
-            await().atMost(Duration.ofSeconds(20))
+            await().atMost(Duration.ofSeconds(60))
                     .until(() -> choose(balancers, 4).equals(Set.of("p-2")));
         }
     }
 
-    /** The znode of a killed process stays until its session ends. */
+    /** The znode of a killed process stays until its session expires. */
     @Test
     void theLoadBalancerLeavesOutAnInstanceThatRefusesConnections() throws Exception {
         ServiceDiscovery discovery = ServiceDiscovery.on(client, "/services");
@@ -224,7 +225,7 @@ class ServiceDiscoveryTest {
         }
     }
 
-    /** Reports the end of a call as the HTTP clients of Spring Cloud do. */
+    /** Reports a completed call as Spring Cloud's HTTP clients do. */
     @SuppressWarnings({"rawtypes", "unchecked"})
     private static void reportRefusal(LoadBalancerClientFactory balancers, String id) {
         var chosen = new DefaultServiceInstance(id, "payments", "10.0.0.1", 80, false);

@@ -13,7 +13,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 @BatonTest
 class OrderApplicationTest {
     @Test
-    void seesTheOrdersOfTheTest(@Autowired BatonClient ofApplication, BatonClient ofTest) throws InterruptedException {
+    void seesTheOrdersOfTheTest(@Autowired BatonClient ofApplication, BatonClient ofTest) {
         ofTest.create("/orders", null);
         ofApplication.sync("/");
         assertThat(ofApplication.exists("/orders")).isPresent();

@@ -60,6 +60,19 @@ class BatonEmbeddedAutoConfigurationTest {
     }
 
     @Test
+    void fencingTokensGrowFromOneStartToTheNext() {
+        List<Long> tokens = new ArrayList<>();
+        for (int start = 0; start < 2; start++) {
+            enabled.run(context -> {
+                BatonClient client = context.getBean(BatonClient.class);
+                client.create("/holder", null);
+                tokens.add(client.exists("/holder").orElseThrow().czxid());
+            });
+        }
+        assertThat(tokens.get(1)).isGreaterThan(tokens.get(0));
+    }
+
+    @Test
     void isDisabledWithTheClient() {
         enabled.withPropertyValues("baton.enabled=false")
                 .run(context -> assertThat(context).doesNotHaveBean(EmbeddedBatonServer.class));

@@ -190,7 +190,7 @@ class BatonLockRegistryTest {
             await("the loss").atMost(PATIENCE).until(() -> handle.lost().isDone());
             assertThatExceptionOfType(ConcurrentModificationException.class)
                     .isThrownBy(lock::unlock)
-                    .withMessageContaining("token is " + handle.fencingToken());
+                    .withMessageContaining("token was " + handle.fencingToken());
             lock.lock();
             assertThat(lock.fencingToken()).isGreaterThan(handle.fencingToken());
             lock.unlock();

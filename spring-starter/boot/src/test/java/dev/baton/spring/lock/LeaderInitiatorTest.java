@@ -69,8 +69,9 @@ class LeaderInitiatorTest {
                 until("it leads", () -> isLeader(only));
                 long session = here.sessionId();
                 assertThat(server.expireSession(session)).isTrue();
+                // The old znode is not deleted yet when expireSession returns.
+                until("a new session", () -> here.sessionId() != 0 && here.sessionId() != session);
                 until("it has acquired the lock anew", () -> participants(there, registry) == 1 && isLeader(only));
-                assertThat(here.sessionId()).isNotEqualTo(session);
                 await("several heartbeats")
                         .during(Duration.ofMillis(300))
                         .atMost(Duration.ofSeconds(60))
@@ -92,7 +93,7 @@ class LeaderInitiatorTest {
         return initiator.getContext().isLeader();
     }
 
-    private static int participants(BatonClient client, BatonLockRegistry registry) throws InterruptedException {
+    private static int participants(BatonClient client, BatonLockRegistry registry) {
         return client.getChildren(registry.pathOfKey(ROLE)).names().size();
     }
 

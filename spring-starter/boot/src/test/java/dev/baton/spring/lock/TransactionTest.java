@@ -154,7 +154,7 @@ class TransactionTest {
 
     /** The application would release this lock before the commit. */
     @Test
-    void aTransactionCannotAcquireAMutex() throws InterruptedException {
+    void aTransactionCannotAcquireAMutex() {
         Mutex mutex = Mutex.on(here, "/locks/refused");
         transactions.executeWithoutResult(status -> {
             assertThatExceptionOfType(IllegalStateException.class)

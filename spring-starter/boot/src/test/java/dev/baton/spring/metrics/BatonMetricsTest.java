@@ -85,8 +85,11 @@ class BatonMetricsTest {
                         server.stop();
                         await("the loss").atMost(PATIENCE).until(() -> entered(registry, "SUSPENDED") == 1);
                         assertThat(value(registry, "connected")).isZero();
+                        // The first connection counts too if its notification was still on its way when the meters were
+                        // bound.
+                        double before = entered(registry, "CONNECTED");
                         server.restart();
-                        await("the return").atMost(PATIENCE).until(() -> entered(registry, "CONNECTED") == 1);
+                        await("the return").atMost(PATIENCE).until(() -> entered(registry, "CONNECTED") == before + 1);
                         assertThat(value(registry, "connected")).isOne();
                         assertThat(entered(registry, "LOST")).isZero();
                     });

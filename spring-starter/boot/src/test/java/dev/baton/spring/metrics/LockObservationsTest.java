@@ -159,7 +159,11 @@ class LockObservationsTest {
         server = TestServer.start(dir);
         context = new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
-                .run("--baton.connect-string=" + server.connectString(), "--baton.startup=wait");
+                .run(
+                        "--baton.scope=shop",
+                        "--baton.connect-string=" + server.connectString(),
+                        "--baton.startup=wait",
+                        "--baton.startup-timeout=60s");
         shop = context.getBean(Shop.class);
         registry = context.getBean(ObservationRegistry.class);
     }
@@ -248,7 +252,9 @@ class LockObservationsTest {
 
     @Test
     void aRunOfAJobIsObserved() {
-        await("a run").atMost(PATIENCE).until(() -> ENDED.contains("run job clean-up job=clean-up"));
-        assertThat(ENDED).contains("run job clean-up > query");
+        // The list may have been cleared in the middle of a run.
+        await("a whole run")
+                .atMost(PATIENCE)
+                .until(() -> ENDED.containsAll(List.of("run job clean-up job=clean-up", "run job clean-up > query")));
     }
 }

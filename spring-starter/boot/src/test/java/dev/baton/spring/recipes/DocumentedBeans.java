@@ -24,7 +24,7 @@ class DocumentedBeans {
     @Bean
     RecipeLifecycle<ScheduledJob> cleanUp(BatonClient client, JobTask deleteOldOrders) {
         DistributedScheduler scheduler = DistributedScheduler.on(client, "/jobs", "orders-1");
-        return new RecipeLifecycle<>(
+        return RecipeLifecycle.graceful(
                 () -> scheduler.schedule(JobSpec.of("clean-up", "0 3 * * *", ZoneOffset.UTC), deleteOldOrders),
                 ScheduledJob::closeAsync);
     }

@@ -69,7 +69,10 @@ class LossWarningsTest {
                 var unused = Mutex.on(client, "/locks/orders").acquire(PATIENCE);
                 LeaderLatch.on(client, "/leaders/reports").start().elected().join();
             }
-            assertThat(warnings).as("a client that the application closes").isEmpty();
+            // The appender also receives the warnings of a slow server, and of the clients of cached contexts.
+            assertThat(warnings)
+                    .as("a client that the application closes")
+                    .noneMatch(line -> line.matches("(?s).*( is lost|/locks/orders|/leaders/reports).*"));
         } finally {
             logger.detachAppender(appender);
         }

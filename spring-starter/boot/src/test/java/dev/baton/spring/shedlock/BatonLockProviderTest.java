@@ -29,7 +29,7 @@ class BatonLockProviderTest {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(
                     AutoConfigurations.of(BatonAutoConfiguration.class, BatonLockProviderAutoConfiguration.class))
-            .withPropertyValues("baton.connect-string=127.0.0.1:1", "baton.close-timeout=100ms");
+            .withPropertyValues("baton.connect-string=127.0.0.1:1", "baton.close-timeout=100ms", "baton.scope=shop");
 
     private static LockConfiguration task(String name, Duration atMost, Duration atLeast) {
         return new LockConfiguration(Instant.now(), name, atMost, atLeast);
@@ -70,20 +70,25 @@ class BatonLockProviderTest {
 
     @Test
     void theMinimumOutlivesTheSession(@TempDir Path dir) {
-        Duration atLeast = Duration.ofSeconds(3);
+        Duration atLeast = Duration.ofSeconds(1);
         try (TestServer server = TestServer.start(dir);
                 BatonClient there = BatonClient.connect(server.connectString())) {
             LockProvider second = new BatonLockProvider(there, "/shedlock");
+            Instant begun;
             try (BatonClient here = BatonClient.connect(server.connectString())) {
-                assertThat(new BatonLockProvider(here, "/shedlock").lock(task("deploy", PATIENCE, atLeast)))
+                LockProvider first = new BatonLockProvider(here, "/shedlock");
+                assertThat(first.lock(task("daily", Duration.ofDays(1), Duration.ofDays(1))))
+                        .isPresent();
+                begun = Instant.now();
+                assertThat(first.lock(task("deploy", Duration.ofDays(1), atLeast)))
                         .isPresent();
             }
-            Instant ended = Instant.now();
-            assertThat(second.lock(task("deploy", PATIENCE, Duration.ZERO))).isEmpty();
             await("the end of lockAtLeastFor")
                     .atMost(PATIENCE)
                     .until(() -> second.lock(task("deploy", PATIENCE, Duration.ZERO)), Optional::isPresent);
-            assertThat(Duration.between(ended, Instant.now())).isGreaterThan(atLeast.dividedBy(3));
+            assertThat(Duration.between(begun, Instant.now())).isGreaterThanOrEqualTo(atLeast);
+            // The session is gone by now, so only the minimum hold time can prevent this run.
+            assertThat(second.lock(task("daily", PATIENCE, Duration.ZERO))).isEmpty();
         }
     }
 

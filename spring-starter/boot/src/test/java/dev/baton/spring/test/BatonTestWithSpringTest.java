@@ -32,7 +32,7 @@ class BatonTestWithSpringTest {
         private BatonClient ofApplication;
 
         @Test
-        void bothClientsSeeTheSameTree(BatonClient ofTest) throws InterruptedException {
+        void bothClientsSeeTheSameTree(BatonClient ofTest) {
             ofTest.create("/orders", null);
             ofApplication.sync("/");
             assertThat(ofApplication.exists("/orders")).isPresent();
@@ -51,7 +51,9 @@ class BatonTestWithSpringTest {
     /** The import has no "optional:", so the context starts only if the configuration can be read. */
     @Nested
     @BatonTest
-    @SpringBootTest(classes = Application.class, properties = "spring.config.import=baton:")
+    @SpringBootTest(
+            classes = Application.class,
+            properties = {"spring.config.import=baton:", "baton.config.read-timeout=60s"})
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     class BatonFirst {
         private final BatonClient ofApplication;
@@ -61,7 +63,7 @@ class BatonTestWithSpringTest {
         }
 
         @Test
-        void aConstructorReceivesTheClientOfTheApplication(@ConnectString String servers) throws InterruptedException {
+        void aConstructorReceivesTheClientOfTheApplication(@ConnectString String servers) {
             ofApplication.sync("/");
             assertThat(ofApplication.diagnostics().toString()).contains(servers);
         }

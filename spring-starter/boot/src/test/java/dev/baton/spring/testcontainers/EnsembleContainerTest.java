@@ -53,8 +53,7 @@ class EnsembleContainerTest {
         static final EnsembleContainer SERVERS = newContainer();
 
         @Test
-        void connectsToAllMembers(@Autowired BatonConnectionDetails details, @Autowired BatonClient client)
-                throws InterruptedException {
+        void connectsToAllMembers(@Autowired BatonConnectionDetails details, @Autowired BatonClient client) {
             assertThat(details.getConnectString().split(",")).hasSize(3);
             client.create("/x", null);
             assertThat(SERVERS.ensemble().members()).hasSize(3);
@@ -74,8 +73,7 @@ class EnsembleContainerTest {
     @SpringJUnitConfig(WithBean.class)
     class AsABean {
         @Test
-        void connectsToAllMembers(@Autowired BatonConnectionDetails details, @Autowired BatonClient client)
-                throws InterruptedException {
+        void connectsToAllMembers(@Autowired BatonConnectionDetails details, @Autowired BatonClient client) {
             assertThat(details.getConnectString().split(",")).hasSize(3);
             client.create("/x", null);
         }

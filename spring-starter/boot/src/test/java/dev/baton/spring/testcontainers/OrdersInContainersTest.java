@@ -16,7 +16,7 @@ class OrdersInContainersTest {
     static final EnsembleContainer SERVERS = new EnsembleContainer(new BatonEnsemble());
 
     @Test
-    void ordersSurviveTheLeader(@Autowired BatonClient client) throws InterruptedException {
+    void ordersSurviveTheLeader(@Autowired BatonClient client) {
         client.create("/orders", null);
         SERVERS.ensemble().leader().kill();
         SERVERS.ensemble().awaitServing();

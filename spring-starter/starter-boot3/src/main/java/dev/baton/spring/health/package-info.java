@@ -1,6 +1,4 @@
-/**
- * Health of the connection for Spring Boot Actuator. A health check reads the state of the client and sends no request.
- */
+/** The Spring Boot Actuator health indicator. A health check reads the client's state without contacting a server. */
 @NullMarked
 package dev.baton.spring.health;
 

@@ -9,9 +9,9 @@ import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
 /**
- * Reports UP while the client has a session on a server, and no server refuses a service registration of this
- * application. Otherwise it reports DOWN. A read-only server counts as UP if the
- * application allows such servers; the detail {@code state} shows the difference. Thread-safe.
+ * Reports UP while the client has a session on a server and none of this application's service registrations is being
+ * rejected, and DOWN otherwise. A read-only server counts as UP if the application allows such servers; the
+ * {@code state} detail shows the difference. Thread-safe.
  *
  * <p>The details are those of {@link ConnectionReport}.
  */
@@ -19,18 +19,18 @@ public final class BatonHealthIndicator extends AbstractHealthIndicator {
     private final BatonClient client;
     private final Supplier<Stream<RecipeSource>> recipes;
 
-    /** Creates the indicator of a client without service registrations. */
+    /** Creates an indicator for a client without service registrations. */
     public BatonHealthIndicator(BatonClient client) {
         this(client, Stream::empty);
     }
 
     /**
-     * Creates the indicator of a client.
+     * Creates an indicator for a client.
      *
      * @param recipes returns the beans that can have service registrations
      */
     public BatonHealthIndicator(BatonClient client, Supplier<Stream<RecipeSource>> recipes) {
-        super("the state of the client is not available");
+        super("Baton health check failed");
         this.client = client;
         this.recipes = recipes;
     }

@@ -111,7 +111,7 @@ class BatonHealthTest {
     }
 
     @Test
-    void healthFollowsTheConnection(@TempDir Path dir) throws InterruptedException {
+    void healthFollowsTheConnection(@TempDir Path dir) {
         try (TestServer server = TestServer.start(dir);
                 BatonClient client = BatonClient.connect(ClientOptions.of(server.connectString())
                         .withSessionTimeout(Duration.ofSeconds(30))
@@ -170,7 +170,7 @@ class BatonHealthTest {
     }
 
     @Test
-    void aRefusedRegistrationIsDown(@TempDir Path dir) throws InterruptedException {
+    void aRefusedRegistrationIsDown(@TempDir Path dir) {
         try (TestServer server = TestServer.start(dir);
                 BatonClient client = BatonClient.connect(server.connectString())) {
             client.create("/services", null, CreateOptions.DEFAULT.withAcl(Acl.READ_ONLY));

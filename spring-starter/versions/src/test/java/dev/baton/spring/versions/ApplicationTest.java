@@ -3,13 +3,17 @@ package dev.baton.spring.versions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.client.BatonClient;
+import dev.baton.recipes.FencedLease;
 import dev.baton.spring.TestServer;
 import dev.baton.spring.actuator.BatonEndpoint;
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.annotation.CurrentLease;
+import dev.baton.spring.annotation.LeaderOnly;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +27,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
+import reactor.core.publisher.Mono;
 
 /** Starts an application with all features against a server. */
 @Timeout(120)
@@ -44,6 +49,17 @@ class ApplicationTest {
                     .isTrue();
             return CurrentLease.fencingToken();
         }
+
+        @ClusterLock(name = "orders", key = "#id", timeout = "0s")
+        public Mono<Long> cancel(long id) {
+            return Mono.deferContextual(
+                    context -> Mono.just(context.get(FencedLease.class).fencingToken()));
+        }
+
+        @LeaderOnly("billing")
+        public void bill(List<Long> tokens) {
+            tokens.add(CurrentLease.fencingToken());
+        }
     }
 
     @Test
@@ -54,10 +70,15 @@ class ApplicationTest {
                         .web(WebApplicationType.NONE)
                         .run(
                                 "--baton.connect-string=" + server.connectString(),
+                                "--spring.application.name=orders",
                                 "--management.endpoints.web.exposure.include=baton")) {
             BatonClient client = context.getBean(BatonClient.class);
             assertThat(client.awaitConnected(Duration.ofSeconds(60))).isTrue();
             assertThat(context.getBean(Orders.class).ship(7)).isPositive();
+            assertThat(context.getBean(Orders.class).cancel(7).block()).isPositive();
+            List<Long> tokens = new ArrayList<>();
+            context.getBean(Orders.class).bill(tokens);
+            assertThat(tokens).hasSize(1);
             assertThat(context.getBean(BatonEndpoint.class).state()).containsKeys("clients", "locks");
             assertThat(healthOf(context.getBean("batonHealthContributor"))).startsWith("UP");
             assertThat(context.containsBean("batonLockRegistry")).isTrue();

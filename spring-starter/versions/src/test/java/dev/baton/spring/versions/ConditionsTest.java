@@ -48,9 +48,9 @@ import org.springframework.util.ClassUtils;
  */
 @Timeout(300)
 class ConditionsTest {
-    /** They need a server in this process, or Docker Compose. Separate tests check them. */
-    private static final List<String> OTHERS =
-            List.of("BatonEmbeddedAutoConfiguration", "BatonDockerComposeAutoConfiguration");
+    /** They need a server in this process, Docker Compose or a database. Separate tests check them. */
+    private static final List<String> OTHERS = List.of(
+            "BatonEmbeddedAutoConfiguration", "BatonDockerComposeAutoConfiguration", "BatonFenceAutoConfiguration");
 
     /** Conditions of other libraries, with a property that is against them. */
     private static final Map<String, String> PROPERTIES = Map.of(
@@ -67,6 +67,7 @@ class ConditionsTest {
             .withPropertyValues(
                     "baton.connect-string=127.0.0.1:1",
                     "baton.close-timeout=100ms",
+                    "baton.scope=shop",
                     "baton.metrics.detailed=true",
                     "baton.tracing.enabled=true",
                     "management.endpoints.web.exposure.include=baton");

@@ -97,7 +97,7 @@ class LinkageTest {
         }
     }
 
-    /** Returns the methods and fields of a type and its supertypes; the empty text stands for the type itself. */
+    /** Returns the methods and fields of a type and its supertypes; the empty string represents the type itself. */
     private Set<String> membersOf(String type) {
         Set<String> known = members.get(type);
         if (known != null) {

@@ -22,14 +22,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Reads znodes of the past. */
+/** Reads znodes as of an earlier point in time. */
 @Command(
         name = "at",
-        description = "Reads znodes as they were at a moment, from the files of a member or from a backup.",
+        description = {"Reads znodes as they were at an earlier time.", "Uses a member's data directory or a backup."},
         footer = {
             "",
             "Examples:",
-            "  baton at 2026-12-20T12:30Z get /config/timeout --from /var/lib/zookeeper",
+            "  baton at 5m get /config/timeout --from /var/lib/zookeeper",
             "  baton at 0x100000007 ls / --from /backups/baton-20261220-130000.zip",
             "  baton at 2026-12-20T12:30Z export /config --from /var/lib/zookeeper -o ndjson > config.ndjson"
         })
@@ -39,13 +39,14 @@ public final class AtCommand implements Callable<Integer> {
     @Mixin
     private Source source = new Source();
 
-    @Parameters(index = "0", paramLabel = "MOMENT", description = "A time, or a zxid with 0x.")
-    private String moment = "";
+    @Parameters(index = "0", paramLabel = "TIME", description = Moment.HELP)
+    private String at = "";
 
     @Parameters(
             index = "1",
             paramLabel = "get|ls|export",
-            description = "What to read. export: all znodes below; with -o ndjson for baton import.")
+            description =
+                    "What to read. export prints the whole subtree; add -o ndjson to get input for 'baton import'.")
     private Action action = Action.GET;
 
     @Parameters(index = "2", paramLabel = "PATH")
@@ -63,8 +64,13 @@ public final class AtCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        Moment moment = Moment.parse(baton, at);
         try (History history = source.open(baton.progress())) {
-            PastTree tree = history.at(Source.zxidAt(history, moment));
+            PastTree tree = Source.treeAt(baton, history, moment.zxidIn(history));
+            String gap = moment.gapIn(history);
+            if (gap != null) {
+                baton.printNote("Warning: " + gap);
+            }
             ZnodeState found = tree.find(path);
             if (found == null) {
                 throw new CommandException(ExitCode.NO_ZNODE, "Node did not exist: " + path);

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 /** Saves, lists and checks backups. */
 @Command(
         name = "backup",
-        description = "Saves, lists and checks backups. To use one, see baton restore.",
+        description = {"Creates, lists and verifies backups.", "To restore one, see 'baton restore'."},
         footer = {
             "",
             "Examples:",
@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
 public final class BackupCommand {
     private static final double MEBIBYTE = 1 << 20;
 
-    /** A new observer receives the whole data first. */
+    /** How long to wait for the observer to sync. A new observer must first receive a full copy of the data. */
     private static final Duration DATA_TIMEOUT = Duration.ofMinutes(10);
 
     private final BatonCommand baton;
@@ -54,21 +54,32 @@ public final class BackupCommand {
     @Command(
             name = "save",
             description = {
-                "Saves a snapshot and all transactions after it. The member may run. Run this command on its machine.",
-                "Without --data-dir, a server sends a snapshot through its admin HTTP, without earlier transactions.",
-                "Both ways work with Apache ZooKeeper."
+                "Saves a snapshot and all later transactions.",
+                "With --data-dir, run this command on the member's machine. The member can keep running.",
+                "Without --data-dir, it downloads a snapshot from the admin HTTP API. Such a backup has no history.",
+                "Both methods work with Apache ZooKeeper."
             },
             footer = {"", "Example:", "  baton backup save --data-dir /var/lib/zookeeper /backups"})
     int save(
-            @Option(names = "--data-dir", paramLabel = "DIR", description = "The dataDir of a member.") @Nullable
+            @Option(names = "--data-dir", paramLabel = "DIR", description = "The member's dataDir.") @Nullable
                     Path dataDir,
-            @Option(names = "--data-log-dir", paramLabel = "DIR", description = "Its dataLogDir, if it has one.")
+            @Option(
+                            names = "--data-log-dir",
+                            paramLabel = "DIR",
+                            description = "The member's dataLogDir, if it has one.")
                     @Nullable
                     Path logDir,
-            @Option(names = "--every", paramLabel = "TIME", description = "Repeat, for example each 30m, 1h or 1d.")
+            @Option(
+                            names = "--every",
+                            paramLabel = "DURATION",
+                            converter = Interval.Positive.class,
+                            description = "Repeat at this interval, such as 30m, 1h or 1d.")
                     @Nullable
-                    String every,
-            @Option(names = "--keep", paramLabel = "N", description = "Keep only the last N backups in the directory.")
+                    Duration every,
+            @Option(
+                            names = "--keep",
+                            paramLabel = "N",
+                            description = "Delete all but the newest N backups in the directory.")
                     @Nullable
                     Integer keep,
             @Parameters(paramLabel = "DIR|FILE", description = "An existing directory, or the name of a new .zip file.")
@@ -80,24 +91,23 @@ public final class BackupCommand {
         if (!Files.isDirectory(target) && !target.toString().endsWith(".zip")) {
             throw new CommandException(
                     ExitCode.USAGE,
-                    "There is no directory " + target + ". Create it, or name a new file that ends with .zip.");
+                    "The directory " + target + " does not exist. Create it, or specify a new .zip file.");
         }
         if (every == null) {
             saveOnce(dataDir, logDir, target, keep);
             return ExitCode.OK;
         }
-        Duration interval = Interval.parse(every);
         while (true) {
             saveOrNote(dataDir, logDir, target, keep);
-            TimeUnit.MILLISECONDS.sleep(interval.toMillis());
+            TimeUnit.MILLISECONDS.sleep(every.toMillis());
         }
     }
 
-    /** Keeps a copy of the data of an ensemble, and saves it repeatedly. */
+    /** Maintains a live copy of an ensemble's data and backs it up periodically. */
     @Command(
             name = "follow",
             description = {
-                "Follows an ensemble as an observer, without a vote, and saves its data repeatedly.",
+                "Joins the ensemble as a non-voting observer and backs it up periodically.",
                 "The data directory receives each transaction soon after its commit. This machine must reach the quorum"
                         + " ports and the election ports of the members. Works with Apache ZooKeeper."
             },
@@ -111,22 +121,26 @@ public final class BackupCommand {
                             names = "--data-dir",
                             paramLabel = "DIR",
                             required = true,
-                            description = "Directory for the files of the observer.")
+                            description = "The observer's data directory.")
                     Path dataDir,
             @Option(
                             names = "--every",
-                            paramLabel = "TIME",
+                            paramLabel = "DURATION",
+                            converter = Interval.Positive.class,
                             defaultValue = "1h",
-                            description = "Interval of the backups, for example 30m, 1h or 1d. Default: 1h.")
-                    String every,
-            @Option(names = "--keep", paramLabel = "N", description = "Keep only the last N backups in the directory.")
+                            description = "Time between backups, such as 30m, 1h or 1d. Default: 1h.")
+                    Duration every,
+            @Option(
+                            names = "--keep",
+                            paramLabel = "N",
+                            description = "Delete all but the newest N backups in the directory.")
                     @Nullable
                     Integer keep,
             @Option(
                             names = "--number",
                             paramLabel = "N",
                             description =
-                                    "Number of the observer, higher than those of the members. Default: 254, or the next"
+                                    "The observer's server ID, which must be higher than all members' IDs. Default: 254, or the next"
                                             + " higher number with the same last byte.")
                     @Nullable
                     Long number,
@@ -134,33 +148,33 @@ public final class BackupCommand {
                             names = "--config",
                             paramLabel = "FILE",
                             description =
-                                    "A member's zoo.cfg. The observer uses its settings for TLS and logins between"
-                                            + " members, and its limits.")
+                                    "A member's zoo.cfg, from which the observer takes the settings for TLS and authentication between"
+                                            + " members, and the limits.")
                     @Nullable
                     Path memberConfig,
             @Parameters(paramLabel = "DIR", description = "An existing directory for the backups.") Path target)
             throws IOException, InterruptedException {
         checkRepeated(target, keep);
-        Duration interval = Interval.parse(every);
         String ensemble = baton.client().getConfig().text();
         baton.close();
         try (BackupObserver observer = BackupObserver.start(ensemble, number, dataDir, memberConfig)) {
             observer.awaitData(baton.timeout(DATA_TIMEOUT));
-            baton.printNote("Following the ensemble. " + dataDir + " has all its data.");
+            baton.printNote("Following the ensemble. " + dataDir + " is in sync.");
             while (true) {
                 if (!observer.follows()) {
-                    baton.printNote("The observer has no leader, and this backup lacks newer transactions.");
+                    baton.printNote("The observer is not connected to a leader, so this"
+                            + " backup may be missing recent transactions.");
                 }
-                // A new observer has no log yet. To name the directory twice says that its logs are there, too.
+                // A new observer has no log yet. Passing the log directory explicitly keeps that from being an error.
                 saveOrNote(dataDir, dataDir, target, keep);
-                observer.awaitEnd(interval);
+                observer.awaitEnd(every);
             }
         }
     }
 
     private static void checkRepeated(Path target, @Nullable Integer keep) {
         if (!Files.isDirectory(target)) {
-            throw new CommandException(ExitCode.USAGE, "Repeated backups need an existing directory.");
+            throw new CommandException(ExitCode.USAGE, "Periodic backups require an existing directory as the target.");
         }
         if (keep != null && keep < 1) {
             throw new CommandException(ExitCode.USAGE, "Option --keep must be at least 1.");
@@ -172,11 +186,13 @@ public final class BackupCommand {
         try {
             saveOnce(dataDir, logDir, target, keep);
         } catch (ClosedByInterruptException e) {
-            // The command ends: the next wait of its thread throws InterruptedException.
+            // The command is being stopped. The interrupt flag is still set, so the caller's next wait throws
+            // InterruptedException.
         } catch (IOException e) {
-            baton.printNote("No backup at " + Instant.now() + ": " + e + ". The next attempt follows.");
+            baton.printNote("Backup failed at " + Instant.now() + ": " + e + ". Retrying at the next interval.");
         } catch (StorageException | CommandException e) {
-            baton.printNote("No backup at " + Instant.now() + ": " + e.getMessage() + " The next attempt follows.");
+            baton.printNote(
+                    "Backup failed at " + Instant.now() + ": " + e.getMessage() + " Retrying at the next interval.");
         }
     }
 
@@ -187,9 +203,8 @@ public final class BackupCommand {
                 : Backup.save(dataDir, logDir, target, Instant.now(), baton.progress());
         print(List.of(saved));
         if (Files.isDirectory(target) && !isNewest(saved, Backup.list(target))) {
-            baton.printNote(
-                    "An earlier backup has the same or newer transactions. If clients have written since then, this member"
-                            + " does not receive their changes. See 'baton status'.");
+            baton.printNote("An earlier backup has the same or newer transactions. If clients have written"
+                    + " since then, this member is not receiving their changes. See 'baton status'.");
         }
         if (keep != null) {
             Backup.deleteOldest(target, keep)
@@ -238,19 +253,22 @@ public final class BackupCommand {
     /** Checks that a backup can be restored. */
     @Command(
             name = "verify",
-            description = "Loads a backup, applies all its transactions and compares the digests in its log.",
+            description = {
+                "Checks that a backup can be restored.",
+                "Loads it, replays all its transactions and compares the digests in its log."
+            },
             footer = {"", "Example:", "  baton backup verify /backups/baton-20261220-123000.zip"})
     int verify(@Parameters(paramLabel = "FILE") Path file) throws IOException {
         PastTree tree = Backup.verify(file, baton.progress());
         try {
             Backup.markVerified(file);
         } catch (IOException e) {
-            baton.printNote("The list of backups will not show this result: " + e.getMessage());
+            baton.printNote("Cannot mark the backup as verified for 'baton backup list': " + e.getMessage());
         }
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("zxid", hex(tree.zxid()));
         object.put("znodes", tree.size());
-        baton.printer().print("Fine: " + tree.size() + " znodes at " + hex(tree.zxid()) + ".", object);
+        baton.printer().print("The backup is valid: " + tree.size() + " znodes at " + hex(tree.zxid()) + ".", object);
         return ExitCode.OK;
     }
 }

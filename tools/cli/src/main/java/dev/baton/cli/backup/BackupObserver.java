@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An observer whose files contain each transaction soon after its commit. It runs in this process, on any machine that
- * reaches the ports of the members for each other. It opens all connections itself, so the members need no entry for it.
+ * can reach the members' quorum and election ports. It opens all connections itself, so the members need no entry for
+ * it.
  */
 final class BackupObserver implements AutoCloseable {
     private static final int PURGE_HOURS = 1;
@@ -36,11 +37,11 @@ final class BackupObserver implements AutoCloseable {
     }
 
     /**
-     * Starts the observer. It continues with the files of an earlier run.
+     * Starts the observer. It resumes from the files of an earlier run.
      *
      * @param ensemble configuration that the ensemble stores in {@code /zookeeper/config}
-     * @param wanted number of the observer, higher than those of the members, or null for a free one. Of two members,
-     *     the one with the higher number opens the connection for elections
+     * @param wanted server ID of the observer, or null to pick a free one. It must be higher than those of the members,
+     *     because the higher ID opens the election connection
      * @param memberConfig a member's configuration, from which the observer takes the settings for TLS, logins and
      *     limits; or null
      */
@@ -57,14 +58,15 @@ final class BackupObserver implements AutoCloseable {
         if (highest >= number) {
             throw new CommandException(
                     ExitCode.USAGE,
-                    "Member " + highest + " exists, and the observer needs a higher number. Set it with --number.");
+                    "Member " + highest
+                            + " exists, and the observer's server ID must be higher. Set it with --number.");
         }
         Path config = dataDir.resolve("observer.cfg");
         boolean used = Files.exists(dataDir.resolve("myid")) || Files.exists(dataDir.resolve("version-2"));
         if (used && !Files.exists(config)) {
             throw new CommandException(
                     ExitCode.USAGE,
-                    dataDir + " belongs to another server. Name a new directory for the files of the observer.");
+                    dataDir + " belongs to another server. Specify a new data directory for the observer.");
         }
         Files.createDirectories(dataDir);
         try (PortReservation quorum = PortReservation.open();
@@ -83,22 +85,23 @@ final class BackupObserver implements AutoCloseable {
         }
     }
 
-    /** Returns the first number above those of the members whose last byte is {@link #LAST_BYTE}. */
+    /** Returns the lowest server ID that is greater than {@code highest} and has {@link #LAST_BYTE} as its low byte. */
     private static long freeNumber(long highest) {
         long number = highest - EnsembleMember.lastByte(highest) + LAST_BYTE;
         return number > highest ? number : number + BYTE_VALUES;
     }
 
-    /** Waits until the observer has the data of the leader. */
+    /** Waits until the observer has synchronized with the leader. */
     void awaitData(Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (!follows()) {
             if (System.nanoTime() - deadline > 0) {
                 throw new CommandException(
                         ExitCode.NOT_CONNECTED,
-                        "No leader has accepted the observer within " + timeout.toSeconds()
-                                + " s. This machine must reach the quorum ports and election ports of all members. If"
-                                + " they use TLS or logins between each other, name a member's zoo.cfg with --config.");
+                        "No leader accepted the observer within " + timeout.toSeconds()
+                                + " s. This machine must be able to reach the quorum and election"
+                                + " ports of all members. If they use TLS or authentication"
+                                + " between members, pass a member's zoo.cfg with --config.");
             }
             awaitEnd(POLL);
         }

@@ -3,18 +3,18 @@ package dev.baton.cli.backup;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.backup.LogLines.Line;
+import dev.baton.cli.output.OutputFormat;
 import dev.baton.cli.output.Table;
 import dev.baton.server.backup.Change;
 import dev.baton.server.backup.Difference;
 import dev.baton.server.backup.History;
 import dev.baton.server.backup.ProgressListener;
+import dev.baton.server.tree.ZnodeLifetime;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 /** Shows changes in the transaction log. */
 @Command(
         name = "log",
-        description = "Shows changes in the transaction log of a member or in a backup.",
+        description = "Shows the change history from a transaction log or a backup.",
         footer = {
             "",
             "Examples:",
@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
         synopsisSubcommandLabel = "COMMAND")
 public final class LogCommand {
     private static final int TEXT_CHARS_MAX = 60;
-    private static final int CHANGES_MAX = 1_000;
+    private static final int LINES_MAX = 1_000;
 
     private final BatonCommand baton;
 
@@ -49,30 +49,35 @@ public final class LogCommand {
     /** Shows the last changes. */
     @Command(
             name = "show",
-            description = "Shows the last changes.",
-            footer = {"", "Example:", "  baton log show --from /var/lib/zookeeper --since 2026-12-20T12:00Z"})
+            description = {
+                "Shows the most recent changes.",
+                "A burst, such as a recursive delete, is collapsed into one line with the command that undoes it."
+            },
+            footer = {"", "Example:", "  baton log show --from /var/lib/zookeeper --since 15m"})
     int show(
             @Mixin Source source,
-            @Option(names = "--since", paramLabel = "MOMENT", description = "A time, or a zxid with 0x.") @Nullable
-                    String since,
-            @Option(names = "--max", paramLabel = "N", description = "Number of changes. Default: 1000.") @Nullable
+            @Option(names = "--since", paramLabel = "TIME", description = Moment.HELP) @Nullable String since,
+            @Option(names = "--max", paramLabel = "N", description = "Maximum number of lines. Default: 1000.")
+                    @Nullable
                     Integer max,
-            @Parameters(paramLabel = "PATH", arity = "0..1", description = "Only this znode and those below it.")
+            @Option(
+                            names = "--expand",
+                            description = "List every change of a burst. Formats other than table always do.")
+                    boolean expand,
+            @Parameters(paramLabel = "PATH", arity = "0..1", description = "Limit the output to this subtree.")
                     @Nullable
                     String path)
             throws IOException {
         try (History history = source.open(ProgressListener.NONE)) {
-            Predicate<Change> isLater = since == null ? change -> true : Source.after(since);
-            Deque<Change> last = new ArrayDeque<>();
-            history.forEachChange(0, history.range().lastZxid(), change -> {
-                if (isLater.test(change) && (path == null || ZnodePath.isWithin(change.path(), path))) {
-                    last.add(change);
-                    if (last.size() > (max == null ? CHANGES_MAX : max)) {
-                        last.remove();
-                    }
+            Predicate<Change> isLater = since == null ? change -> true : Moment.parse(baton, since)::precedes;
+            boolean findsBursts = !expand && baton.printer().format() == OutputFormat.TABLE;
+            LogLines lines = new LogLines(max == null ? LINES_MAX : max, findsBursts, isLater);
+            history.forEachChangeWithPrevious(0, history.range().lastZxid(), (change, zxidBefore) -> {
+                if (path == null || ZnodePath.isWithin(change.path(), path)) {
+                    lines.add(change, zxidBefore);
                 }
             });
-            print(List.copyOf(last), history);
+            print(lines, history, source);
         }
         return ExitCode.OK;
     }
@@ -80,35 +85,64 @@ public final class LogCommand {
     /** Shows all changes of one znode. */
     @Command(
             name = "blame",
-            description = "Shows who changed a znode, when, and its data after each change.",
+            description = "Shows who changed a znode and when, with the data after each change.",
             footer = {"", "Example:", "  baton log blame --from /var/lib/zookeeper /config/timeout"})
     int blame(@Mixin Source source, @Parameters(paramLabel = "PATH") String path) throws IOException {
         try (History history = source.open(ProgressListener.NONE)) {
-            List<Change> changes = new ArrayList<>();
-            history.forEachChange(0, history.range().lastZxid(), change -> {
-                if (change.path().equals(path)) {
-                    changes.add(change);
-                }
-            });
-            print(changes, history);
-            return changes.isEmpty() ? ExitCode.NO_ZNODE : ExitCode.OK;
+            LogLines lines = new LogLines(
+                    Integer.MAX_VALUE, false, change -> change.path().equals(path));
+            history.forEachChangeWithPrevious(0, history.range().lastZxid(), lines::add);
+            return print(lines, history, source) ? ExitCode.OK : ExitCode.NO_ZNODE;
         }
     }
 
-    private void print(List<Change> changes, History history) {
-        Table<Change> table = new Table<Change>()
-                .column("ZXID", "zxid", change -> BackupCommand.hex(change.zxid()))
-                .column("TIME", "time", Change::time)
-                .column("SESSION", "session", change -> BackupCommand.hex(change.session()))
-                .column("OPERATION", "operation", Change::operation)
-                .column("PATH", "path", Change::path)
-                .column("DATA", "data", change -> text(change.data()), change -> shorten(text(change.data())));
-        baton.printer().print(table, changes);
+    /** Prints the lines, notes what was omitted, and returns whether there were any. */
+    private boolean print(LogLines found, History history, Source source) {
+        List<Line> lines = found.finish();
+        Table<Line> table = new Table<Line>()
+                .column("ZXID", "zxid", line -> BackupCommand.hex(line.first().zxid()))
+                .column("TIME", "time", line -> line.first().time())
+                .column(
+                        "SESSION",
+                        "session",
+                        line -> BackupCommand.hex(line.first().session()))
+                .column("OPERATION", "operation", line -> line.first().operation())
+                .column("PATH", "path", Line::path)
+                .column(
+                        "DATA",
+                        "data",
+                        line -> text(line.first().data()),
+                        line -> line.isBurst()
+                                ? describeBurst(line, history, source)
+                                : shorten(text(line.first().data())));
+        baton.printer().print(table, lines);
         Instant begin = history.range().firstTime();
-        if (changes.isEmpty()) {
-            baton.printNote("There is no such change. "
+        if (found.omitted() > 0) {
+            baton.printNote(found.omitted() + " earlier changes are not shown. Increase --max, or specify a path.");
+        } else if (lines.isEmpty()) {
+            baton.printNote("No matching changes. "
                     + (begin == null ? "The log is empty." : "The log begins at " + begin + "."));
+        } else if (history.range().snapshotZxid() != 0 && begin != null) {
+            baton.printNote("The log begins at " + begin + ". For earlier changes, use a backup.");
         }
+        if (lines.stream().anyMatch(Line::isBurst)) {
+            baton.printNote("An undo also reverts all later changes below its path; check it with --dry-run."
+                    + " --expand lists the changes of a burst.");
+        }
+        return !lines.isEmpty();
+    }
+
+    private static String describeBurst(Line burst, History history, Source source) {
+        String size = burst.count() + " changes until " + burst.last().time();
+        Change first = burst.first();
+        if (first.operation().equals("closeSession") || ZnodeLifetime.of(first.owner()) == ZnodeLifetime.EPHEMERAL) {
+            return size + " (ephemeral znodes)";
+        }
+        if (burst.zxidBefore() < history.range().snapshotZxid()) {
+            return size + "; reverting them requires an older backup";
+        }
+        return size + "; to revert: baton undo " + Source.quoted(burst.path()) + " --at "
+                + BackupCommand.hex(burst.zxidBefore()) + " " + source.options();
     }
 
     private static @Nullable String text(byte @Nullable [] data) {
@@ -123,31 +157,38 @@ public final class LogCommand {
         return line.length() <= TEXT_CHARS_MAX ? line : line.substring(0, TEXT_CHARS_MAX) + "...";
     }
 
-    /** Compares the tree at two moments. */
+    /** Compares the tree at two points in time. */
     @Command(
             name = "diff",
-            description = "Shows which znodes differ between two moments.",
+            description = "Shows which znodes differ between two points in time.",
             footer = {"", "Example:", "  baton log diff --from /var/lib/zookeeper 0x100000007..0x10000000c"})
     int diff(
             @Mixin Source source,
-            @Parameters(paramLabel = "A..B", index = "0", description = "Two times, or zxids with 0x.") String moments,
+            @Parameters(
+                            paramLabel = "A..B",
+                            index = "0",
+                            description = "Two points in time, such as 1h..now. " + Moment.HELP)
+                    String moments,
             @Parameters(
                             paramLabel = "PATH",
                             index = "1",
                             arity = "0..1",
-                            description = "Only this znode and those below.")
+                            description = "Limit the output to this subtree.")
                     @Nullable
                     String path)
             throws IOException {
         String[] both = moments.split(Pattern.quote(".."), 2);
         if (both.length < 2) {
-            throw new CommandException(ExitCode.USAGE, "Give two moments, as 0x100000007..0x10000000c.");
+            throw new CommandException(
+                    ExitCode.USAGE, "Expected two points in time, such as 1h..now or 0x100000007..0x10000000c.");
         }
+        Moment first = Moment.parse(baton, both[0]);
+        Moment second = Moment.parse(baton, both[1]);
         String top = path == null ? "/" : path;
         try (History history = source.open(ProgressListener.NONE)) {
             List<Difference> differences = Difference.between(
-                    history.at(Source.zxidAt(history, both[0])).subtree(top),
-                    history.at(Source.zxidAt(history, both[1])).subtree(top));
+                    history.at(first.zxidIn(history)).subtree(top),
+                    history.at(second.zxidIn(history)).subtree(top));
             baton.printer().print(differenceTable(), differences);
         }
         return ExitCode.OK;

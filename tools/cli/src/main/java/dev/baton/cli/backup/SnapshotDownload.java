@@ -4,7 +4,9 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.ServerAddress;
+import dev.baton.cli.ensemble.EnsembleProbe;
 import dev.baton.cli.net.AdminClient;
+import dev.baton.client.AuthInfo;
 import dev.baton.server.backup.Backup;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,10 +15,11 @@ import java.net.HttpURLConnection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 
-/** Asks the admin HTTP of a server for a snapshot, with the command {@code snapshot} of Apache ZooKeeper. */
+/** Downloads a snapshot from a server's admin HTTP endpoint, using Apache ZooKeeper's {@code snapshot} command. */
 final class SnapshotDownload {
-    /** A server writes the whole snapshot to its disk before it sends the first byte. */
+    /** The default timeout. It is long because a server writes the whole snapshot to disk before it sends any of it. */
     private static final Duration WAIT = Duration.ofMinutes(10);
 
     private static final int TOO_MANY_REQUESTS = 429;
@@ -24,10 +27,32 @@ final class SnapshotDownload {
     private SnapshotDownload() {}
 
     static Backup save(BatonCommand baton, Path target) throws IOException {
-        String host = ServerAddress.parse(baton.servers()).get(0).host();
-        String url = baton.adminUrls(host).get(0);
+        List<ServerAddress> servers = ServerAddress.parse(baton.servers());
+        String url = baton.adminUrls(servers.get(0).host()).get(0);
+        try {
+            return save(baton, url, target);
+        } catch (CommandException e) {
+            // By default, a member accepts admin commands only on its loopback address. If one of the servers is on
+            // this machine, retry through localhost.
+            String local = baton.adminUrls("localhost").get(0);
+            boolean unreachable = e.exitCode() == ExitCode.NO_RIGHT || e.exitCode() == ExitCode.NOT_CONNECTED;
+            if (!unreachable || local.equals(url) || servers.stream().noneMatch(EnsembleProbe::hasLoopbackAlias)) {
+                throw e;
+            }
+            baton.printNote("Cannot download from " + url + ". Trying the member on this machine.");
+            return save(baton, local, target);
+        }
+    }
+
+    private static Backup save(BatonCommand baton, String url, Path target) throws IOException {
+        AuthInfo auth = baton.auth();
+        // The snapshot command requires an Authorization header. Without credentials, send the ip scheme, which claims
+        // no identity. With TLS, the client certificate is the identity.
         AdminClient admin = new AdminClient(
-                url, baton.auth(), baton.tls(), (int) baton.timeout(WAIT).toMillis());
+                url,
+                auth == null && baton.tls() == null ? AuthInfo.of("ip", new byte[] {'-'}) : auth,
+                baton.tls(),
+                (int) baton.timeout(WAIT).toMillis());
         try {
             HttpURLConnection http = admin.open("GET", "snapshot?streaming=true");
             baton.progress().begin("Waiting for the snapshot", 0, () -> 0);
@@ -38,13 +63,14 @@ final class SnapshotDownload {
                         status == HttpURLConnection.HTTP_UNAUTHORIZED || status == HttpURLConnection.HTTP_FORBIDDEN
                                 ? ExitCode.NO_RIGHT
                                 : ExitCode.FAILED,
-                        url + " sends no snapshot: status " + status + ". "
+                        url + " did not send a snapshot: HTTP status " + status + ". "
                                 + (status == TOO_MANY_REQUESTS
-                                        ? "By default, a server sends one in five minutes. Try again later, or"
-                                        : "The command needs a server that allows snapshots, and --auth with the super user or a"
-                                                + " user whom the ACL of the root znode names and grants all permissions."
-                                                + " Otherwise")
-                                + " run it on the machine of a member with --data-dir.");
+                                        ? "By default, a server allows one snapshot every five minutes."
+                                                + " Try again later, or"
+                                        : "The server must allow snapshots, and --auth must identify the super user or a"
+                                                + " user to whom the root ACL explicitly grants all permissions."
+                                                + " Alternatively,")
+                                + " run this command on a member's machine with --data-dir.");
             }
             try (InputStream snapshot = http.getInputStream()) {
                 return Backup.saveSnapshot(
@@ -58,8 +84,8 @@ final class SnapshotDownload {
         } catch (ConnectException e) {
             throw new CommandException(
                     ExitCode.NOT_CONNECTED,
-                    url + " does not answer: " + e.getMessage()
-                            + ". Set its address with --admin, or name the files of a member with --data-dir.");
+                    "Cannot connect to " + url + ": " + e.getMessage()
+                            + ". Set the address with --admin, or back up a member's files with --data-dir.");
         }
     }
 }

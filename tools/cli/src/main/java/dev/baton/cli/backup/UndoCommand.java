@@ -6,14 +6,18 @@ import dev.baton.cli.ExitCode;
 import dev.baton.cli.output.OutputFormat;
 import dev.baton.cli.output.Printer;
 import dev.baton.cli.output.Table;
-import dev.baton.cli.znode.BulkWriter;
+import dev.baton.cli.znode.SequenceRestorer;
 import dev.baton.cli.znode.Subtree;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.BatonException;
+import dev.baton.client.error.NoAuthException;
 import dev.baton.server.backup.Difference;
 import dev.baton.server.backup.History;
+import dev.baton.server.backup.PastTree;
 import dev.baton.server.backup.Undo;
 import dev.baton.server.backup.ZnodeState;
+import dev.baton.server.tree.SequenceCounter;
+import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,20 +27,27 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Gives znodes of the running ensemble their state of an earlier moment. */
+/** Restores znodes in the running ensemble to their state at an earlier point in time. */
 @Command(
         name = "undo",
         description = {
-            "Gives a znode and all below it the data and rights of an earlier moment, in the running ensemble.",
-            "Creates deleted znodes, and deletes newer ones. Ephemeral znodes and /zookeeper do not change.",
-            "Stops if another client changes one of these znodes meanwhile."
+            "Reverts a subtree to an earlier time in the running ensemble.",
+            "Restores data and ACLs, recreates deleted znodes and deletes newer ones. Sequence counters never decrease.",
+            "Ephemeral znodes and /zookeeper are left unchanged.",
+            "Stops if another client modifies one of the znodes concurrently."
         },
-        footer = {"", "Example:", "  baton undo /config --at 2026-12-20T12:30Z --from /var/lib/zookeeper --dry-run"})
+        footer = {
+            "",
+            "Examples:",
+            "  baton undo /config --at 5m --from /var/lib/zookeeper --dry-run",
+            "  baton undo /config --at '2026-12-20 12:30' --from /var/lib/zookeeper"
+        })
 public final class UndoCommand implements Callable<Integer> {
     private static final int CHANGES_SHOWN = 20;
 
@@ -45,22 +56,25 @@ public final class UndoCommand implements Callable<Integer> {
     @Mixin
     private Source source = new Source();
 
+    @Mixin
+    private SequenceRestorer sequences = new SequenceRestorer();
+
     @Parameters(paramLabel = "PATH")
     private String path = "";
 
-    @Option(names = "--at", paramLabel = "MOMENT", required = true, description = "A time, or a zxid with 0x.")
+    @Option(names = "--at", paramLabel = "TIME", required = true, description = Moment.HELP)
     private String at = "";
 
-    @Option(names = "--no-children", description = "Leave the znodes below as they are.")
+    @Option(names = "--no-children", description = "Revert only this znode, not its descendants.")
     private boolean noChildren;
 
     @Option(
             names = "--dry-run",
             description =
-                    "Only show a summary for each subtree and the first 20 changes. Other formats than table have all.")
+                    "Show what would change. A table has a summary per subtree and the first 20 changes; other formats have all changes.")
     private boolean dryRun;
 
-    @Option(names = "--yes", description = "Do not ask.")
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
     public UndoCommand(BatonCommand baton) {
@@ -70,22 +84,31 @@ public final class UndoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         baton.refuseChroot(path);
+        Moment moment = Moment.parse(baton, at);
         BatonClient client = baton.client();
         SortedMap<String, ZnodeState> past;
+        ZnodeState pastParent;
         try (History history = source.open(baton.progress())) {
-            String gap = Source.gapBefore(history, at);
+            String gap = moment.gapIn(history);
             if (gap != null) {
                 throw new CommandException(
                         ExitCode.FAILED,
-                        "Refused: " + gap + " Use the files of a member that is in sync, or choose a transaction.");
+                        "Refused: " + gap + " Use the files of a member that is in sync, or pass a zxid to --at.");
             }
-            past = history.at(Source.zxidAt(history, at)).subtree(path);
+            PastTree tree = Source.treeAt(baton, history, moment.zxidIn(history));
+            past = tree.subtree(path);
+            pastParent = past.isEmpty() || path.equals(ZnodePath.ROOT) ? null : tree.find(ZnodePath.parent(path));
         }
         SortedMap<String, ZnodeState> present = readPresent(client);
         if (noChildren) {
             past.keySet().retainAll(Set.of(path));
         }
+        if (present.isEmpty()) {
+            requireRestorable(client, past, moment);
+        }
         List<Difference> steps = Undo.steps(present, past);
+        planSequences(present, past, pastParent, steps);
+        noteKept(Undo.kept(present, past));
         Map<String, Object> counts = new TreeMap<>(Map.of(
                 "create",
                 count(steps, "created"),
@@ -94,7 +117,10 @@ public final class UndoCommand implements Callable<Integer> {
                 "delete",
                 count(steps, "deleted")));
         String summary = counts.get("create") + " znodes to create, " + counts.get("change") + " to change, "
-                + counts.get("delete") + " to delete";
+                + counts.get("delete") + " to delete"
+                + (sequences.pendingCount() == 0
+                        ? ""
+                        : ", " + sequences.pendingCount() + " sequence counters to advance");
         if (dryRun) {
             preview(steps);
             baton.printNote("Would change the ensemble: " + summary + ".");
@@ -105,26 +131,74 @@ public final class UndoCommand implements Callable<Integer> {
             refuseRecreated(steps, readPresent(client));
         }
         try {
-            BulkWriter.send(client, Undo.requests(steps), baton.progress(), "Writing");
+            sequences.write(client, steps, baton.progress());
+            sequences.finish(client);
         } catch (BatonException e) {
-            baton.printNote("Stopped. Some of the znodes can have their earlier state already. Run the command again.");
+            baton.printNote("Stopped. Some znodes may already have been reverted. Run the command again."
+                    + (e instanceof NoAuthException
+                            ? " You need the permissions that the restored ACLs require."
+                            : ""));
             throw e;
         }
+        sequences.requireComplete();
         baton.printer().print("Done: " + summary + ".", counts);
         return ExitCode.OK;
     }
 
+    /** Rejects a currently missing path if it appears to be mistyped, or if its parent is missing too. */
+    private void requireRestorable(BatonClient client, SortedMap<String, ZnodeState> past, Moment moment) {
+        if (past.isEmpty()) {
+            throw new CommandException(
+                    ExitCode.NO_ZNODE, path + " does not exist, and did not exist at " + moment + ".");
+        }
+        String missing = path;
+        while (client.exists(ZnodePath.parent(missing)).isEmpty()) {
+            missing = ZnodePath.parent(missing);
+        }
+        if (!missing.equals(path)) {
+            throw new CommandException(
+                    ExitCode.NO_ZNODE,
+                    "The parent of " + path + " does not exist. Undo " + missing + " instead, or first restore only the"
+                            + " parents with --no-children.");
+        }
+    }
+
+    private void planSequences(
+            SortedMap<String, ZnodeState> present,
+            SortedMap<String, ZnodeState> past,
+            @Nullable ZnodeState pastParent,
+            List<Difference> steps) {
+        present.values().forEach(node -> sequences.found(node.path(), SequenceCounter.of(node.stat())));
+        past.values().stream()
+                .filter(node -> !ZnodePath.isWithin(node.path(), "/zookeeper"))
+                .forEach(node -> sequences.need(node.path(), SequenceCounter.of(node.stat())));
+        if (pastParent != null && SequenceCounter.numberOf(path) >= 0) {
+            // The path is a sequential znode, so also restore its parent's counter. The parent is outside the subtree,
+            // but it may have been recreated, which resets the counter.
+            sequences.need(pastParent.path(), SequenceCounter.of(pastParent.stat()));
+        }
+        sequences.plan(steps);
+    }
+
+    private void noteKept(List<Difference> kept) {
+        if (!kept.isEmpty()) {
+            baton.printNote(kept.size() + " znodes differ but are left unchanged, for example "
+                    + kept.get(0).path()
+                    + ". An undo does not change ephemeral znodes, their parents, or /zookeeper and its quotas.");
+        }
+    }
+
     /**
-     * Refuses if another client has created a znode again while the operator was asked. Each request expects the version
-     * of its znode, but a new znode can have the version of a deleted one.
+     * Fails if another client recreated a znode while the operator was being asked. The version checks in the requests
+     * cannot detect that, since a new znode can have the same version as a deleted one.
      */
     private static void refuseRecreated(List<Difference> steps, SortedMap<String, ZnodeState> now) {
         String recreated = Undo.findRecreated(steps, now);
         if (recreated != null) {
             throw new CommandException(
                     ExitCode.FAILED,
-                    "Another client has deleted " + recreated + " and created it again. Nothing has changed."
-                            + " Run the command again.");
+                    "Another client deleted and recreated " + recreated
+                            + ". Nothing was changed. Run the command again.");
         }
     }
 
@@ -156,11 +230,12 @@ public final class UndoCommand implements Callable<Integer> {
         baton.printLine("");
         printer.print(LogCommand.differenceTable(), steps.subList(0, Math.min(CHANGES_SHOWN, steps.size())));
         if (steps.size() > CHANGES_SHOWN) {
-            baton.printLine((steps.size() - CHANGES_SHOWN) + " more changes follow. --output ndjson prints all.");
+            baton.printLine((steps.size() - CHANGES_SHOWN)
+                    + " more changes are not shown. Use --output ndjson to list them all.");
         }
     }
 
-    /** Groups the steps by the children of the path. A child without changes below it counts for the path itself. */
+    /** Groups the steps by child of the path. A child without changed descendants is grouped under the path itself. */
     private SortedMap<String, List<Difference>> bySubtree(List<Difference> steps) {
         Set<String> subtrees = new HashSet<>();
         steps.stream()
@@ -175,7 +250,7 @@ public final class UndoCommand implements Callable<Integer> {
         return groups;
     }
 
-    /** Returns the child of the path that has a znode below it, or otherwise the znode. */
+    /** Returns the child of the path that is an ancestor of the znode, or otherwise the znode itself. */
     private String childAbove(String znode) {
         int slash = znode.indexOf('/', path.length() + 1);
         return slash < 0 ? znode : znode.substring(0, slash);

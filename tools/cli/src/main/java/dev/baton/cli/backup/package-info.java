@@ -1,4 +1,4 @@
-/** The commands for backups, for the past of an ensemble, and for undoing changes. */
+/** The commands for backups, for browsing an ensemble's history, and for undoing changes. */
 @NullMarked
 package dev.baton.cli.backup;
 

@@ -11,8 +11,8 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds settings that the command line does not contain: first the variable {@code BATON_NAME}, then the line
- * {@code name=value} of the configuration file.
+ * Looks up settings that are not on the command line: first in the environment variable {@code BATON_NAME}, then in the
+ * {@code name=value} line of the configuration file.
  */
 public final class Settings {
     private static final String PREFIX = "BATON_";
@@ -29,7 +29,7 @@ public final class Settings {
     /** Creates the settings of a command whose output can go to a terminal. */
     public Settings(Map<String, String> environment, Path home, Terminal terminal) {
         this.environment = environment;
-        this.terminal = "dumb".equals(environment.get("TERM")) ? Terminal.NONE : terminal;
+        this.terminal = "dumb".equals(environment.get("TERM")) ? terminal.dumb() : terminal;
         String named = environment.get(PREFIX + "CONFIG");
         Path path = named == null ? home.resolve(".baton").resolve("config") : Path.of(named);
         if (named != null || Files.exists(path)) {
@@ -46,7 +46,7 @@ public final class Settings {
         return new Settings(System.getenv(), home(), Terminal.ofProcess());
     }
 
-    /** Returns the terminal. One that knows no control sequences counts as none. */
+    /** Returns the terminal. A dumb terminal gets plain output, as a pipe does. */
     public Terminal terminal() {
         return terminal;
     }
@@ -56,7 +56,7 @@ public final class Settings {
         return environment.getOrDefault("NO_COLOR", "").isEmpty();
     }
 
-    /** Returns the home directory, which also has the history of the shell. */
+    /** Returns the home directory, which also holds the shell history. */
     public static Path home() {
         return Path.of(System.getProperty("user.home"));
     }

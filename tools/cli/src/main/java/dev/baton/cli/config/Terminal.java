@@ -2,12 +2,13 @@ package dev.baton.cli.config;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 
 /** The terminal that shows the output of a command, if there is one. */
 public interface Terminal {
-    /** Stands for pipes and files. */
+    /** No terminal: all output goes to a pipe or a file. */
     Terminal NONE = stream -> 0;
 
     /** The streams that a command writes. */
@@ -16,17 +17,95 @@ public interface Terminal {
         ERROR
     }
 
-    /** Returns the present number of columns, or 0 if the stream does not go to a terminal. */
+    /** Returns the current number of columns, or 0 if the stream does not go to a terminal. */
     int columns(Stream stream);
+
+    /** Returns whether an operator can see a question on standard error and answer it on standard input. */
+    default boolean isInteractive() {
+        return false;
+    }
+
+    /** Reads the operator's answer. Returns an empty string at the end of the input. */
+    default String readLine() {
+        return "";
+    }
+
+    /** Returns a terminal without colors, progress lines or a known width, on which the operator can still answer. */
+    default Terminal dumb() {
+        Terminal full = this;
+        return new Terminal() {
+            @Override
+            public int columns(Stream stream) {
+                return 0;
+            }
+
+            @Override
+            public boolean isInteractive() {
+                return full.isInteractive();
+            }
+
+            @Override
+            public String readLine() {
+                return full.readLine();
+            }
+        };
+    }
 
     /** Returns the terminal of this process. It asks {@code stty}, because JLine would first unpack a native library. */
     static Terminal ofProcess() {
-        return stream -> stream == Stream.OUTPUT && System.console() == null ? 0 : askStty(stream);
+        return new Terminal() {
+            @Override
+            public int columns(Stream stream) {
+                return stream == Stream.OUTPUT && System.console() == null ? 0 : askStty(stream);
+            }
+
+            @Override
+            public boolean isInteractive() {
+                return askShell();
+            }
+
+            @Override
+            public String readLine() {
+                return readAnswer();
+            }
+        };
+    }
+
+    /**
+     * Returns whether standard input and standard error are terminals. Asks {@code sh}, because {@link System#console}
+     * is null for {@code baton ... | tee log}, and non-null even without a terminal on JDK 22 to 24.
+     */
+    private static boolean askShell() {
+        try {
+            return new ProcessBuilder("sh", "-c", "test -t 0 && test -t 2")
+                            .inheritIO()
+                            .start()
+                            .waitFor()
+                    == 0;
+        } catch (IOException e) {
+            return System.console() != null;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return true; // when in doubt, ask the operator for confirmation
+        }
+    }
+
+    /** Reads byte by byte, since a buffered reader could swallow the next line of an interactive shell. */
+    private static String readAnswer() {
+        StringBuilder line = new StringBuilder();
+        try {
+            for (int next = System.in.read(); next >= 0 && next != '\n'; next = System.in.read()) {
+                line.append((char) next);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read the answer from standard input", e);
+        }
+        return line.toString();
     }
 
     private static int askStty(Stream stream) {
         boolean isOutput = stream == Stream.OUTPUT;
-        // The program inherits the stream in question, and answers on the other one.
+        // stty inherits the stream being tested, and writes its answer to the other one.
         ProcessBuilder stty = isOutput
                 ? new ProcessBuilder("sh", "-c", "stty size <&1 >&2").redirectOutput(Redirect.INHERIT)
                 : new ProcessBuilder("sh", "-c", "stty size <&2 2>&1").redirectError(Redirect.INHERIT);
@@ -38,7 +117,7 @@ public interface Terminal {
                     return 0;
                 }
                 int columns = Integer.parseInt(size.substring(size.indexOf(' ') + 1));
-                // A serial line does not know its width.
+                // A serial terminal reports 0 columns, so treat its width as unlimited.
                 return columns == 0 ? Integer.MAX_VALUE : columns;
             }
         } catch (IOException e) {

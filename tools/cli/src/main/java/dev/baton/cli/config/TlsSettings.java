@@ -1,7 +1,7 @@
 package dev.baton.cli.config;
 
 import dev.baton.client.tls.FileContexts;
-import dev.baton.client.tls.KeyFiles;
+import dev.baton.wire.certificate.KeyFiles;
 import java.nio.file.Path;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
@@ -23,17 +23,15 @@ public final class TlsSettings {
                 .get();
     }
 
-    @SuppressWarnings("NullAway") // it does not see that the password of KeyFiles may be null
+    @SuppressWarnings("NullAway") // NullAway does not see that KeyFiles accepts a null password
     private static @Nullable KeyFiles files(
             @Nullable String certificates, @Nullable String key, @Nullable String password) {
         if (certificates == null) {
             return null;
         }
-        Path file = Path.of(certificates);
-        return new KeyFiles(
-                file,
+        return KeyFiles.of(
+                Path.of(certificates),
                 key == null ? null : Path.of(key),
-                password == null ? null : password.toCharArray(),
-                KeyFiles.typeOf(file));
+                password == null ? null : password.toCharArray());
     }
 }

@@ -12,15 +12,21 @@ import picocli.CommandLine.Option;
 @Command(
         name = "console",
         description = {
-            "Serves the web console for an ensemble whose servers have none, for example Apache ZooKeeper's.",
-            "The console shows all members in one table. It runs until you stop this command."
+            "Serves the web console on this machine.",
+            "Use it for servers that have no console of their own, such as Apache ZooKeeper's. Runs until you press Ctrl-C."
         },
         footer = {"", "Example:", "  baton console --connect zk1:2181"})
 public final class ConsoleCommand implements Callable<Integer> {
     private final BatonCommand baton;
 
-    @Option(names = "--port", paramLabel = "PORT", description = "Port of the console on this machine. Default: 8090.")
+    @Option(names = "--port", paramLabel = "PORT", description = "The local port to listen on. Default: 8090.")
     private int port = 8090;
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "The ensemble's name in the page header. Default: its hosts.")
+    private String name = "";
 
     public ConsoleCommand(BatonCommand baton) {
         this.baton = baton;
@@ -28,11 +34,15 @@ public final class ConsoleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        try (ConsoleServer server = new ConsoleServer(port, new EnsembleAnswers(baton))) {
+        // Reject a chroot: the servers report locks and history with full paths, which would refer to different znodes
+        // under a chroot.
+        baton.refuseChroot("/");
+        try (EnsembleAnswers answers = new EnsembleAnswers(baton, name);
+                ConsoleServer server = new ConsoleServer(port, answers)) {
             baton.printLine("The console is at http://localhost:" + server.port() + "/. Stop it with Ctrl-C.");
             String refusal = baton.findRefusal();
             if (refusal != null) {
-                baton.printNote(refusal + " The console continues to connect.");
+                baton.printNote(refusal + " The console keeps retrying.");
             }
             new CountDownLatch(1).await();
             return ExitCode.OK;

@@ -7,6 +7,9 @@ import dev.baton.cli.ExitCode;
 import dev.baton.cli.output.OutputFormat;
 import dev.baton.cli.output.Printer;
 import dev.baton.client.AuthInfo;
+import dev.baton.client.error.BatonException;
+import dev.baton.client.error.NoAuthException;
+import dev.baton.client.error.NoNodeException;
 import dev.baton.server.net.http.ConsoleFiles;
 import dev.baton.server.net.http.WebPages;
 import java.io.IOException;
@@ -26,8 +29,8 @@ import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the files of the console, and the commands that its pages send. Only this machine can connect. One thread runs
- * all commands. Other threads serve files, so that a page loads while a command waits for a server.
+ * Serves the files of the console, and the commands that its pages send. Only local connections are accepted. One
+ * thread runs all commands. Other threads serve files, so that a page loads while a command waits for a server.
  */
 final class ConsoleServer implements AutoCloseable {
     private static final int OK = 200;
@@ -36,7 +39,10 @@ final class ConsoleServer implements AutoCloseable {
     private static final int UNAVAILABLE = 503;
     private static final String COMMANDS = "/commands/";
 
-    /** A browser has at most 6 connections, and those of its former page end late. */
+    /**
+     * The maximum number of concurrent requests. A browser opens up to 6 connections, and those of the previous page
+     * can linger.
+     */
     private static final int REQUESTS_MAX = 16;
 
     private final HttpServer http;
@@ -71,7 +77,7 @@ final class ConsoleServer implements AutoCloseable {
         } else {
             ConsoleFiles.File file = ConsoleFiles.owns(path) ? files.find(path) : null;
             if (file == null) {
-                send(exchange, NOT_FOUND, Map.of("error", "There is nothing at " + path + "."));
+                send(exchange, NOT_FOUND, Map.of("error", "Not found: " + path));
             } else {
                 send(exchange, OK, file.type(), file.content());
             }
@@ -98,18 +104,24 @@ final class ConsoleServer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             status = UNAVAILABLE;
-            answer.put("error", "The console ends.");
+            answer.put("error", "The console is shutting down.");
         }
         send(exchange, status, answer);
     }
 
-    /** Runs a command when those before it have ended. */
+    /** Runs a command after the earlier ones have finished. */
     private <T> T afterOthers(Callable<T> command) throws InterruptedException {
         try {
             return commands.submit(command).get();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof CommandException refused) {
                 throw refused;
+            }
+            if (e.getCause() instanceof BatonException failure) {
+                int code = failure instanceof NoNodeException
+                        ? ExitCode.NO_ZNODE
+                        : failure instanceof NoAuthException ? ExitCode.NO_RIGHT : ExitCode.FAILED;
+                throw new CommandException(code, String.valueOf(failure.getMessage()));
             }
             throw new CommandException(ExitCode.FAILED, String.valueOf(e.getCause()));
         }

@@ -6,15 +6,19 @@ import dev.baton.cli.ExitCode;
 import dev.baton.cli.ensemble.EnsembleProbe;
 import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Ephemerals;
+import dev.baton.cli.ensemble.Health;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.net.AdminClient;
+import dev.baton.cli.net.FourLetterWord;
+import dev.baton.cli.session.SessionInfo;
 import dev.baton.client.AuthInfo;
 import dev.baton.client.BatonClient;
-import dev.baton.client.error.BatonException;
-import dev.baton.client.error.NoNodeException;
+import dev.baton.server.health.Verdict;
+import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,17 +29,37 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the console's commands for a whole ensemble. It asks the members, reads znodes with a client, and passes other
- * commands to the admin HTTP of the leader. Not thread-safe.
+ * Answers the console's commands for a whole ensemble. It queries the members, reads znodes with a client, and forwards
+ * other commands to the leader's admin HTTP endpoint. Not thread-safe.
  */
-final class EnsembleAnswers {
+final class EnsembleAnswers implements AutoCloseable {
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final Duration WORD_WAIT = Duration.ofSeconds(5);
+
+    /** The commands of the console that Apache ZooKeeper lacks, and for which this class has no substitute. */
+    private static final List<String> BATON_ONLY = List.of(
+            "backups",
+            "events",
+            "expire_session",
+            "history",
+            "limits",
+            "log_level",
+            "move_leader",
+            "settings",
+            "slow",
+            "trends",
+            "undo");
 
     private final BatonCommand baton;
+    private final String displayName;
     private EnsembleState ensemble = new EnsembleState(List.of(), List.of());
     private long probedNanos;
+    private boolean isApache;
+    private volatile @Nullable BatonClient operatorClient;
+    private String operatorCredentials = "";
 
-    EnsembleAnswers(BatonCommand baton) {
+    EnsembleAnswers(BatonCommand baton, String displayName) {
+        this.displayName = displayName;
         this.baton = baton;
     }
 
@@ -46,28 +70,29 @@ final class EnsembleAnswers {
      */
     Map<String, @Nullable Object> read(String name, Map<String, String> parameters, @Nullable AuthInfo operator)
             throws InterruptedException {
-        try {
-            return switch (name) {
-                case "members" -> memberList();
-                case "monitor" -> monitor();
-                case "voting_view" -> votingView();
-                case "znode" -> {
-                    boolean children = !"false".equals(parameters.get("children"));
-                    yield ZnodeAnswers.znode(client(), parameters.getOrDefault("path", "/"), children);
-                }
-                case "locks" -> locks(operator);
-                default -> leader(operator).get(withParameters(name, parameters));
-            };
-        } catch (NoNodeException e) {
-            throw new CommandException(ExitCode.NO_ZNODE, String.valueOf(e.getMessage()));
-        } catch (BatonException e) {
-            throw new CommandException(ExitCode.FAILED, String.valueOf(e.getMessage()));
-        }
+        return switch (name) {
+            case "about" -> about();
+            case "health" -> health();
+            case "members" -> memberList();
+            case "monitor" -> monitor();
+            case "voting_view" -> votingView();
+            case "znode" -> ZnodeAnswers.znode(client(operator), parameters);
+            case "locks" -> locks(operator);
+            case "sessions" -> isApache() ? sessions() : leader(operator).get(withParameters(name, parameters));
+            case "configuration" -> configuration(operator);
+            default -> leader(operator).get(withParameters(name, parameters));
+        };
     }
 
-    /** Lets the leader execute a command that changes something. */
+    /**
+     * Runs a modifying command by forwarding it to the leader. Apache ZooKeeper has no {@code release_lock} command, so
+     * that one is emulated with a client.
+     */
     Map<String, @Nullable Object> change(String name, Map<String, String> parameters, @Nullable AuthInfo operator)
             throws InterruptedException {
+        if (name.equals("release_lock") && isApache()) {
+            return ZnodeAnswers.release(client(operator), parameters);
+        }
         return leader(operator).post(withParameters(name, parameters));
     }
 
@@ -78,7 +103,7 @@ final class EnsembleAnswers {
                         .collect(Collectors.joining("&", parameters.isEmpty() ? "" : "?", ""));
     }
 
-    /** Returns the state of the members. One page needs it for several commands, so it stays for a second. */
+    /** Returns the state of the members, cached for a second because one page needs it for several commands. */
     private List<MemberState> members() throws InterruptedException {
         if (ensemble.members().isEmpty() || System.nanoTime() - probedNanos > PROBE_NANOS) {
             ensemble = EnsembleProbe.runBriefly(baton, ensemble.namedMembers());
@@ -87,8 +112,94 @@ final class EnsembleAnswers {
         return ensemble.members();
     }
 
-    private BatonClient client() throws InterruptedException {
-        return baton.client();
+    /** Returns a client with the credentials that the operator has signed in with, or else with those of the command. */
+    private BatonClient client(@Nullable AuthInfo operator) throws InterruptedException {
+        if (operator == null) {
+            return baton.client();
+        }
+        String credentials = operator.scheme() + " " + new String(operator.credentials(), StandardCharsets.UTF_8);
+        BatonClient client = operatorClient;
+        if (client == null || !credentials.equals(operatorCredentials)) {
+            close();
+            client = BatonClient.connect(baton.clientOptions(operator));
+            operatorClient = client;
+            operatorCredentials = credentials;
+        }
+        return client;
+    }
+
+    /** Closes the operator's session. Unlike the other methods, this one can be called from any thread. */
+    @Override
+    public void close() {
+        BatonClient client = operatorClient;
+        if (client != null) {
+            client.close();
+        }
+    }
+
+    /**
+     * Returns whether the leader runs Apache ZooKeeper. During an election, returns the previous result, so that the
+     * set of console pages does not keep changing.
+     */
+    private boolean isApache() throws InterruptedException {
+        MemberState leading = leading();
+        if (leading != null) {
+            isApache = leading.isApache();
+        }
+        return isApache;
+    }
+
+    private Map<String, @Nullable Object> about() throws InterruptedException {
+        List<String> unsupported = new ArrayList<>(isApache() ? BATON_ONLY : List.of());
+        if (members().size() == 1 && members().get(0).isStandalone()) {
+            unsupported.add("members");
+        }
+        List<String> hosts =
+                members().stream().map(state -> state.address().host()).toList();
+        return new LinkedHashMap<>(Map.of("name", displayName, "hosts", hosts, "unsupported", unsupported));
+    }
+
+    /** Lists the connected sessions of all members, as {@code baton sessions} does. */
+    private Map<String, @Nullable Object> sessions() {
+        SessionInfo.Listing listing = SessionInfo.list(baton, ensemble);
+        List<Map<String, Object>> sessions = listing.sessions().stream()
+                .map(session -> Map.<String, Object>of(
+                        "session_id", "0x" + Long.toHexString(session.id()),
+                        "client", session.client(),
+                        "member", session.member(),
+                        "session_timeout", session.timeout(),
+                        "max_latency", session.maxLatency(),
+                        "ephemerals", session.ephemerals()))
+                .toList();
+        return new LinkedHashMap<>(Map.of("sessions", sessions, "missing", listing.missing()));
+    }
+
+    /** Returns the leader's main settings. Many Apache ZooKeeper servers offer them only as a four-letter word. */
+    private Map<String, @Nullable Object> configuration(@Nullable AuthInfo operator) throws InterruptedException {
+        MemberState leading = leading();
+        if (leading == null || leading.admin() != null) {
+            return leader(operator).get("configuration");
+        }
+        String text;
+        try {
+            text = FourLetterWord.ask(leading.address(), "conf", baton.tls(), (int)
+                    baton.timeout(WORD_WAIT).toMillis());
+        } catch (IOException e) {
+            throw new CommandException(
+                    ExitCode.NOT_CONNECTED, "Cannot read the settings of " + leading.address() + ": " + e);
+        }
+        if (FourLetterWord.isRefused(text)) {
+            throw new CommandException(
+                    ExitCode.NOT_CONNECTED,
+                    "Cannot read the settings of " + leading.address() + ". Add conf to its 4lw.commands.whitelist, or"
+                            + " set the address of its admin HTTP API with --admin.");
+        }
+        Map<String, @Nullable Object> settings = new LinkedHashMap<>();
+        text.lines()
+                .map(line -> line.split("=", 2))
+                .filter(pair -> pair.length == 2)
+                .forEach(pair -> settings.put(pair[0], pair[1]));
+        return settings;
     }
 
     private @Nullable MemberState leading() throws InterruptedException {
@@ -101,9 +212,27 @@ final class EnsembleAnswers {
         if (admin == null) {
             throw new CommandException(
                     ExitCode.NOT_CONNECTED,
-                    "This needs the admin HTTP of the leader, which does not answer. Set its address with --admin.");
+                    leading == null
+                            ? "No leader is reachable. The Now page shows the state of each member."
+                            : "Cannot reach the admin HTTP API of the leader " + leading.address()
+                                    + ". Set its address with --admin.");
         }
         return operator == null ? admin : admin.withAuth(operator);
+    }
+
+    private Map<String, @Nullable Object> health() throws InterruptedException {
+        members();
+        Verdict verdict = Health.of(ensemble).verdict();
+        Map<String, @Nullable Object> answer = new LinkedHashMap<>();
+        answer.put("level", verdict.level().label());
+        answer.put("spare_voters", verdict.spare());
+        answer.put(
+                "findings",
+                verdict.findings().stream()
+                        .map(one -> Map.of(
+                                "level", one.level().label(), "sentence", one.sentence(), "detail", one.detail()))
+                        .toList());
+        return answer;
     }
 
     private Map<String, @Nullable Object> memberList() throws InterruptedException {
@@ -121,8 +250,12 @@ final class EnsembleAnswers {
             row.put("voter", member == null || member.voter());
             row.put("leader", state.isLeader());
             row.put("role", state.role());
-            row.put("reachable", state.isServing() && !state.isBlocked() && !isSeparate);
-            row.put("problem", isSeparate ? "serves alone, with data that the others do not have" : state.problem());
+            row.put("reachable", state.isServing() && !state.isBlocked() && !state.isOutOfContact() && !isSeparate);
+            row.put(
+                    "problem",
+                    isSeparate
+                            ? "running standalone, with data that the others do not have"
+                            : state.isOutOfContact() ? "no contact with the others" : state.problem());
             long lag = leading == null || state.isLeader() ? -1 : state.lag(leading);
             row.put("lag_transactions", lag < 0 ? null : lag);
             row.put("sync_millis", state.syncMillis());
@@ -147,15 +280,18 @@ final class EnsembleAnswers {
         return answer;
     }
 
-    /** Baton's servers answer this themselves. For others, the client reads the ephemeral znodes that the leader lists. */
+    /**
+     * Lists the locks. A Baton leader reports them itself. With Apache ZooKeeper, they are derived from the ephemeral
+     * znodes that the leader lists.
+     */
     private Map<String, @Nullable Object> locks(@Nullable AuthInfo operator) throws InterruptedException {
         MemberState leading = leading();
-        String version = leading == null ? null : leading.version();
-        if (leading == null || version != null && version.startsWith("baton")) {
+        if (leading == null || !leading.isApache()) {
             return leader(operator).get("locks");
         }
         return ZnodeAnswers.locks(
-                client(), Ephemerals.of(baton, leading).values().stream().flatMap(List::stream));
+                client(operator),
+                Ephemerals.of(baton, leading).values().stream().flatMap(List::stream));
     }
 
     private Map<String, @Nullable Object> votingView() throws InterruptedException {

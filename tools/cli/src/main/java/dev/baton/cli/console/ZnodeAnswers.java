@@ -1,7 +1,10 @@
 package dev.baton.cli.console;
 
+import dev.baton.cli.CommandException;
+import dev.baton.cli.ExitCode;
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
+import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.data.Acl;
 import dev.baton.data.Stat;
@@ -12,21 +15,31 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads znodes with a client, in the form of the admin commands {@code znode} and {@code locks}. */
+/** Reads znodes with a client, in the format of the admin commands {@code znode}, {@code locks} and {@code release_lock}. */
 final class ZnodeAnswers {
     private static final int SEQUENCE_DIGITS = 10;
     private static final Pattern SEQUENTIAL = Pattern.compile(".*[0-9]{" + SEQUENCE_DIGITS + "}");
     private static final int PARTICIPANTS_MAX = 1_000;
 
+    /** The maximum number of children whose stats are read, at one request each. The rest are listed by name only. */
+    private static final int CHILD_STATS_MAX = 20_000;
+
+    /** The number of stat requests that are in flight at a time. */
+    private static final int BATCH_SIZE = 200;
+
     private ZnodeAnswers() {}
 
-    static Map<String, @Nullable Object> znode(BatonClient client, String path, boolean withChildren)
+    static Map<String, @Nullable Object> znode(BatonClient client, Map<String, String> parameters)
             throws InterruptedException {
+        String path = parameters.getOrDefault("path", "/");
         NodeData node = client.getData(path);
         Stat stat = node.stat();
         Map<String, @Nullable Object> answer = new LinkedHashMap<>();
@@ -40,20 +53,79 @@ final class ZnodeAnswers {
         answer.put("session_id", stat.ephemeralOwner() == 0 ? null : hex(stat.ephemeralOwner()));
         answer.put("data_length", stat.dataLength());
         answer.put("child_count", stat.numChildren());
-        answer.put("data", encoded(node.data()));
+        answer.put("data", "false".equals(parameters.get("data")) ? null : encoded(node.data()));
         answer.put(
                 "acl",
                 client.getAcl(path).acl().stream().map(ZnodeAnswers::aclOf).toList());
-        answer.put("children", withChildren ? childrenOf(client, path) : null);
+        answer.put("children", "false".equals(parameters.get("children")) ? null : childrenOf(client, path));
+        answer.put("children_left", 0);
         return answer;
     }
 
-    /** Returns the names. The client would need one more request for each child to learn more. */
-    private static List<Map<String, Object>> childrenOf(BatonClient client, String path) throws InterruptedException {
-        return client.getChildren(path).names().stream()
-                .sorted()
-                .map(name -> Map.<String, Object>of("name", name, "child_count", 0, "ephemeral", false))
+    private static List<Map<String, @Nullable Object>> childrenOf(BatonClient client, String path)
+            throws InterruptedException {
+        List<String> names = client.getChildren(path).names().stream().sorted().toList();
+        Map<String, Stat> stats = statsOf(client, path, names.subList(0, Math.min(names.size(), CHILD_STATS_MAX)));
+        List<Map<String, @Nullable Object>> children = new ArrayList<>();
+        for (String name : names) {
+            Stat stat = stats.get(name);
+            Map<String, @Nullable Object> child = new LinkedHashMap<>();
+            child.put("name", name);
+            child.put("child_count", stat == null ? null : (Integer) stat.numChildren());
+            child.put("ephemeral", stat != null && stat.ephemeralOwner() != 0);
+            children.add(child);
+        }
+        return children;
+    }
+
+    /** Returns the stats by name. Omits children that are gone, or whose stat the server does not reveal. */
+    private static Map<String, Stat> statsOf(BatonClient client, String parent, List<String> names)
+            throws InterruptedException {
+        Map<String, Stat> stats = new LinkedHashMap<>();
+        for (int start = 0; start < names.size(); start += BATCH_SIZE) {
+            List<String> batch = names.subList(start, Math.min(names.size(), start + BATCH_SIZE));
+            List<CompletableFuture<Optional<Stat>>> replies = batch.stream()
+                    .map(name -> client.existsAsync(ZnodePath.child(parent, name)))
+                    .toList();
+            for (int i = 0; i < batch.size(); i++) {
+                String name = batch.get(i);
+                try {
+                    replies.get(i).get().ifPresent(stat -> stats.put(name, stat));
+                } catch (ExecutionException e) {
+                    // Since version 3.9.2, Apache ZooKeeper requires the read permission even for a stat.
+                    if (!(e.getCause() instanceof NoAuthException)) {
+                        throw new CommandException(ExitCode.FAILED, String.valueOf(e.getMessage()));
+                    }
+                }
+            }
+        }
+        return stats;
+    }
+
+    /**
+     * Forcibly releases a lock by deleting its holders' znodes. Only those whose fencing tokens the operator has seen
+     * are deleted, so a client that has acquired the lock since then keeps it.
+     */
+    static Map<String, @Nullable Object> release(BatonClient client, Map<String, String> parameters)
+            throws InterruptedException {
+        String path = parameters.getOrDefault("path", "");
+        List<String> tokens = List.of(parameters.getOrDefault("holders", "").split(",", -1));
+        List<String> queue = client.getChildren(path).names().stream()
+                .filter(name -> SEQUENTIAL.matcher(name).matches())
                 .toList();
+        int released = 0;
+        for (Map.Entry<String, Stat> child : statsOf(client, path, queue).entrySet()) {
+            Stat stat = child.getValue();
+            if (stat.ephemeralOwner() != 0 && tokens.contains(hex(stat.czxid()))) {
+                try {
+                    client.delete(ZnodePath.child(path, child.getKey()));
+                    released++;
+                } catch (NoNodeException e) {
+                    // The holder has just released the lock itself.
+                }
+            }
+        }
+        return new LinkedHashMap<>(Map.of("released", released));
     }
 
     private static Map<String, Object> aclOf(Acl acl) {
@@ -69,22 +141,24 @@ final class ZnodeAnswers {
     }
 
     /**
-     * Returns the queues of ephemeral sequential znodes. The answer says that the servers have no command to release them.
+     * Returns the queues of ephemeral sequential znodes.
      *
      * @param ephemerals the paths of all ephemeral znodes
      */
-    static Map<String, @Nullable Object> locks(BatonClient client, Stream<String> ephemerals)
-            throws InterruptedException {
+    static Map<String, @Nullable Object> locks(BatonClient client, Stream<String> ephemerals) {
         List<String> paths = new ArrayList<>(
                 ephemerals.filter(path -> SEQUENTIAL.matcher(path).matches()).toList());
         paths.sort(Comparator.comparing(path -> path.substring(path.length() - SEQUENCE_DIGITS)));
         Map<String, List<Object>> byParent = new TreeMap<>();
-        for (String path : paths.subList(0, Math.min(paths.size(), PARTICIPANTS_MAX))) {
+        int left = Math.max(0, paths.size() - PARTICIPANTS_MAX);
+        for (String path : paths.subList(0, paths.size() - left)) {
             try {
                 byParent.computeIfAbsent(ZnodePath.parent(path), key -> new ArrayList<>())
-                        .add(participant(path, client.getData(path)));
+                        .add(participant(client, path));
             } catch (NoNodeException e) {
                 // The participant has left since the leader listed it.
+            } catch (NoAuthException e) {
+                left++;
             }
         }
         List<Map<String, Object>> locks = new ArrayList<>();
@@ -93,10 +167,11 @@ final class ZnodeAnswers {
                 locks.add(Map.of("path", parent, "participants", participants));
             }
         });
-        return new LinkedHashMap<>(Map.of("locks", locks, "read_only", true));
+        return new LinkedHashMap<>(Map.of("locks", locks, "participants_left", left));
     }
 
-    private static Map<String, @Nullable Object> participant(String path, NodeData node) {
+    private static Map<String, @Nullable Object> participant(BatonClient client, String path) {
+        NodeData node = client.getData(path);
         Map<String, @Nullable Object> participant = new LinkedHashMap<>();
         participant.put("name", ZnodePath.name(path));
         participant.put("session_id", hex(node.stat().ephemeralOwner()));

@@ -1,4 +1,4 @@
-/** The web console for ensembles whose servers have none. */
+/** Serves the web console for ensembles whose servers do not include it. */
 @NullMarked
 package dev.baton.cli.console;
 

@@ -30,7 +30,8 @@ final class ApacheCheck {
 
     List<Finding> findings() {
         try {
-            // Apache ZooKeeper does not get the system properties of the present server.
+            // Read the options without the running server's system properties, which Apache ZooKeeper would not
+            // inherit.
             options.putAll(new ServerProcess(server.directory(), Map.of(), 0).options(file));
             Path data = Path.of(options.getOrDefault("dataDir", "data"));
             Path logs = Path.of(options.getOrDefault("dataLogDir", data.toString()));
@@ -43,13 +44,15 @@ final class ApacheCheck {
         if (!isOn(DIGEST_SWITCH, true)) {
             findings.add(Finding.error(
                     DIGEST_SWITCH,
-                    "Apache ZooKeeper cannot read the snapshots of Baton if this is false. Remove it from " + file
-                            + "."));
+                    "Apache ZooKeeper cannot read Baton's snapshots if this is false. Remove it from " + file + "."));
         }
         return findings;
     }
 
-    /** Without its switch, Apache ZooKeeper takes each time to live for a session that has ended. */
+    /**
+     * Finds the znodes that Apache ZooKeeper would delete on startup. Unless extended types are enabled, it mistakes
+     * each TTL for the ID of an expired session.
+     */
     private void checkZnodes(Collection<ZnodeState> parentsFirst) {
         Set<String> lost = new LinkedHashSet<>();
         for (ZnodeState node : parentsFirst) {
@@ -64,9 +67,9 @@ final class ApacheCheck {
         }
         findings.add(Finding.error(
                 TTL_SWITCH,
-                "Apache ZooKeeper deletes these " + lost.size()
-                        + " znodes at its start, because they have a time to live," + " or one above them has. Write "
-                        + TTL_SWITCH + "=true into " + file + "."));
+                "Apache ZooKeeper would delete these " + lost.size()
+                        + " znodes on startup, because they or their ancestors have a TTL. Set " + TTL_SWITCH
+                        + "=true in " + file + "."));
         lost.forEach(path -> findings.add(Finding.error("znode", path)));
     }
 

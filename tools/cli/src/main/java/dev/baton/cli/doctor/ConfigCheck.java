@@ -10,6 +10,7 @@ import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.server.start.OptionMapper;
+import dev.baton.server.start.OwnHostName;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
 import java.io.IOException;
@@ -21,7 +22,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,6 @@ final class ConfigCheck {
     private static final double GIBIBYTE = 1 << 30;
     private static final double FREE_MIN = 0.1;
     private static final long FILES_MIN = 4096;
-    private static final Duration EXPIRY_MIN = Duration.ofDays(30);
 
     private final Path file;
     private final ServerProcess server;
@@ -46,7 +45,7 @@ final class ConfigCheck {
         this.server = server;
     }
 
-    /** Returns the findings. To check the data takes as much time and memory as a start of the server. */
+    /** Returns the findings. Checking the data takes as much time and memory as starting the server. */
     List<Finding> findings(boolean withData) {
         try {
             options.putAll(server.options(file));
@@ -55,13 +54,18 @@ final class ConfigCheck {
         }
         findings.add(Finding.ok(
                 "paths",
-                "Relative paths begin in " + server.directory()
+                "Relative paths are resolved against " + server.directory()
                         + (server.pid() == 0
-                                ? ", because no server with this file is visible. Run this command where the server starts."
-                                : ", the working directory of the server with the pid " + server.pid() + ".")));
+                                ? ", because no running server was found that uses this file."
+                                        + " Run this command in the server's working directory."
+                                : ", the working directory of server process " + server.pid() + ".")));
         ServerOptions loaded = load();
         if (loaded != null) {
             members(loaded).forEach(this::checkHost);
+            String unreachable = OwnHostName.loopbackProblem(loaded);
+            if (unreachable != null) {
+                findings.add(Finding.error("host name", unreachable));
+            }
         }
         checkDirectory("dataDir");
         checkDirectory("dataLogDir");
@@ -72,8 +76,8 @@ final class ConfigCheck {
         }
         checkPurge();
         checkLimits();
-        for (String store : List.of("ssl.keyStore.location", "ssl.quorum.keyStore.location")) {
-            checkCertificate(store);
+        if (loaded != null) {
+            findings.addAll(Certificates.findings(loaded));
         }
         return findings;
     }
@@ -84,7 +88,7 @@ final class ConfigCheck {
             LoadedConfig loaded = ConfigLoader.load(file, server.absoluteProperties(options), false);
             loaded.warnings().forEach(warning -> findings.add(Finding.warn("options", warning)));
             if (loaded.warnings().isEmpty()) {
-                findings.add(Finding.ok("options", "The server knows and uses each option."));
+                findings.add(Finding.ok("options", "All options are recognized and in use."));
             }
             return loaded.options();
         } catch (InvalidOptionException e) {
@@ -108,31 +112,37 @@ final class ConfigCheck {
         try {
             RecoveryCheck check = RecoveryCheck.of(OptionMapper.storage(loaded));
             if (check == null) {
-                findings.add(Finding.skipped("data", "A snapshot of the leader is about to replace the files."));
+                findings.add(
+                        Finding.skipped("data", "The files are about to be replaced by a snapshot from the leader."));
                 return;
             }
             check.refusedSnapshots()
-                    .forEach(snapshot -> findings.add(
-                            Finding.warn("data", snapshot + " is damaged. The server uses an older snapshot.")));
+                    .forEach(snapshot -> findings.add(Finding.warn(
+                            "data", snapshot + " is corrupt. The server will fall back to an older snapshot.")));
             RecoveredState state = check.state();
             findings.add(
                     state.digestMismatches() > 0
                             ? Finding.error(
                                     "data",
-                                    "The znodes differ from their digests. See 'Data of a member differs' in the runbook.")
+                                    "The znodes do not match their digests."
+                                            + " See 'Data of a member differs' in the runbook.")
                             : Finding.ok(
                                     "data",
                                     state.tree().nodeCount() + " znodes at 0x" + Long.toHexString(state.lastZxid())));
+            findings.add(RootAclCheck.of(state.tree().aclOf(state.tree().root())));
         } catch (StorageException e) {
             findings.add(Finding.error("data", String.valueOf(e.getMessage())));
         } catch (AccessDeniedException e) {
             findings.add(Finding.skipped(
-                    "data", "You may not read " + e.getFile() + ". Run this command as the user of the server."));
+                    "data",
+                    "No permission to read " + e.getFile() + ". Run this command as the user that runs the server."));
         } catch (IOException e) {
             findings.add(Finding.error("data", "Cannot read the data: " + e));
         } catch (OutOfMemoryError e) {
-            findings.add(
-                    Finding.skipped("data", "The znodes need more memory. Set the server's -Xmx in BATON_JAVA_OPTS."));
+            findings.add(Finding.skipped(
+                    "data",
+                    "Not enough memory to load the znodes. Set -Xmx in"
+                            + " BATON_JAVA_OPTS to the server's heap size."));
         }
     }
 
@@ -142,7 +152,7 @@ final class ConfigCheck {
             addresses = EnsembleMember.parse(member.id(), member.line().split("=", 2)[1])
                     .addresses();
         } catch (IllegalArgumentException e) {
-            findings.add(Finding.warn("member " + member.id(), "Its entry is wrong, so its ports were not tried."));
+            findings.add(Finding.warn("member " + member.id(), "Its entry is invalid, so its ports were not checked."));
             return;
         }
         addresses.forEach(address -> checkAddress("member " + member.id(), address));
@@ -153,15 +163,15 @@ final class ConfigCheck {
             InetAddress address = InetAddress.getByName(peer.host());
             try (Socket socket = new Socket()) {
                 socket.connect(new InetSocketAddress(address, peer.electionPort()), CONNECT_MILLIS);
-                findings.add(Finding.ok(name, peer.host() + " answers on its election port."));
+                findings.add(Finding.ok(name, peer.host() + " is reachable on its election port."));
             }
         } catch (UnknownHostException e) {
-            findings.add(Finding.error(name, "DNS does not know the host " + peer.host() + "."));
+            findings.add(Finding.error(name, "Cannot resolve the host name " + peer.host() + "."));
         } catch (IOException e) {
             findings.add(Finding.warn(
                     name,
-                    peer.host() + ":" + peer.electionPort() + " does not answer: " + e.getMessage()
-                            + ". The member is down, or a firewall is closed."));
+                    peer.host() + ":" + peer.electionPort() + " is unreachable: " + e.getMessage()
+                            + ". The member is down, or a firewall blocks the port."));
         }
     }
 
@@ -171,12 +181,13 @@ final class ConfigCheck {
             return;
         }
         Path dir = Path.of(value);
-        // Before the first start, both directories are missing. If only that of the log is, its disk can be missing.
+        // Before the first start, both directories are missing. If only the log directory is, its disk may not be
+        // mounted.
         if (Files.notExists(dir)
                 && Files.notExists(Path.of(options.getOrDefault("dataDir", value)))
                 && Boolean.parseBoolean(options.getOrDefault(OptionTable.DATA_DIR_AUTOCREATE.key(), "true"))) {
             findings.add(
-                    Finding.warn(option, dir + " does not exist. The server creates it, and starts without data."));
+                    Finding.warn(option, dir + " does not exist. The server will create it and start without data."));
             return;
         }
         try {
@@ -187,7 +198,7 @@ final class ConfigCheck {
             findings.add(free < FREE_MIN ? Finding.warn(option, text) : Finding.ok(option, text));
         } catch (IOException e) {
             findings.add(
-                    Finding.error(option, "The directory " + dir + " does not exist, or this user may not read it."));
+                    Finding.error(option, "The directory " + dir + " does not exist, or this user cannot read it."));
         }
     }
 
@@ -198,7 +209,7 @@ final class ConfigCheck {
                         ? Finding.warn(
                                 "purge",
                                 "autopurge.purgeInterval is " + (interval == null ? "not set" : "0")
-                                        + ". The server then keeps old snapshots until the disk is full.")
+                                        + ", so old snapshots accumulate until the disk is full.")
                         : Finding.ok("purge", "every " + interval + " h"));
     }
 
@@ -209,22 +220,13 @@ final class ConfigCheck {
                     String soft =
                             line.substring("Max open files".length()).strip().split("\\s+")[0];
                     boolean few = soft.matches("\\d+") && Long.parseLong(soft) < FILES_MIN;
-                    String text = "This user may open " + soft + " files. Each client needs one.";
+                    String text = "This user's open file limit is " + soft
+                            + ". Each client connection needs a file descriptor.";
                     findings.add(few ? Finding.warn("limits", text) : Finding.ok("limits", text));
                 }
             }
         } catch (IOException e) {
-            // Only Linux has this file.
+            // Skip this check: /proc/self/limits exists only on Linux.
         }
-    }
-
-    private void checkCertificate(String option) {
-        String store = options.getOrDefault(option, "");
-        if (store.isEmpty()) {
-            return;
-        }
-        String password = options.get(option.replace(".location", ".password"));
-        @Nullable String problem = Certificates.problemOf(Path.of(store), password, EXPIRY_MIN);
-        findings.add(problem == null ? Finding.ok(option, "valid") : Finding.error(option, problem));
     }
 }

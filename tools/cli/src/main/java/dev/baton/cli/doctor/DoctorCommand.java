@@ -3,10 +3,13 @@ package dev.baton.cli.doctor;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.EnsembleProbe;
+import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.output.Table;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -14,14 +17,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Looks for mistakes in the configuration and the surroundings of an ensemble. */
+/** Looks for problems in an ensemble's configuration and environment. */
 @Command(
         name = "doctor",
         description = {
-            "Looks for known mistakes.",
-            "With a configuration file it checks options, snapshots and logs as a start of the server does. It also checks this machine: names, ports, disk, certificates, limits.",
-            "Without one it compares the running members: lists, numbers, clocks and versions.",
-            "With --for apache it lists the znodes that Apache ZooKeeper would delete with this configuration."
+            "Checks an ensemble or a zoo.cfg for common mistakes.",
+            "With a configuration file, runs the server's startup checks on options, snapshots and logs, and checks this machine's host names, ports, disk, certificates and limits.",
+            "Without a file, compares the running members' member lists, server IDs, clocks and versions.",
+            "With --for apache, lists the znodes that Apache ZooKeeper would delete with this configuration."
         },
         footer = {
             "",
@@ -33,16 +36,18 @@ import picocli.CommandLine.Parameters;
 public final class DoctorCommand implements Callable<Integer> {
     private final BatonCommand baton;
 
-    @Parameters(paramLabel = "CONFIG", arity = "0..1", description = "The file zoo.cfg of a server on this machine.")
+    @Parameters(paramLabel = "CONFIG", arity = "0..1", description = "The zoo.cfg of a server on this machine.")
     private @Nullable Path config;
 
     @Option(
             names = "--for",
             paramLabel = "apache",
-            description = "Check the data of this machine before Apache ZooKeeper starts on them.")
+            description = "Check this machine's data before you start Apache ZooKeeper on it.")
     private @Nullable NextServer next;
 
-    @Option(names = "--no-data", description = "Do not load the znodes, which needs as much memory as the server.")
+    @Option(
+            names = "--no-data",
+            description = "Skip loading the znodes, which takes as much memory as the server does.")
     private boolean noData;
 
     enum NextServer {
@@ -59,11 +64,13 @@ public final class DoctorCommand implements Callable<Integer> {
         List<Finding> findings = new ArrayList<>();
         if (next != null) {
             if (config == null) {
-                throw new CommandException(ExitCode.USAGE, "Option --for needs the file zoo.cfg of the server.");
+                throw new CommandException(ExitCode.USAGE, "Option --for requires the path of the server's zoo.cfg.");
             }
             findings.addAll(new ApacheCheck(config, ServerProcess.find(config)).findings());
         } else if (config == null) {
-            findings.addAll(new EnsembleCheck(EnsembleProbe.require(baton)).findings());
+            EnsembleState ensemble = EnsembleProbe.require(baton);
+            findings.addAll(new EnsembleCheck(ensemble).findings());
+            findings.add(RootAclCheck.of(baton, sessionServers(ensemble)));
         } else {
             baton.progress().begin("Checking", 0, () -> 0);
             findings.addAll(new ConfigCheck(config, ServerProcess.find(config)).findings(!noData));
@@ -76,5 +83,17 @@ public final class DoctorCommand implements Callable<Integer> {
         baton.printer().print(table, findings);
         boolean wrong = findings.stream().anyMatch(one -> one.level() == Finding.Level.ERROR);
         return wrong ? ExitCode.FAILED : ExitCode.OK;
+    }
+
+    /** Returns the given servers, since the members' own addresses may be unreachable through a tunnel. */
+    private List<ServerAddress> sessionServers(EnsembleState ensemble) {
+        if (ensemble.members().stream().noneMatch(state -> state.isServing() && !state.isBlocked())) {
+            return List.of();
+        }
+        List<ServerAddress> servers = new ArrayList<>(ServerAddress.parse(baton.servers()));
+        // Try those that are known to respond first.
+        servers.sort(Comparator.comparing(server -> ensemble.members().stream()
+                .noneMatch(state -> state.isServing() && state.address().equals(server))));
+        return servers;
     }
 }

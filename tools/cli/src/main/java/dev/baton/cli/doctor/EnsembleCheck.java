@@ -2,8 +2,10 @@ package dev.baton.cli.doctor;
 
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ensemble.EnsembleState;
+import dev.baton.cli.ensemble.Health;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.net.AdminClient;
+import dev.baton.server.health.Verdict;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,30 +29,48 @@ final class EnsembleCheck {
     }
 
     List<Finding> findings() {
+        checkHealth();
         members.forEach(this::checkAnswer);
         checkVersions();
         checkAdmins();
         return findings;
     }
 
+    private void checkHealth() {
+        for (Verdict.Finding finding : Health.of(ensemble).verdict().findings()) {
+            Finding.Level level = switch (finding.level()) {
+                case GOOD -> Finding.Level.OK;
+                case UNKNOWN -> Finding.Level.SKIPPED;
+                case WARNING -> Finding.Level.WARN;
+                case ERROR -> Finding.Level.ERROR;
+            };
+            findings.add(new Finding(level, "health", (finding.sentence() + " " + finding.detail()).strip()));
+        }
+    }
+
     private void checkAnswer(MemberState state) {
         String name = "member " + state.address();
+        String dataProblem = state.dataProblem();
         if (state.isSeparate(members)) {
             findings.add(Finding.error(name, MemberState.SEPARATE));
+        } else if (dataProblem != null) {
+            findings.add(Finding.error(name, dataProblem));
+        } else if (state.isOutOfContact()) {
+            findings.add(Finding.error(name, MemberState.NO_CONTACT));
         } else if (state.isBlocked()) {
-            findings.add(Finding.error(name, "serves as " + state.role() + ", but " + state.problem()));
+            findings.add(Finding.error(name, "is serving as " + state.role() + ", but " + state.problem()));
         } else if (ensemble.isRemoved(state)) {
             findings.add(Finding.warn(
                     "server " + state.address(),
-                    "runs, but is no member. Stop it, or add it with 'baton member add'."));
+                    "is running, but is not a member of the ensemble. Stop it, or add it with 'baton member add'."));
         } else if (state.isServing() && state.isDiskFull()) {
             findings.add(Finding.warn(name, MemberState.DISK_FULL));
         } else if (state.isServing() && state.isDiskSlow()) {
             findings.add(Finding.warn(name, MemberState.DISK_SLOW));
         } else if (state.isServing()) {
-            findings.add(Finding.ok(name, "serves as " + state.role()));
+            findings.add(Finding.ok(name, "is serving as " + state.role()));
         } else {
-            findings.add(Finding.error(name, "does not serve: " + state.problem()));
+            findings.add(Finding.error(name, "is not serving: " + state.problem()));
         }
     }
 
@@ -61,6 +81,10 @@ final class EnsembleCheck {
                 versions.add(version);
             }
         });
+        if (versions.isEmpty()) {
+            findings.add(Finding.skipped("versions", "No server reports its version."));
+            return;
+        }
         findings.add(
                 versions.size() < 2
                         ? Finding.ok("versions", String.join(", ", versions))
@@ -90,22 +114,29 @@ final class EnsembleCheck {
             if (addresses.size() > 1) {
                 findings.add(Finding.error(
                         "myid",
-                        "Number " + number + " belongs to " + String.join(" and ", addresses)
-                                + ". Correct the file myid of one."));
+                        "Server ID " + number + " is used by " + String.join(" and ", addresses)
+                                + ". Give each a unique ID in its myid file."));
             }
         });
         if (lists.size() > 1) {
             findings.add(Finding.error(
                     "members",
-                    "The lists of members differ: " + lists + ". Correct the server lines, one restart at a time."));
+                    "The member lists differ: " + lists
+                            + ". Correct the server.N entries, and restart one member at a time."));
         } else if (!lists.isEmpty()) {
-            findings.add(Finding.ok("members", "All members have the same list."));
+            int compared = lists.values().iterator().next().size();
+            findings.add(
+                    compared >= Math.max(members.size(), ensemble.namedMembers().size())
+                            ? Finding.ok("members", "All members have the same member list.")
+                            : Finding.skipped(
+                                    "members", "Only " + compared + " of the member lists could be read. They agree."));
         }
         if (!silent.isEmpty()) {
             findings.add(Finding.skipped(
                     "admin HTTP",
-                    "No answer from " + String.join(", ", silent)
-                            + ". Their lists, numbers and clocks are not checked. See option --admin."));
+                    "No response from " + String.join(", ", silent)
+                            + ". Their member lists, server IDs and clocks were not"
+                            + " checked. Set the admin address with --admin."));
         }
     }
 
@@ -121,7 +152,7 @@ final class EnsembleCheck {
         return id == null ? null : id.toString();
     }
 
-    /** Returns the numbers and addresses of the voters that a member knows. */
+    /** Returns the server IDs and addresses of the voters that a member knows. */
     private static @Nullable String voters(AdminClient admin) {
         try {
             if (admin.get("voting_view").get("current_config") instanceof Map<?, ?> voters) {
@@ -140,7 +171,7 @@ final class EnsembleCheck {
     private void checkClock(MemberState state, AdminClient admin) {
         Instant there = admin.clock();
         if (there == null) {
-            findings.add(Finding.skipped("clock", state.address() + " does not send its time over HTTP."));
+            findings.add(Finding.skipped("clock", state.address() + " does not report its time over HTTP."));
             return;
         }
         Duration skew = Duration.between(Instant.now(), there).abs();

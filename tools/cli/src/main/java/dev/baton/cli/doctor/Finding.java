@@ -5,10 +5,10 @@ import dev.baton.cli.output.Colour;
 /**
  * The result of one check.
  *
- * @param detail what the check saw, and what to do if that is wrong
+ * @param detail what the check saw, and how to fix any problem
  */
 record Finding(Level level, String check, String detail) {
-    /** How bad a finding is. */
+    /** The severity of a finding. */
     enum Level {
         OK,
         SKIPPED,

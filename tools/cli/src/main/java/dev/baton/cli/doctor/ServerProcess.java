@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings that a server takes from its process, and not from its configuration file.
  *
- * @param directory the working directory, in which relative paths begin
+ * @param directory the working directory, against which relative paths are resolved
  * @param properties the system properties of the command line
  * @param pid the running server, or 0 if the values are those of this command
  */
@@ -30,7 +30,10 @@ record ServerProcess(Path directory, Map<String, String> properties, long pid) {
             Pattern.compile(".*(baton-server.*\\.jar|(BatonServer|QuorumPeer|ZooKeeperServer)Main)");
     private static final Pattern PROPERTY = Pattern.compile("-D([^=]+)=(.*)");
 
-    /** Returns the server that runs with a file. Only Linux shows it. Otherwise, it is one that would start here. */
+    /**
+     * Finds the server process that uses a configuration file, which works only on Linux. If there is none, returns the
+     * settings of a server started from here.
+     */
     static ServerProcess find(Path config) {
         return ProcessHandle.allProcesses()
                 .flatMap(process -> Stream.ofNullable(ifServer(process.pid(), config)))
@@ -59,7 +62,7 @@ record ServerProcess(Path directory, Map<String, String> properties, long pid) {
             }
             return hasConfig ? new ServerProcess(directory, properties, pid) : null;
         } catch (IOException | InvalidPathException e) {
-            // The process has ended, or belongs to another user.
+            // The process has exited, or belongs to another user.
             return null;
         }
     }
@@ -75,7 +78,7 @@ record ServerProcess(Path directory, Map<String, String> properties, long pid) {
                     .filter(properties::containsKey)
                     .findFirst()
                     .ifPresent(name -> values.put(option.key(), properties.get(name)));
-            if (isPath(option)) {
+            if (option.isPath()) {
                 values.computeIfPresent(option.key(), (key, path) -> absolute(path));
             }
         }
@@ -87,16 +90,12 @@ record ServerProcess(Path directory, Map<String, String> properties, long pid) {
         Properties system = new Properties();
         system.putAll(properties);
         OptionTable.rows().stream()
-                .filter(option -> isPath(option) && options.containsKey(option.key()))
+                .filter(option -> option.isPath() && options.containsKey(option.key()))
                 .forEach(option -> system.setProperty(option.property(), options.get(option.key())));
         return system;
     }
 
-    private static boolean isPath(ServerOption<?> option) {
-        return option.allowed().startsWith("the path of a ");
-    }
-
-    /** The file of JAAS can also be a URL, or begin with an equals sign. */
+    /** The JAAS file can also be a URL, or begin with an equals sign. */
     private String absolute(String path) {
         return path.isEmpty() || path.startsWith("=") || path.startsWith("file:")
                 ? path

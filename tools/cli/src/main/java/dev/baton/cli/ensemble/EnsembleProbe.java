@@ -7,6 +7,9 @@ import dev.baton.cli.ensemble.ServerQueries.Answer;
 import dev.baton.cli.ensemble.ServerQueries.Config;
 import dev.baton.cli.ensemble.ServerQueries.Srvr;
 import dev.baton.cli.net.AdminClient;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.health.Condition;
+import dev.baton.server.quorum.QuorumVerifier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -14,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,41 +29,52 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks all members of an ensemble for their state. It begins with the known servers, reads the list of members from the
- * first one that serves, and asks the others. The client port suffices, so it also finds servers of Apache ZooKeeper.
+ * Queries the state of all members of an ensemble. It starts with the known servers, reads the member list from the
+ * first one that is serving, and then queries the others. Only the client port is required, so this also works with
+ * Apache ZooKeeper.
  *
- * <p>Reading the list needs a session, which shows whether clients can write. If they cannot, the admin HTTP of a server
- * can name the voters.
+ * <p>Reading the list requires a session, which also shows whether clients can write. If they cannot, a server's admin
+ * HTTP endpoint can still list the voters.
  *
- * <p>Each question has a thread. The calling thread alone has the answers.
+ * <p>{@link RelayedMembers} then fills in the members that this machine cannot reach directly.
+ *
+ * <p>Each query runs on its own thread. The results are confined to the calling thread.
  */
 public final class EnsembleProbe {
+    /** The name that {@link #machineOf} returns for this machine. */
+    static final String HERE = "here";
+
     private static final Duration WAIT = Duration.ofSeconds(5);
 
+    /** How long {@link #runBriefly} waits for relayed responses. Only a member that hangs takes that long. */
+    private static final Duration WAIT_FOR_RELAY = Duration.ofSeconds(2);
+
     /**
-     * How long a server may leave {@code srvr} without an answer until {@link #runBriefly} expects that it is the leader
-     * and hangs. Each run then also waits so long for the admin HTTP. This shows full disks, which are a common reason.
+     * How long {@link #runBriefly} waits for a response to {@code srvr} before it assumes that the server is a hung
+     * leader. Without a responding leader, every kind of run also waits this long for the admin HTTP endpoints, because
+     * they reveal a common cause: a full disk.
      */
     private static final Duration WAIT_WITHOUT_LEADER = Duration.ofMillis(500);
 
-    /** How long one server may take for a session before the probe asks the others for one, too. */
+    /** How long to wait for a session on one server before also requesting one from the others. */
     private static final Duration WAIT_FOR_FIRST_SESSION = Duration.ofMillis(100);
 
-    /** How long to wait for the other members after the first one has named them. */
+    /** How long to wait for the other members once the first one has listed them. */
     private static final Duration WAIT_FOR_OTHERS = Duration.ofMillis(250);
 
-    /** For later commands, which can take longer than a look at the state. */
+    /** The timeout for later admin commands, which can take longer than a status query. */
     private static final Duration ADMIN_WAIT = Duration.ofSeconds(30);
 
     private final BatonCommand baton;
     private final boolean isBrief;
 
-    /** Returns the time limit of a step for its default. */
+    /** Maps a step's default timeout to the one to use. */
     private final UnaryOperator<Duration> timeout;
 
     private final ServerQueries queries;
@@ -69,32 +84,41 @@ public final class EnsembleProbe {
 
     private final Map<ServerAddress, @Nullable Srvr> servers = new LinkedHashMap<>();
 
-    /** When the probe has asked each server that has not answered yet. */
+    /** When each server that has not responded yet was queried. */
     private final Map<ServerAddress, Long> unanswered = new HashMap<>();
 
     private final Map<String, @Nullable Admin> admins = new LinkedHashMap<>();
 
-    /** The machine of each host name. The threads of the questions look for it. */
+    /** The machine of each host name, resolved by the query threads. */
     private final Map<String, String> machines = new ConcurrentHashMap<>();
 
-    /** Addresses that only the host of a member suggests. */
+    /** Addresses that are only guessed from a member's host. */
     private final Set<ServerAddress> guesses = new HashSet<>();
 
     /** Servers that serve clients, and which the probe has not asked for a session yet. */
     private final Deque<ServerAddress> sessionCandidates = new ArrayDeque<>();
 
-    /** Servers that the probe has asked for a session, and which have not answered, with the time of the request. */
+    /** The servers with an outstanding session request, and when it was sent. */
     private final Map<ServerAddress, Long> sessionRequests = new HashMap<>();
 
     private final Map<ServerAddress, String> sessionProblems = new HashMap<>();
+    private final Map<ServerAddress, Config> sessions = new HashMap<>();
 
-    /** The members as an earlier run, an admin HTTP or a session has named them. Only a session names the observers. */
+    /**
+     * The members according to an earlier run, an admin HTTP endpoint or a session. Only a session lists the observers.
+     */
     private List<Member> list = List.of();
+
+    /** The quorum rule of a configuration with groups, or null. */
+    private @Nullable QuorumVerifier groups;
 
     /** Whether the list comes from a session of this run. */
     private boolean isListFinal;
 
-    /** The steps of a run. Each has its own time limit. */
+    /** The longest time that a server took to answer a query, which shows how slow the network or this machine is. */
+    private final AtomicLong slowestAnswerNanos = new AtomicLong();
+
+    /** The phases of a run, each with its own timeout. */
     private enum Phase {
         FIRST_ANSWER,
         SESSION,
@@ -109,37 +133,45 @@ public final class EnsembleProbe {
     }
 
     /**
-     * Returns the state of all members in the order of their numbers. When a server has named the members, it waits
-     * only a short time for them. So a member that is down costs little. The option {@code --timeout} changes this.
+     * Returns the state of all members, ordered by server ID. Once a server has listed the members, the probe waits
+     * only briefly for them, so a member that is down causes little delay. The {@code --timeout} option overrides this.
      */
     public static EnsembleState run(BatonCommand baton) throws InterruptedException {
         return run(baton, List.of());
     }
 
-    /** Returns the state of all members, as {@link #run(BatonCommand)}, but fails if no server listens. */
+    /**
+     * Returns the state of all members, and gives each of them the full timeout. This is for commands that would take
+     * a wrong step if they mistook a slow answer for a missing one.
+     */
+    public static EnsembleState runPatiently(BatonCommand baton) throws InterruptedException {
+        return new EnsembleProbe(baton, false, unused -> baton.timeout(WAIT)).run(List.of());
+    }
+
+    /** Like {@link #runPatiently}, but fails if no server is listening. */
     public static EnsembleState require(BatonCommand baton) throws InterruptedException {
-        EnsembleState ensemble = run(baton);
+        EnsembleState ensemble = runPatiently(baton);
         if (ensemble.members().stream().noneMatch(MemberState::isAnswering)) {
             baton.requireListener();
         }
         return ensemble;
     }
 
-    /** Returns the state of all members, as {@link #run(BatonCommand)}, and of other servers. */
+    /** Like {@link #run(BatonCommand)}, but also queries the given servers. */
     public static EnsembleState run(BatonCommand baton, List<ServerAddress> others) throws InterruptedException {
         return new EnsembleProbe(baton, false, baton::timeout).run(others);
     }
 
-    /** Does the same as {@link #run(BatonCommand, List)}, and ignores the option {@code --timeout}. */
+    /** Like {@link #run(BatonCommand, List)}, but ignores the {@code --timeout} option. */
     public static EnsembleState runWithDefaultTimeouts(BatonCommand baton, List<ServerAddress> others)
             throws InterruptedException {
         return new EnsembleProbe(baton, false, UnaryOperator.identity()).run(others);
     }
 
     /**
-     * Returns the state after less than a second, also while the leader hangs. It waits longer for a session only while
-     * all known servers answer {@code srvr}: the machine can be busy. While clients cannot write, some members can be
-     * missing.
+     * Returns the state of the ensemble quickly, normally in less than a second even if the leader hangs. It waits
+     * longer if all known servers answer {@code srvr}, or if the responses so far were slow, because the machine may
+     * just be busy. If clients cannot write, the result may lack some members.
      *
      * @param lastList the members that an earlier run has found, or an empty list
      */
@@ -167,7 +199,7 @@ public final class EnsembleProbe {
             } else if (now >= end) {
                 break;
             } else {
-                // The first server takes long for its session.
+                // The first server is slow to create a session, so try the others too.
                 while (!sessionCandidates.isEmpty()) {
                     requestSession();
                 }
@@ -192,13 +224,33 @@ public final class EnsembleProbe {
         boolean isLeaderAnswering = isLeaderAnswering();
         long waitStart = phaseStart;
         Duration wait = phase != Phase.OTHERS ? WAIT : isLeaderAnswering ? WAIT_FOR_OTHERS : WAIT_WITHOUT_LEADER;
+        if (phase == Phase.OTHERS && dependsOnRelay()) {
+            wait = WAIT;
+        }
         if (phase == Phase.SESSION && isBrief && !isLeaderAnswering && !unanswered.isEmpty()) {
-            // One of these servers can be the leader.
+            // A server that has not responded may be the leader, so give the last one queried a short time to respond.
             waitStart = Math.max(phaseStart, Collections.max(unanswered.values()));
             wait = WAIT_WITHOUT_LEADER;
         }
-        // A slow network or machine gives the servers more time.
-        return waitStart + Math.max(timeout.apply(wait).toNanos(), (phaseStart - start) / 2);
+        // On a slow network or a busy machine, a fixed limit would report healthy servers as unreachable.
+        long slowWait = Math.max((phaseStart - start) / 2, 2 * slowestAnswerNanos.get());
+        return waitStart + Math.max(timeout.apply(wait).toNanos(), slowWait);
+    }
+
+    /**
+     * Returns whether an admin query is pending and no member has responded at its listed address. The members can then
+     * be reached only if that admin port relays the queries.
+     */
+    private boolean dependsOnRelay() {
+        RelayedMembers relayed = relayedMembers();
+        return admins.containsValue(null)
+                && servers.values().stream()
+                        .allMatch(answer ->
+                                answer == null || !answer.isFromServer() || relayed.isUnlisted(answer.from()));
+    }
+
+    private RelayedMembers relayedMembers() {
+        return new RelayedMembers(list, queries, this::machineOf);
     }
 
     private boolean isLeaderAnswering() {
@@ -212,24 +264,32 @@ public final class EnsembleProbe {
         if (answer instanceof Srvr srvr) {
             servers.put(srvr.from(), srvr);
             unanswered.remove(srvr.from());
-            // A server that hangs gives no answer. An interrupt would not end a request to its admin HTTP, and the JVM
-            // would wait 300 ms for it at its end.
+            // Query the admin endpoint only once the server has responded. An interrupt would not abort a request to a
+            // hung server, and the JVM would wait 300 ms for it on exit.
             askAdmin(srvr.from());
-            if (srvr.lines().containsKey("Mode") && !isListFinal) {
+            // A leader with leaderServes=no refuses the session, which says nothing about whether clients can write.
+            boolean refusesClients = MemberState.conditionsOf(srvr.lines()).contains(Condition.NO_CLIENTS);
+            if (srvr.lines().containsKey("Mode") && !isListFinal && !refusesClients) {
                 sessionCandidates.add(srvr.from());
             }
         } else if (answer instanceof Config config) {
             sessionRequests.remove(config.from());
+            sessions.put(config.from(), config);
             if (config.problem() != null) {
                 sessionProblems.put(config.from(), config.problem());
             }
             if (config.text() != null && !isListFinal) {
-                onList(config.text());
+                onList(config.from(), config.text());
             }
         } else if (answer instanceof Admin admin) {
             admins.put(admin.url(), admin);
             if (list.isEmpty() && !isListFinal) {
-                list = admin.voters();
+                list = servers.keySet().stream()
+                        .filter(server -> adminUrls(server).contains(admin.url())
+                                && admin.clientPorts().contains((long) server.port()))
+                        .findFirst()
+                        .map(source -> listedBy(source, admin.voters()))
+                        .orElse(admin.voters());
                 askMembers();
             }
         }
@@ -238,11 +298,17 @@ public final class EnsembleProbe {
         }
     }
 
-    private void onList(String config) {
+    private static List<Member> listedBy(ServerAddress source, List<Member> members) {
+        return members.stream().map(member -> member.listedBy(source)).toList();
+    }
+
+    private void onList(ServerAddress source, String config) {
         isListFinal = true;
-        list = Member.ofConfig(config);
+        list = listedBy(source, Member.ofConfig(config));
+        groups = config.contains("group.") ? QuorumVerifier.of(EnsembleConfig.parse(config)) : null;
         sessionCandidates.clear();
-        // The session for this question was a transaction, so the known servers seem to be behind.
+        // Query the servers again. Creating the probe's session was a transaction, so their earlier responses would
+        // make them appear to lag.
         servers.forEach((server, answer) -> {
             if (answer != null && answer.isFromServer()) {
                 start(() -> queries.srvr(server));
@@ -251,7 +317,7 @@ public final class EnsembleProbe {
         askMembers();
     }
 
-    /** Returns when the probe should ask the other servers for a session, too, or the end if it has asked all. */
+    /** Returns when to request a session from the other servers too, or the deadline if all have been asked. */
     private long nextStep(long end) {
         return sessionCandidates.isEmpty()
                 ? end
@@ -272,8 +338,8 @@ public final class EnsembleProbe {
         for (Member member : list) {
             ServerAddress client = member.client();
             if (client == null || queries.usesTls()) {
-                // A configuration from files lacks the ports of the other members, and none has the ports for TLS. They
-                // are probably the same.
+                // A static configuration lacks the other members' client ports, and no configuration lists TLS ports.
+                // Assume that they are the same as the known server's.
                 ServerAddress known = servers.keySet().iterator().next();
                 guess(new ServerAddress(member.hostForClients(), known.port()));
             }
@@ -303,8 +369,20 @@ public final class EnsembleProbe {
         }
     }
 
+    /**
+     * Returns the candidate URLs of a server's admin port. By default that port listens on loopback only, so a server
+     * on this machine does not respond under its own name.
+     */
+    private List<String> adminUrls(ServerAddress server) {
+        List<String> urls = new ArrayList<>(baton.adminUrls(server.host()));
+        if (HERE.equals(machineOf(server.host())) && !isLoopbackLiteral(server)) {
+            urls.addAll(baton.adminUrls("localhost"));
+        }
+        return urls;
+    }
+
     private void askAdmin(ServerAddress server) {
-        for (String url : baton.adminUrls(server.host())) {
+        for (String url : adminUrls(server)) {
             if (!admins.containsKey(url)) {
                 admins.put(url, null);
                 start(() -> queries.admin(url));
@@ -314,10 +392,31 @@ public final class EnsembleProbe {
 
     private void start(Supplier<Answer> query) {
         pending++;
-        Thread thread = new Thread(() -> answers.add(query.get()), "baton-probe");
+        Thread thread = new Thread(() -> answers.add(timed(query)), "baton-probe");
         thread.setDaemon(true);
         threads.add(thread);
         thread.start();
+    }
+
+    private Answer timed(Supplier<Answer> query) {
+        long start = System.nanoTime();
+        Answer answer = query.get();
+        // Measure only srvr and admin responses. Creating a session also waits for the leader and the disks, so its
+        // duration says nothing about the network.
+        if (answer instanceof Srvr srvr && srvr.isFromServer()
+                || answer instanceof Admin admin && admin.metrics() != null) {
+            slowestAnswerNanos.accumulateAndGet(System.nanoTime() - start, Math::max);
+        }
+        return answer;
+    }
+
+    /** Returns whether a server is on this machine but is specified by a name other than a loopback address. */
+    public static boolean hasLoopbackAlias(ServerAddress server) {
+        return !isLoopbackLiteral(server) && HERE.equals(machineOf(server));
+    }
+
+    private static boolean isLoopbackLiteral(ServerAddress server) {
+        return server.host().matches("127\\.[\\d.]+|::1");
     }
 
     /** Returns the IP address of a server's machine. All addresses of this machine count as one. */
@@ -325,32 +424,67 @@ public final class EnsembleProbe {
         try {
             InetAddress address = InetAddress.getByName(server.host());
             boolean here = address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
-            return here ? "here" : address.getHostAddress();
+            return here ? HERE : address.getHostAddress();
         } catch (IOException e) {
             return server.host();
         }
     }
 
-    private EnsembleState state() {
+    private EnsembleState state() throws InterruptedException {
         long now = System.nanoTime();
         sessionRequests.forEach((server, request) -> sessionProblems.put(
-                server, "has created no session for " + TimeUnit.NANOSECONDS.toMillis(now - request) + " ms"));
+                server, "did not create a session within " + TimeUnit.NANOSECONDS.toMillis(now - request) + " ms"));
         List<MemberMatch.Server> asked = new ArrayList<>();
         servers.forEach((server, answer) -> asked.add(
                 new MemberMatch.Server(stateOf(server, answer), machineOf(server.host()), guesses.contains(server))));
-        return new EnsembleState(list, MemberMatch.match(list, asked));
+        RelayedMembers relayed = relayedMembers();
+        // Prefer listed addresses: behind a load balancer, the responses can come from different members.
+        asked.sort(
+                Comparator.comparing(server -> relayed.isUnlisted(server.state().address())));
+        List<MemberState> states = relayed.identify(
+                MemberMatch.match(list, asked), server -> sessions.computeIfAbsent(server, queries::config));
+        RelayedMembers.Gateway gateway = gateway(relayed);
+        if (gateway != null) {
+            int port = servers.keySet().iterator().next().port();
+            Duration wait = timeout.apply(isBrief ? WAIT_FOR_RELAY : WAIT).plusNanos(slowestAnswerNanos.get());
+            // Relayed queries pass through the leader. If no session could be created, the leader is missing or hangs,
+            // so a brief run queries only the gateway's own member.
+            states = relayed.complete(states, gateway, port, isBrief, isListFinal || !isBrief, wait);
+        }
+        return new EnsembleState(list, states, groups);
+    }
+
+    /** Returns an admin port that can relay commands, preferably one on this machine; or null. */
+    private RelayedMembers.@Nullable Gateway gateway(RelayedMembers relayed) {
+        RelayedMembers.Gateway gateway = null;
+        for (Admin admin : admins.values()) {
+            if (admin != null && relayed.canRelay(admin) && (gateway == null || !gateway.local())) {
+                boolean local = baton.adminUrls("localhost").contains(admin.url())
+                        || servers.keySet().stream()
+                                .anyMatch(server -> HERE.equals(machineOf(server.host()))
+                                        && adminUrls(server).contains(admin.url()));
+                gateway = new RelayedMembers.Gateway(clientOf(admin), admin.id(), local);
+            }
+        }
+        return gateway;
+    }
+
+    private AdminClient clientOf(Admin admin) {
+        AdminClient client = new AdminClient(admin.url(), baton.auth(), baton.tls(), (int)
+                timeout.apply(ADMIN_WAIT).toMillis());
+        return admin.voters().isEmpty() ? client : client.forMember(admin.id());
     }
 
     private String machineOf(String host) {
         return machines.getOrDefault(host, host);
     }
 
-    /** Returns whether an admin HTTP is that of a server, from one of the URLs for the server. */
+    /** Returns whether an admin HTTP endpoint, found at one of a server's candidate URLs, belongs to that server. */
     private boolean isAdminOf(ServerAddress server, Admin admin) {
         if (admin.metrics() == null || !admin.clientPorts().contains((long) server.port())) {
             return false;
         }
-        // A URL without {host} is the same for all servers. The number of its member then shows its machine.
+        // A URL without {host} is the same for all servers, so the server ID in the response identifies the machine.
         boolean isShared = servers.keySet().stream()
                 .anyMatch(other -> !other.host().equals(server.host())
                         && baton.adminUrls(other.host()).contains(admin.url()));
@@ -362,27 +496,25 @@ public final class EnsembleProbe {
     }
 
     private MemberState stateOf(ServerAddress server, @Nullable Srvr answer) {
-        Admin admin = baton.adminUrls(server.host()).stream()
+        Admin admin = adminUrls(server).stream()
                 .map(admins::get)
                 .filter(one -> one != null && isAdminOf(server, one))
                 .findFirst()
                 .orElse(null);
-        // With TLS, the list can have another port of the server, which does not answer.
+        // With TLS, the member list may contain plaintext ports, which do not respond. So match a server to a member by
+        // its address only if it has responded there.
         boolean isAddressCertain = !queries.usesTls() || answer != null && answer.isFromServer();
         Member member = list.stream()
                 .filter(one -> admin == null ? isAddressCertain && server.equals(one.client()) : one.id() == admin.id())
                 .findFirst()
                 .orElse(null);
-        String problem = answer == null ? "no answer in time" : answer.problem();
+        String problem = answer == null ? "timed out" : answer.problem();
         return new MemberState(
                 server,
                 member,
                 answer == null ? Map.of() : answer.lines(),
                 problem == null ? sessionProblems.get(server) : problem,
                 admin == null || admin.metrics() == null ? Map.of() : admin.metrics(),
-                admin == null
-                        ? null
-                        : new AdminClient(admin.url(), baton.auth(), baton.tls(), (int)
-                                timeout.apply(ADMIN_WAIT).toMillis()));
+                admin == null ? null : clientOf(admin));
     }
 }

@@ -1,16 +1,27 @@
 package dev.baton.cli.ensemble;
 
+import dev.baton.server.quorum.QuorumVerifier;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The state of an ensemble, as a probe has found it.
+ * The state of an ensemble, as found by a probe.
  *
  * @param namedMembers the members that the ensemble names; empty for a standalone server, and if no server has named
  *     them
- * @param members the servers in the order of their numbers; some can lack a number
+ * @param members the servers ordered by server ID, which may be unknown for some
+ * @param groups the quorum rule if the configuration has groups or weights; null if a majority is a quorum
  */
-public record EnsembleState(List<Member> namedMembers, List<MemberState> members) {
+public record EnsembleState(
+        List<Member> namedMembers,
+        List<MemberState> members,
+        @Nullable QuorumVerifier groups) {
+    /** Creates the state of an ensemble in which a majority is a quorum. */
+    public EnsembleState(List<Member> namedMembers, List<MemberState> members) {
+        this(namedMembers, members, null);
+    }
+
     /** Returns the number of members with a vote. */
     public long voters() {
         return namedMembers.stream().filter(Member::voter).count();
@@ -18,19 +29,19 @@ public record EnsembleState(List<Member> namedMembers, List<MemberState> members
 
     /** Returns how many voters serve clients. */
     public long servingVoters() {
-        // Unnamed servers have a vote only if voters are left whose servers are not known.
+        // Count unidentified servers as voters only while some voters have not been matched to a server.
         return count(state -> isVoter(state) && state.isServing())
                 + Math.min(votersWithoutServer(), count(state -> isUnnamed(state) && state.isServing()));
     }
 
-    /** Returns how many voters have an address for clients that is not known. */
+    /** Returns the number of voters whose client address is unknown. */
     public long votersWithoutAddress() {
         return Math.max(0, votersWithoutServer() - count(EnsembleState::isUnnamed));
     }
 
     /**
-     * Returns whether a server runs but is no member. This is certain only while each named member is another server.
-     * The names can lack observers, so they do not count.
+     * Returns whether a server is running but is not a member. This is certain only if every listed member has been
+     * matched to another server. Observers are ignored, since the list may omit them.
      */
     public boolean isRemoved(MemberState state) {
         return isUnnamed(state)
@@ -52,7 +63,7 @@ public record EnsembleState(List<Member> namedMembers, List<MemberState> members
         return member != null && member.voter();
     }
 
-    /** Returns whether the server can be any voter. */
+    /** Returns whether the server is unidentified, and so could be any voter. */
     private static boolean isUnnamed(MemberState state) {
         return state.member() == null && !"observer".equals(state.role());
     }

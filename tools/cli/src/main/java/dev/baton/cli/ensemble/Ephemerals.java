@@ -20,9 +20,9 @@ public final class Ephemerals {
     private Ephemerals() {}
 
     /**
-     * Returns the paths by session. A member without admin HTTP answers on its client port.
+     * Returns the paths by session. A member without admin HTTP is queried on its client port.
      *
-     * @throws CommandException if the member answers neither
+     * @throws CommandException if the member responds on neither port
      */
     public static Map<Long, List<String>> of(BatonCommand baton, MemberState member) {
         AdminClient admin = member.admin();
@@ -36,13 +36,13 @@ public final class Ephemerals {
                 return of(dump);
             }
         } catch (IOException e) {
-            // The exception below says what helps.
+            // The exception below explains the fix.
         }
         throw new CommandException(
                 ExitCode.NOT_CONNECTED,
-                "The leader " + member.address()
-                        + " does not list ephemeral znodes: it answers neither over its admin HTTP nor to the"
-                        + " four-letter word dump. Set the address of the admin HTTP with --admin.");
+                "Cannot list the ephemeral znodes: the leader " + member.address()
+                        + " responds neither on its admin port nor to the"
+                        + " four-letter word dump. Set the admin address with --admin.");
     }
 
     /** Returns the paths by session, from the admin HTTP of a server. */

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member as the configuration of the ensemble names it.
+ * A member as listed in the ensemble's configuration.
  *
  * @param id the number N of {@code server.N}
  * @param host the address for the other members
@@ -31,14 +31,13 @@ public record Member(
     /**
      * Parses a line {@code server.N=host:port:port:role;address:port}.
      *
-     * @throws IllegalArgumentException with the allowed form
+     * @throws IllegalArgumentException if the line is invalid; the message shows the expected format
      */
     public static Member parse(String line) {
         Matcher parts = LINE.matcher(line.strip());
         if (!parts.matches()) {
-            throw new IllegalArgumentException("'" + line
-                    + "' is no member. Allowed: server.N=host:quorumPort:electionPort[:participant|:observer]"
-                    + ";clientPort.");
+            throw new IllegalArgumentException("Cannot parse member '" + line
+                    + "': expected server.N=host:quorumPort:electionPort[:participant|:observer];clientPort.");
         }
         String host = plain(parts.group(2));
         String clientHost = parts.group(6) == null ? "" : parts.group(6);
@@ -57,9 +56,9 @@ public record Member(
     }
 
     /**
-     * Returns the members with a vote as the admin HTTP names them.
+     * Returns the voters as listed by the admin HTTP endpoint.
      *
-     * @param view the member {@code current_config} of the answer to {@code voting_view}
+     * @param view the {@code current_config} field of the response to {@code voting_view}
      */
     static List<Member> ofVotingView(Map<?, ?> view) {
         List<Member> members = new ArrayList<>();
@@ -78,13 +77,29 @@ public record Member(
         return members;
     }
 
-    /** Returns this member with another address for clients, which its line does not contain. */
+    /** Returns a copy with a client address that its configuration line does not contain. */
     public Member withClient(ServerAddress address) {
         return new Member(id, host, quorumPort, electionPort, voter, address, line);
     }
 
+    /**
+     * Returns this member as another machine must address it. A server may list itself with a wildcard host, as is common
+     * in containers, which would otherwise refer to this machine.
+     *
+     * @param source the server that has sent the list
+     */
+    Member listedBy(ServerAddress source) {
+        String address = hostForClients();
+        return WILDCARDS.contains(address) || WILDCARDS.contains("[" + address + "]") ? withClient(source) : this;
+    }
+
     private static String plain(String host) {
         return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+    }
+
+    /** Returns whether the host is a wildcard address, as is common in a member's entry for itself. */
+    boolean hasWildcardHost() {
+        return WILDCARDS.contains(host) || WILDCARDS.contains("[" + host + "]");
     }
 
     /** Returns the host where the member accepts clients. */
@@ -92,7 +107,7 @@ public record Member(
         return client == null ? host : client.host();
     }
 
-    /** Returns the members of a configuration, which has other lines too. */
+    /** Parses the members from a configuration, ignoring its other lines. */
     public static List<Member> ofConfig(String config) {
         List<Member> members = new ArrayList<>();
         for (String line : config.split("\n")) {

@@ -6,8 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which server is which member. A server can have several names, and a list of members need not contain their
- * addresses for clients.
+ * Matches servers to members. A server can have several names, and the member list need not contain client addresses.
  */
 final class MemberMatch {
     private final List<Member> list;
@@ -15,11 +14,11 @@ final class MemberMatch {
     private final List<Server> found = new ArrayList<>();
 
     /**
-     * A server that the probe has asked.
+     * A server that the probe has queried.
      *
-     * @param state with a member only if the server's number or address is certain
+     * @param state has a member only if the server's ID or address is certain
      * @param machine the same for all names of a machine
-     * @param guessed whether the probe only supposed a server at this address
+     * @param guessed whether the probe only guessed this address
      */
     record Server(MemberState state, String machine, boolean guessed) {
         private boolean isNamed() {
@@ -40,7 +39,7 @@ final class MemberMatch {
         this.asked = asked;
     }
 
-    /** Returns one state for each server, in the order of their numbers. Servers without a number are the last. */
+    /** Returns one state per server, ordered by server ID. Servers without an ID come last. */
     static List<MemberState> match(List<Member> list, List<Server> asked) {
         MemberMatch match = new MemberMatch(list, asked);
         asked.stream().filter(Server::isNamed).forEach(match::add);
@@ -53,12 +52,12 @@ final class MemberMatch {
                 .toList();
     }
 
-    private static long number(MemberState state) {
+    static long number(MemberState state) {
         Member member = state.member();
         return member == null ? Long.MAX_VALUE : member.id();
     }
 
-    /** Adds a server, unless this is another name of one. Of two names, the one that answers counts. */
+    /** Adds a server unless it is an alias of a known one. Of two aliases, the one that responds wins. */
     private void add(Server server) {
         for (int i = 0; i < found.size(); i++) {
             Server other = found.get(i);
@@ -76,7 +75,7 @@ final class MemberMatch {
         return found.stream().noneMatch(server -> number(server.state()) == member.id());
     }
 
-    /** Names the server of a member whose address for clients is not known, if it is the only one on its machine. */
+    /** Matches a member with an unknown client address to a server, if that is the only one on the member's machine. */
     private void assign(Member member) {
         String machine = machineOf(member);
         boolean alone = list.stream()
@@ -86,6 +85,9 @@ final class MemberMatch {
                 == 1;
         List<Server> candidates = found.stream()
                 .filter(server -> !server.isNamed() && server.machine().equals(machine))
+                // Never match an observer to a voter, which would hide that the voter is missing.
+                .filter(server ->
+                        !member.voter() || !"observer".equals(server.state().role()))
                 .sorted(Comparator.comparing(server -> !server.state().isServing()))
                 .toList();
         if (alone && !candidates.isEmpty()) {

@@ -2,17 +2,20 @@ package dev.baton.cli.ensemble;
 
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.net.AdminClient;
+import dev.baton.server.health.Condition;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a member, as a probe has found it.
+ * The state of a member, as found by a probe.
  *
  * @param member null if the configuration does not name this server
  * @param answer the lines of {@code srvr}; empty if the server did not answer
- * @param problem why the server does not serve clients, or not well; otherwise null
+ * @param problem why the server does not serve clients, or is degraded; otherwise null
  * @param metrics the metrics of its admin HTTP; empty if it does not answer
  * @param admin its admin HTTP, or null if it does not answer
  */
@@ -23,24 +26,22 @@ public record MemberState(
         @Nullable String problem,
         Map<String, @Nullable Object> metrics,
         @Nullable AdminClient admin) {
-    /** Explains {@link #isSeparate} to the operator. The address of the server comes first. */
-    public static final String SEPARATE =
-            "serves alone. Its clients change data that the other servers do not have. Stop it,"
-                    + " and correct the server entries in its zoo.cfg.";
+    /** Explains {@link #isSeparate} to the operator. The text follows the server's address. */
+    public static final String SEPARATE = "is running standalone, so its clients write data that the other servers do"
+            + " not have. Stop it, and correct the server.N entries in its zoo.cfg.";
 
-    /** Explains {@link #isDiskFull} to the operator. The address of the server comes first. */
-    public static final String DISK_FULL = "has less than 1 GiB left on a disk. It stops when the log cannot grow.";
+    /** Explains {@link #isDiskFull} to the operator. The text follows the server's address. */
+    public static final String DISK_FULL =
+            "has less than 10% free disk space. It will stop when the transaction log cannot grow.";
 
-    /** Explains {@link #isDiskSlow} to the operator. The address of the server comes first. */
+    /** Explains {@link #isOutOfContact} to the operator. The text follows the server's address. */
+    public static final String NO_CONTACT = "has lost contact with the other members, so its clients cannot write.";
+
+    /** Explains {@link #isDiskSlow} to the operator. The text follows the server's address. */
     public static final String DISK_SLOW =
-            "has a slow disk. Clients wait for it while too few other members serve. See 'Slow writes' in the runbook.";
+            "has a slow disk, which delays writes whenever the quorum depends on it. See 'Slow writes' in the runbook.";
 
-    /** The line of {@code srvr} with the members without which no leader can be elected. */
-    static final String NEEDED = "Needed members";
-
-    private static final double SYNC_SLOW_MILLIS = 1000;
     private static final long COUNTER = 0xffff_ffffL;
-    private static final double DISK_LOW_BYTES = 1 << 30;
 
     /** Returns {@code leader}, {@code follower}, {@code observer} or {@code standalone}, or null. */
     public @Nullable String role() {
@@ -63,11 +64,16 @@ public record MemberState(
     }
 
     /**
-     * Returns the numbers of the members without which this one cannot elect a leader, separated by spaces, or null. Other
-     * members have lost data, and only these can have all acknowledged transactions.
+     * Describes whom the member is waiting for in order to protect data, for how long, and how to end the wait. The
+     * text is meant to follow the server's address. Returns null if the member is not deliberately waiting.
      */
-    public @Nullable String neededMembers() {
-        return answer.get(NEEDED);
+    public @Nullable String waiting() {
+        return answer.get("Waiting");
+    }
+
+    /** Returns how the data of this member differs from that of others, with the remedy, or null. */
+    public @Nullable String dataProblem() {
+        return answer.get("Data problem");
     }
 
     private boolean isReadOnly() {
@@ -83,7 +89,7 @@ public record MemberState(
         return "leader".equals(role());
     }
 
-    /** Returns the leader, or a standalone server if none leads. */
+    /** Returns the leader, or a standalone server if there is no leader. */
     public static Optional<MemberState> findLeader(List<MemberState> members) {
         return members.stream()
                 .filter(MemberState::isLeader)
@@ -97,8 +103,8 @@ public record MemberState(
     }
 
     /**
-     * Returns whether the server serves alone although it is one of several servers. Its clients then change data that
-     * the other servers do not have.
+     * Returns whether the server runs standalone although it is one of several servers. Its clients then change data
+     * that the other servers do not have.
      */
     public boolean isSeparate(List<MemberState> all) {
         return isStandalone() && all.size() > 1;
@@ -117,12 +123,18 @@ public record MemberState(
                         && EnsembleProbe.machineOf(address).equals(EnsembleProbe.machineOf(server));
     }
 
-    /** Returns how many transactions the member is behind, or -1 if the distance is not known. */
+    /** Returns how many transactions the member lags behind the leader, or -1 if that is unknown. */
     public long lag(MemberState leader) {
         if (zxid() < 0 || leader.zxid() < 0 || zxid() >>> 32 != leader.zxid() >>> 32) {
             return -1;
         }
         return Math.max(0, (leader.zxid() & COUNTER) - (zxid() & COUNTER));
+    }
+
+    /** Returns whether the server is known to run Apache ZooKeeper. */
+    public boolean isApache() {
+        String version = version();
+        return version != null && version.startsWith("zookeeper ");
     }
 
     /** Returns the name and the version of the server, or null. */
@@ -137,7 +149,7 @@ public record MemberState(
         return (baton < 0 ? "zookeeper " : "baton ") + number;
     }
 
-    /** Returns the free bytes of the disk with the least space for data or log, or null. */
+    /** Returns the free bytes on the data disk or the log disk, whichever has less, or null. */
     public @Nullable Double diskFreeBytes() {
         Double data = metric("baton_disk_free_bytes{dir=\"dataDir\"}");
         Double log = metric("baton_disk_free_bytes{dir=\"dataLogDir\"}");
@@ -146,19 +158,49 @@ public record MemberState(
 
     /** Returns whether the member will soon stop because a disk is full. */
     public boolean isDiskFull() {
-        Double free = diskFreeBytes();
-        return free != null && free < DISK_LOW_BYTES;
+        return has(Condition.DISK_LOW);
     }
 
-    /** Returns the time that 99 of 100 syncs of the log do not exceed, or null. */
+    /** Returns whether the member still has its role, but does not hear from its leader or from a quorum. */
+    public boolean isOutOfContact() {
+        return has(Condition.NO_CONTACT);
+    }
+
+    /** Returns whether the member is a leader that accepts no client connections ({@code leaderServes=no}). */
+    public boolean refusesClients() {
+        return has(Condition.NO_CLIENTS);
+    }
+
+    private boolean has(Condition condition) {
+        return conditionsOf(answer).contains(condition);
+    }
+
+    /** Returns what the member reports about itself, or null if it reports nothing, like Apache ZooKeeper. */
+    public @Nullable Set<Condition> conditions() {
+        Set<Condition> conditions = conditionsOf(answer);
+        String version = version();
+        return conditions.isEmpty() && (version == null || !version.startsWith("baton")) ? null : conditions;
+    }
+
+    /** Returns the conditions in the lines of {@code srvr}. */
+    static Set<Condition> conditionsOf(Map<String, String> lines) {
+        List<String> labels = List.of(lines.getOrDefault("Conditions", "").split(" "));
+        Set<Condition> conditions = EnumSet.allOf(Condition.class);
+        conditions.removeIf(condition -> !labels.contains(condition.label()));
+        if (lines.containsKey("Data problem")) {
+            conditions.add(Condition.DATA_DIFFERS);
+        }
+        return conditions;
+    }
+
+    /** Returns the 99th percentile of the log's fsync latency, or null. */
     public @Nullable Double syncMillis() {
         return metric("fsynctime{quantile=\"0.99\"}");
     }
 
-    /** Returns whether some writes of the member to its disk take a second or more. */
+    /** Returns whether the member reports that its disk is slow. */
     public boolean isDiskSlow() {
-        Double millis = syncMillis();
-        return millis != null && millis >= SYNC_SLOW_MILLIS;
+        return has(Condition.DISK_SLOW);
     }
 
     /** Returns a metric as a number, or null. */

@@ -15,7 +15,7 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** Asks a server one question at a time. Each method blocks, and returns an answer also if the server gives none. */
+/** Individual queries to a server. Each method blocks, and returns a result even if the server does not respond. */
 final class ServerQueries {
     private final @Nullable SSLContext tls;
     private final @Nullable AuthInfo auth;
@@ -34,27 +34,33 @@ final class ServerQueries {
             ServerAddress from,
             Map<String, String> lines,
             @Nullable String problem) implements Answer {
-        /** Returns whether a server has sent this, although it may have no quorum. */
+        /** Returns whether the server responded, with or without a quorum. */
         boolean isFromServer() {
             return !lines.isEmpty() || problem != null && problem.contains("not currently serving");
         }
     }
 
     /**
-     * The configuration of the ensemble, which a session has read.
+     * The configuration of the ensemble, as read through a session.
      *
      * @param text null if the server did not give it
      * @param problem why the server created no session, or null
+     * @param serverIdByte the last byte of the ID of the server that created the session, or -1
      */
     record Config(
             ServerAddress from,
             @Nullable String text,
-            @Nullable String problem) implements Answer {}
+            @Nullable String problem,
+            int serverIdByte) implements Answer {
+        Config(ServerAddress from, @Nullable String text, @Nullable String problem) {
+            this(from, text, problem, -1);
+        }
+    }
 
     /**
      * The answers of the admin HTTP.
      *
-     * @param clientPorts the ports of its server for clients, without and with TLS
+     * @param clientPorts the server's plaintext and TLS client ports
      * @param voters the members with a vote; empty for a standalone server
      * @param metrics null if it does not answer
      */
@@ -78,25 +84,23 @@ final class ServerQueries {
 
     Srvr srvr(ServerAddress server) {
         try {
-            Map<String, String> lines = new LinkedHashMap<>();
-            String text = FourLetterWord.ask(server, "srvr", tls, timeoutMillis);
-            text.lines().filter(line -> line.contains(": ")).forEach(line -> {
-                int colon = line.indexOf(": ");
-                lines.put(line.substring(0, colon), line.substring(colon + 2));
-            });
-            text.lines()
-                    .filter(line -> line.startsWith(MemberState.NEEDED))
-                    .forEach(line -> lines.put(
-                            MemberState.NEEDED,
-                            line.substring(MemberState.NEEDED.length()).strip()));
-            String problem = FourLetterWord.isRefused(text) ? "4lw.commands.whitelist lacks srvr" : text.strip();
-            if (problem.isEmpty()) {
-                problem = "it closes the connection" + (tls == null ? ". A port with TLS needs --tls" : "");
-            }
-            return new Srvr(server, lines, lines.containsKey("Mode") ? null : problem);
+            return parseSrvr(server, FourLetterWord.ask(server, "srvr", tls, timeoutMillis));
         } catch (IOException e) {
             return new Srvr(server, Map.of(), String.valueOf(e.getMessage()));
         }
+    }
+
+    Srvr parseSrvr(ServerAddress server, String text) {
+        Map<String, String> lines = new LinkedHashMap<>();
+        text.lines().filter(line -> line.contains(": ")).forEach(line -> {
+            int colon = line.indexOf(": ");
+            lines.put(line.substring(0, colon), line.substring(colon + 2));
+        });
+        String problem = FourLetterWord.isRefused(text) ? "srvr is not in 4lw.commands.whitelist" : text.strip();
+        if (problem.isEmpty()) {
+            problem = "the server closed the connection" + (tls == null ? ". If this is a TLS port, add --tls" : "");
+        }
+        return new Srvr(server, lines, lines.containsKey("Mode") ? null : problem);
     }
 
     Config config(ServerAddress server) {
@@ -105,13 +109,13 @@ final class ServerQueries {
                 return new Config(server, null, null);
             }
             session.sync();
-            return new Config(server, configOf(session), null);
+            return new Config(server, configOf(session), null, session.serverIdByte());
         } catch (IOException | RuntimeException e) {
-            return new Config(server, null, "creates no session: " + e.getMessage());
+            return new Config(server, null, "cannot create a session: " + e.getMessage());
         }
     }
 
-    /** Returns false if the server refuses the identity of the operator. */
+    /** Authenticates the session, and returns false if the server rejects the operator's credentials. */
     private boolean authenticate(ShortSession session) {
         try {
             if (auth != null) {
@@ -123,7 +127,9 @@ final class ServerQueries {
         }
     }
 
-    /** Returns null if the server refuses, for example because the session needs a login. */
+    /**
+     * Reads the ensemble configuration. Returns null if the server refuses, for example because it requires a login.
+     */
     private static @Nullable String configOf(ShortSession session) {
         try {
             return session.config();
@@ -136,18 +142,23 @@ final class ServerQueries {
         try {
             AdminClient admin = new AdminClient(url, auth, tls, timeoutMillis);
             Map<String, @Nullable Object> configuration = admin.get("configuration");
+            long id = number(configuration, "server_id");
+            // Pin the following requests to this member, because a load balancer could send each to a different one.
+            AdminClient same = id < 0 ? admin : admin.forMember(id);
             return new Admin(
                     url,
-                    number(configuration, "server_id"),
+                    id,
                     clientPorts(admin, number(configuration, "client_port")),
                     votersOf(admin),
-                    admin.get("monitor"));
+                    same.get("monitor"));
         } catch (CommandException e) {
             return new Admin(url, -1, List.of(), List.of(), null);
         }
     }
 
-    /** Returns the port that Apache ZooKeeper reports, and with TLS also the other one, which only Baton reports. */
+    /**
+     * Returns a server's plaintext client port and, if this command uses TLS, its TLS port, which only Baton reports.
+     */
     private List<Long> clientPorts(AdminClient admin, long plain) {
         try {
             return tls == null ? List.of(plain) : List.of(plain, securePort(admin.get("settings")));

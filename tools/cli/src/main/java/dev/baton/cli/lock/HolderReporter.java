@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Says which client holds a lock while this one waits, and again after each change of the holder. */
+/** Reports which client holds a lock while this one is waiting, and again whenever the holder changes. */
 final class HolderReporter {
-    /** A free lock arrives earlier, and costs no further request. */
+    /** The delay before the first report. A free lock is acquired sooner than this, and then no request is needed. */
     private static final long FIRST_MILLIS = 100;
 
     private static final long NEXT_MILLIS = 1000;
@@ -32,7 +32,7 @@ final class HolderReporter {
         thread.start();
     }
 
-    /** Returns after the last line of this reporter. */
+    /** Stops the reporter and waits until it has printed its last line. */
     void stop() throws InterruptedException {
         thread.interrupt();
         thread.join();
@@ -44,12 +44,13 @@ final class HolderReporter {
             LockParticipant holder = null;
             while (true) {
                 try {
-                    // To list the participants costs a request for each one.
+                    // Check the known holder first, since listing the participants costs one request each.
                     if (holder == null || client.exists(holder.path()).isEmpty()) {
                         holder = report();
                     }
                 } catch (BatonException e) {
-                    // The thread that waits for the lock reports a failure that lasts.
+                    // Ignore the failure: if it persists, the thread that waits for the lock reports it. After an
+                    // interrupt, the flag is still set and aborts the sleep below.
                 }
                 TimeUnit.MILLISECONDS.sleep(NEXT_MILLIS);
             }
@@ -59,7 +60,7 @@ final class HolderReporter {
     }
 
     /** Prints and returns the holder, or returns null if no other client holds the lock. */
-    private @Nullable LockParticipant report() throws InterruptedException {
+    private @Nullable LockParticipant report() {
         List<LockParticipant> participants = Mutex.on(client, path).participants();
         if (participants.isEmpty() || participants.get(0).sessionId() == client.sessionId()) {
             return null;
@@ -70,7 +71,7 @@ final class HolderReporter {
                 .map(owner -> "process " + owner.pid() + " on " + owner.host() + " (thread " + owner.thread() + ", "
                         + session + ")")
                 .orElse(session);
-        baton.printNote("Waiting for " + path + ": " + name + " holds it, and asked for it "
+        baton.printNote("Waiting for " + path + ": held by " + name + ", which requested it "
                 + LocksCommand.ago(holder.since()) + " ago.");
         return holder;
     }

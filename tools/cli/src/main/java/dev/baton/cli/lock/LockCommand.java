@@ -2,6 +2,7 @@ package dev.baton.cli.lock;
 
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.Interval;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.LockTimeoutException;
@@ -18,12 +19,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Runs a command of the system while it holds a lock. */
+/** Runs an external command while holding a lock. */
 @Command(
         name = "lock",
         description = {
-            "Acquires a lock, runs a command, and releases the lock. While it waits, it names the holder.",
-            "The command receives the fencing token in the variable BATON_FENCING_TOKEN. If the lock is lost, it ends."
+            "Runs a command while holding a lock.",
+            "Shows the current holder while it waits for the lock.",
+            "The command gets the fencing token in BATON_FENCING_TOKEN, and is terminated if the lock is lost."
         },
         footer = {"", "Example:", "  baton lock /locks/backup -- ./backup.sh --full"})
 public final class LockCommand implements Callable<Integer> {
@@ -31,8 +33,12 @@ public final class LockCommand implements Callable<Integer> {
 
     private final BatonCommand baton;
 
-    @Option(names = "--wait", paramLabel = "SECONDS", description = "How long to wait for the lock. Default: 60.")
-    private double waitSeconds = 60;
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            converter = Interval.Seconds.class,
+            description = "How long to wait for the lock, such as 30s or 5m. Default: 60s.")
+    private Duration maxWait = Duration.ofSeconds(60);
 
     @Parameters(index = "0", paramLabel = "PATH")
     private String path = "";
@@ -59,7 +65,7 @@ public final class LockCommand implements Callable<Integer> {
             running.set(process);
             lock.lost().thenAccept(reason -> {
                 if (process.isAlive()) {
-                    baton.printNote("The lock " + path + " is lost (" + reason + "). The command ends.");
+                    baton.printNote("Lost the lock " + path + " (" + reason + "). Terminating the command.");
                     process.destroy();
                 }
             });
@@ -82,17 +88,17 @@ public final class LockCommand implements Callable<Integer> {
         HolderReporter reporter = new HolderReporter(baton, client, path);
         reporter.start();
         try {
-            return mutex.acquire(Duration.ofNanos((long) (waitSeconds * 1e9)));
+            return mutex.acquire(maxWait);
         } finally {
             reporter.stop();
         }
     }
 
     /**
-     * Ends the command when this process receives a signal, and lets the main thread release the lock.
+     * Terminates the command when this process receives a signal, and lets the main thread release the lock.
      *
      * @param process null while the client still waits for the lock
-     * @param close ends the session, and with it the client's place in the queue
+     * @param close closes the session, which gives up the client's place in the queue
      */
     static void end(@Nullable Process process, Runnable close, CountDownLatch released) {
         try {
@@ -104,7 +110,8 @@ public final class LockCommand implements Callable<Integer> {
                     process.destroyForcibly().waitFor();
                 }
             }
-            // The lock can come at this moment. Then the main thread ends the command that it still starts.
+            // Wait for the main thread to release the lock. If it has only just acquired it, it terminates the command
+            // itself after starting it.
             released.await(STOP_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

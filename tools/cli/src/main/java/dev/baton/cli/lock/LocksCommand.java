@@ -4,6 +4,7 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.output.Table;
 import dev.baton.client.BatonClient;
+import dev.baton.data.Stat;
 import dev.baton.recipes.lock.LockInspector;
 import dev.baton.recipes.lock.LockInspector.LockStatus;
 import dev.baton.recipes.lock.LockOwner;
@@ -13,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -20,12 +22,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Shows the holders of locks, and takes locks from their holders. */
+/** Shows lock holders and forcibly releases locks. */
 @Command(
         name = "locks",
         description = {
-            "Shows which client holds each lock at or below a path, and how many wait.",
-            "Knows the locks of Baton, Curator and kazoo. The last two do not name host and thread."
+            "Shows who holds each lock and how many clients are waiting.",
+            "Recognizes Baton, Curator and kazoo locks. Only Baton's record the holder's host and thread."
         },
         footer = {"", "Examples:", "  baton locks /locks", "  baton locks --release /locks/stock"})
 public final class LocksCommand implements Callable<Integer> {
@@ -34,17 +36,32 @@ public final class LocksCommand implements Callable<Integer> {
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "A lock, or a parent of locks. Default: /locks.")
     private String path = "/locks";
 
-    @Option(names = "--release", description = "Take the locks from their holders, which can still be at work.")
+    @Option(names = "--release", description = "Forcibly release the locks. Their holders may still be running.")
     private boolean release;
 
-    @Option(names = "--dry-run", description = "With --release: only show the holders.")
+    @Option(names = "--dry-run", description = "With --release: show the holders without releasing anything.")
     private boolean dryRun;
 
-    @Option(names = "--yes", description = "With --release: do not ask.")
+    @Option(names = "--yes", description = "With --release: do not ask for confirmation.")
     private boolean yes;
 
-    /** A lock with one of its holders. */
-    private record Held(LockStatus lock, LockParticipant holder) {
+    /**
+     * A lock with one of its holders.
+     *
+     * @param childrenZxid the last transaction that changed the queue
+     */
+    private record Held(LockStatus lock, LockParticipant holder, long childrenZxid) {
+        /**
+         * Returns when the holder acquired the lock, or null if that is unknown. Its znode records only when it joined
+         * the queue. That is also when it acquired the lock if it is the lock's first participant ever, or if the queue
+         * has not changed since.
+         */
+        @Nullable
+        String heldSince(Function<Instant, String> format) {
+            boolean neverWaited = holder.path().endsWith("0000000000") || holder.fencingToken() == childrenZxid;
+            return neverWaited ? format.apply(holder.since()) : null;
+        }
+
         <T> @Nullable T owner(Function<LockOwner, T> value) {
             return holder.owner().map(value).orElse(null);
         }
@@ -60,13 +77,14 @@ public final class LocksCommand implements Callable<Integer> {
         LockInspector inspector = LockInspector.on(client, path);
         List<Held> held = new ArrayList<>();
         for (LockStatus lock : inspector.locks()) {
-            lock.holders().forEach(holder -> held.add(new Held(lock, holder)));
+            long childrenZxid = client.exists(lock.path()).map(Stat::pzxid).orElse(-1L);
+            lock.holders().forEach(holder -> held.add(new Held(lock, holder, childrenZxid)));
         }
         if (held.isEmpty()) {
             baton.printer().print(table(), held);
             baton.printNote(
                     client.exists(path).isEmpty()
-                            ? "There is no znode " + path + ", so no client holds a lock there."
+                            ? "No locks found: " + path + " does not exist."
                             : "No client holds a lock at or below " + path + ".");
             return ExitCode.OK;
         }
@@ -77,21 +95,21 @@ public final class LocksCommand implements Callable<Integer> {
         return release(inspector, held);
     }
 
-    private int release(LockInspector inspector, List<Held> held) throws InterruptedException {
+    private int release(LockInspector inspector, List<Held> held) {
         if (dryRun) {
             baton.printer().print(table(), held);
-            baton.printNote("Would take " + held.size() + " locks from their holders.");
+            baton.printNote("Would forcibly release " + held.size() + " locks.");
             return ExitCode.OK;
         }
         baton.confirm(
                 yes,
-                "Take " + held.size() + " locks from their holders? They can still be at work, and only resources that"
-                        + " check the fencing token are safe from them.");
+                "Forcibly release " + held.size() + " locks? Their holders may still be running, and only resources"
+                        + " that check the fencing token are protected from them.");
         int count = 0;
         for (Held one : held) {
             count += inspector.forceUnlock(one.holder()) ? 1 : 0;
         }
-        baton.printer().print("Took " + count + " locks from their holders.", Map.of("count", count));
+        baton.printer().print("Released " + count + " locks.", Map.of("count", count));
         return ExitCode.OK;
     }
 
@@ -102,10 +120,15 @@ public final class LocksCommand implements Callable<Integer> {
                 .column("PROCESS", "pid", held -> held.owner(LockOwner::pid))
                 .column("THREAD", "thread", held -> held.owner(LockOwner::thread))
                 .column(
-                        "SINCE",
+                        "HELD FOR",
+                        "heldSince",
+                        held -> held.heldSince(Instant::toString),
+                        held -> Objects.requireNonNullElse(held.heldSince(LocksCommand::ago), "unknown"))
+                .column(
+                        "QUEUED SINCE",
                         "since",
                         held -> held.holder().since().toString(),
-                        held -> ago(held.holder().since()))
+                        held -> ago(held.holder().since()) + " ago")
                 .column("WAITERS", "waiters", held -> held.lock().waiters().size())
                 .column(
                         "SESSION",

@@ -10,12 +10,12 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** Runs a command line of {@code baton} and ends the process with one of the {@linkplain ExitCode exit codes}. */
+/** Runs a {@code baton} command line and exits with one of the {@linkplain ExitCode exit codes}. */
 public final class BatonMain {
     private BatonMain() {}
 
     public static void main(String[] args) {
-        // System.out would hide a full disk and a closed pipe.
+        // System.out would swallow write errors, such as a full disk or a closed pipe.
         PrintWriter out = new PrintWriter(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(new OutputStreamWriter(System.err, StandardCharsets.UTF_8), true);
         if (args.length == 1 && args[0].equals(ClassLoading.OPTION)) {

@@ -19,7 +19,7 @@ final class ClassLoading {
 
     private static final List<String> PACKAGES = List.of("dev/baton/", "picocli/", "com/fasterxml/jackson/core/");
 
-    /** No server listens at this port. */
+    /** An address at which no server listens, so that the warm-up commands fail without any effect. */
     private static final String NOWHERE = "127.0.0.1:1";
 
     private ClassLoading() {}
@@ -37,7 +37,7 @@ final class ClassLoading {
                 .toFile())) {
             jar.stream().map(JarEntry::getName).forEach(ClassLoading::load);
         } catch (IOException e) {
-            // Without a jar there is no archive.
+            // Not running from a jar, so there is no CDS archive to prepare.
         }
     }
 
@@ -49,7 +49,7 @@ final class ClassLoading {
                         false,
                         ClassLoading.class.getClassLoader());
             } catch (ClassNotFoundException | LinkageError e) {
-                // The class needs an optional library.
+                // Skip classes that depend on a missing optional library.
             }
         }
     }

@@ -1,25 +1,34 @@
 package dev.baton.cli.main;
 
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST;
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING;
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_DESCRIPTION;
+
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.Commands;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.backup.AtCommand;
 import dev.baton.cli.backup.BackupCommand;
+import dev.baton.cli.backup.InitCommand;
 import dev.baton.cli.backup.LogCommand;
 import dev.baton.cli.backup.RestoreCommand;
 import dev.baton.cli.backup.UndoCommand;
 import dev.baton.cli.console.ConsoleCommand;
 import dev.baton.cli.doctor.DoctorCommand;
+import dev.baton.cli.job.JobsCommand;
 import dev.baton.cli.lock.LockCommand;
 import dev.baton.cli.lock.LocksCommand;
 import dev.baton.cli.member.LeaderCommand;
 import dev.baton.cli.member.MemberCommand;
 import dev.baton.cli.member.RestartCommand;
+import dev.baton.cli.queue.QueuesCommand;
 import dev.baton.cli.session.KickCommand;
 import dev.baton.cli.session.SessionsCommand;
 import dev.baton.cli.shell.CompletionCommand;
 import dev.baton.cli.shell.ShellCommand;
+import dev.baton.cli.status.MetricsCommand;
 import dev.baton.cli.status.StatusCommand;
+import dev.baton.cli.store.SettingsCommand;
 import dev.baton.cli.znode.DigestCommand;
 import dev.baton.cli.znode.DiskUsageCommand;
 import dev.baton.cli.znode.Ensemble;
@@ -31,73 +40,108 @@ import dev.baton.cli.znode.Reads;
 import dev.baton.cli.znode.Watches;
 import dev.baton.cli.znode.Writes;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import picocli.CommandLine;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Help.Column;
+import picocli.CommandLine.Help.Column.Overflow;
+import picocli.CommandLine.Help.TextTable;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The table of all commands, in the order of the help. */
+/** The table of all commands, in the order in which the help lists them. */
 final class CommandTable implements Commands {
     private final Map<String, Function<BatonCommand, Object>> all = new LinkedHashMap<>();
+    private final List<Group> groups = new ArrayList<>();
     private final PrintWriter out;
     private final PrintWriter err;
+
+    /** The commands for one task, which the help lists under a heading. */
+    private record Group(String title, List<String> commands) {}
 
     CommandTable(PrintWriter out, PrintWriter err) {
         this.out = out;
         this.err = err;
-        all.put("status", StatusCommand::new);
-        all.put("shell", baton -> new ShellCommand(baton, this));
-        all.put("locks", LocksCommand::new);
-        all.put("lock", LockCommand::new);
-        all.put("sessions", SessionsCommand::new);
-        all.put("kick", KickCommand::new);
-        all.put("leader", LeaderCommand::new);
-        all.put("restart", RestartCommand::new);
-        all.put("member", MemberCommand::new);
-        all.put("doctor", DoctorCommand::new);
-        all.put("digest", DigestCommand::new);
-        all.put("backup", BackupCommand::new);
-        all.put("restore", RestoreCommand::new);
-        all.put("log", LogCommand::new);
-        all.put("at", AtCommand::new);
-        all.put("undo", UndoCommand::new);
-        all.put("console", ConsoleCommand::new);
-        all.put("completion", CompletionCommand::new);
-        all.put("complete", baton -> new CompletionCommand.Complete(baton, this));
-        all.put("find", FindCommand::new);
-        all.put("du", DiskUsageCommand::new);
-        all.put("export", ExportCommand::new);
-        all.put("import", ImportCommand::new);
-        all.put("ls", Reads.Ls::new);
-        all.put("get", Reads.Get::new);
-        all.put("stat", Reads.StatOf::new);
-        all.put("create", Writes.Create::new);
-        all.put("set", Writes.SetData::new);
-        all.put("delete", Writes.Delete::new);
-        all.put("deleteall", Writes.DeleteAll::new);
-        all.put("getAcl", Reads.GetAcl::new);
-        all.put("setAcl", Writes.SetAcl::new);
-        all.put("getEphemerals", Reads.GetEphemerals::new);
-        all.put("getAllChildrenNumber", Reads.GetAllChildrenNumber::new);
-        all.put("sync", Reads.Sync::new);
-        all.put("addWatch", Watches.AddWatch::new);
-        all.put("removewatches", Watches.RemoveWatches::new);
-        all.put("setquota", Quotas.SetQuota::new);
-        all.put("listquota", Quotas.ListQuota::new);
-        all.put("delquota", Quotas.DelQuota::new);
-        all.put("config", Ensemble.Config::new);
-        all.put("reconfig", Ensemble.Reconfig::new);
-        all.put("whoami", Ensemble.WhoAmI::new);
-        all.put("version", Ensemble.ShowVersion::new);
-        all.put("addauth", Ensemble.AddAuth::new);
+        group("Check the ensemble");
+        add("status", StatusCommand::new);
+        add("doctor", DoctorCommand::new);
+        add("console", ConsoleCommand::new);
+        add("metrics", MetricsCommand::new);
+        add("sessions", SessionsCommand::new);
+        group("Browse and edit znodes");
+        add("shell", baton -> new ShellCommand(baton, this));
+        add("ls", Reads.Ls::new);
+        add("get", Reads.Get::new);
+        add("stat", Reads.StatOf::new);
+        add("find", FindCommand::new);
+        add("du", DiskUsageCommand::new);
+        add("create", Writes.Create::new);
+        add("set", Writes.SetData::new);
+        add("delete", Writes.Delete::new);
+        add("deleteall", Writes.DeleteAll::new);
+        add("export", ExportCommand::new);
+        add("import", ImportCommand::new);
+        group("Inspect and control applications");
+        add("locks", LocksCommand::new);
+        add("lock", LockCommand::new);
+        add("queues", QueuesCommand::new);
+        add("jobs", JobsCommand::new);
+        add("settings", SettingsCommand::new);
+        add("kick", KickCommand::new);
+        group("Manage members");
+        add("leader", LeaderCommand::new);
+        add("member", MemberCommand::new);
+        add("restart", RestartCommand::new);
+        add("config", Ensemble.Config::new);
+        add("reconfig", Ensemble.Reconfig::new);
+        group("Back up and recover");
+        add("backup", BackupCommand::new);
+        add("restore", RestoreCommand::new);
+        add("log", LogCommand::new);
+        add("at", AtCommand::new);
+        add("undo", UndoCommand::new);
+        add("init", InitCommand::new);
+        group("Manage access and quotas");
+        add("getAcl", Reads.GetAcl::new);
+        add("setAcl", Writes.SetAcl::new);
+        add("digest", DigestCommand::new);
+        add("whoami", Ensemble.WhoAmI::new);
+        add("addauth", Ensemble.AddAuth::new);
+        add("setquota", Quotas.SetQuota::new);
+        add("listquota", Quotas.ListQuota::new);
+        add("delquota", Quotas.DelQuota::new);
+        group("Other zkCli commands");
+        add("addWatch", Watches.AddWatch::new);
+        add("removewatches", Watches.RemoveWatches::new);
+        add("sync", Reads.Sync::new);
+        add("getEphemerals", Reads.GetEphemerals::new);
+        add("getAllChildrenNumber", Reads.GetAllChildrenNumber::new);
+        group("About this tool");
+        add("completion", CompletionCommand::new);
+        add("complete", baton -> new CompletionCommand.Complete(baton, this));
+        add("version", Ensemble.ShowVersion::new);
+    }
+
+    private void group(String title) {
+        groups.add(new Group(title, new ArrayList<>()));
+    }
+
+    private void add(String name, Function<BatonCommand, Object> command) {
+        all.put(name, command);
+        groups.get(groups.size() - 1).commands().add(name);
     }
 
     /**
      * {@inheritDoc}
      *
-     * <p>If a word names a command, the parser knows only this one. To read the annotations of all commands takes
-     * longer than most commands.
+     * <p>If a word names a command, the parser knows only that one, because reading the annotations of all commands
+     * takes longer than most commands.
      */
     @Override
     public CommandLine parser(BatonCommand baton, String... words) {
@@ -109,6 +153,8 @@ final class CommandTable implements Commands {
             line.addSubcommand(words[0], only.apply(baton));
         }
         shorten(line);
+        listCommandsByTask(line);
+        line.setExecutionStrategy(CommandTable::runOrShowHelp);
         line.setOut(out);
         line.setErr(err);
         line.setCaseInsensitiveEnumValuesAllowed(true);
@@ -125,7 +171,7 @@ final class CommandTable implements Commands {
                     .print(command.getHelp().synopsisHeading()
                             + command.getHelp().synopsis(0));
             if (command == line) {
-                command.getErr().println("The option --help lists all commands.");
+                command.getErr().println("Run 'baton --help' to list all commands.");
             }
             command.getErr().flush();
             return ExitCode.USAGE;
@@ -138,7 +184,52 @@ final class CommandTable implements Commands {
         return line;
     }
 
-    /** Lets the help of each command begin with its own options. */
+    /** Runs the command. If it only groups other commands, as {@code baton} and {@code baton log} do, lists those. */
+    private static int runOrShowHelp(ParseResult parsed) {
+        Integer helped = CommandLine.executeHelpRequest(parsed);
+        if (helped != null) {
+            return helped;
+        }
+        List<CommandLine> path = parsed.asCommandLineList();
+        CommandLine last = path.get(path.size() - 1);
+        Object command = last.getCommand();
+        if (command instanceof Callable<?> || last.getSubcommands().isEmpty()) {
+            return new CommandLine.RunLast().execute(parsed);
+        }
+        // A script that runs just 'baton backup' must not conclude that it has made a backup.
+        boolean isBare = parsed.originalArgs().isEmpty();
+        last.usage(isBare ? last.getOut() : last.getErr());
+        return isBare ? ExitCode.OK : ExitCode.USAGE;
+    }
+
+    /** Replaces the flat command list of the top-level help, and moves it ahead of the options. */
+    private void listCommandsByTask(CommandLine line) {
+        List<String> sections = new ArrayList<>(line.getHelpSectionKeys());
+        sections.removeAll(List.of(SECTION_KEY_COMMAND_LIST_HEADING, SECTION_KEY_COMMAND_LIST));
+        sections.add(sections.indexOf(SECTION_KEY_DESCRIPTION) + 1, SECTION_KEY_COMMAND_LIST);
+        // Change the usage message directly, because the setters of CommandLine would also affect every subcommand.
+        line.getCommandSpec().usageMessage().sectionKeys(sections);
+        line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST, help -> commandList(line, help));
+    }
+
+    private String commandList(CommandLine line, Help help) {
+        StringBuilder text = new StringBuilder();
+        for (Group group : groups) {
+            TextTable table = TextTable.forColumns(
+                    help.colorScheme(), new Column(16, 2, Overflow.SPAN), new Column(64, 0, Overflow.WRAP));
+            for (String name : group.commands()) {
+                CommandLine command = line.getSubcommands().get(name);
+                if (command != null && !command.getCommandSpec().usageMessage().hidden()) {
+                    table.addRowValues(
+                            name, command.getCommandSpec().usageMessage().description()[0]);
+                }
+            }
+            text.append(String.format("%n%s:%n", group.title())).append(table);
+        }
+        return text.toString();
+    }
+
+    /** Makes each command's help list its own options first. */
     private static void shorten(CommandLine line) {
         line.getCommandSpec().usageMessage().sortOptions(false).abbreviateSynopsis(true);
         line.getSubcommands().values().forEach(CommandTable::shorten);
@@ -147,10 +238,18 @@ final class CommandTable implements Commands {
     @Override
     public int run(BatonCommand baton, String... words) {
         try {
-            return parser(baton, words).execute(withOptions(words));
+            String[] translated = withHelpOption(withOptions(words));
+            return parser(baton, translated).execute(translated);
         } finally {
             baton.endProgress();
         }
+    }
+
+    /** Translates {@code help COMMAND} to {@code COMMAND --help}. */
+    private static String[] withHelpOption(String[] words) {
+        return words.length > 0 && words[0].equals("help")
+                ? Stream.concat(Stream.of(words).skip(1), Stream.of("--help")).toArray(String[]::new)
+                : words;
     }
 
     /** Translates the old forms of ZooKeeper's shell: {@code get PATH watch} and {@code delete PATH VERSION}. */

@@ -2,6 +2,7 @@ package dev.baton.cli.main;
 
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.member.MembershipOwner;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.AuthFailedException;
 import dev.baton.client.error.BadVersionException;
@@ -11,8 +12,11 @@ import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
 import dev.baton.client.error.NotEmptyException;
+import dev.baton.client.error.ServerErrorException;
 import dev.baton.client.error.SessionExpiredException;
 import dev.baton.client.error.UnimplementedException;
+import dev.baton.data.ErrorCode;
+import dev.baton.recipes.scheduler.NoSuchJobException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 
@@ -24,7 +28,7 @@ final class Failures {
     static String messageOf(Exception failure) {
         String path = failure instanceof BatonException refused ? refused.path() : null;
         if (path == null) {
-            // Only a request for another list of members has no path.
+            // Only a reconfiguration request has no path.
             path = "/zookeeper/config";
         }
         if (failure instanceof NoNodeException) {
@@ -42,16 +46,19 @@ final class Failures {
         if (failure instanceof BadVersionException) {
             return "version No is not valid : " + path;
         }
+        if (failure instanceof ServerErrorException refused && refused.code() == ErrorCode.RECONFIG_DISABLED) {
+            return MembershipOwner.refusal(null);
+        }
         // The messages of these exceptions are only the path.
         if (failure instanceof NoSuchFileException missing) {
-            return "There is no file " + missing.getFile() + ".";
+            return "File not found: " + missing.getFile();
         }
         if (failure instanceof AccessDeniedException denied) {
-            return "You may not use the file " + denied.getFile()
-                    + ". Run the command as root, or as the user of the server.";
+            return "No permission to access " + denied.getFile()
+                    + ". Run the command as root, or as the user that runs the server.";
         }
         if (failure instanceof DeadlineExceededException late && late.applied() == Applied.UNKNOWN) {
-            return late.getMessage() + ". The servers can still make this change. Check this before you repeat it.";
+            return late.getMessage() + ". The change may still be applied, so check before you retry.";
         }
         String message = failure.getMessage();
         return message == null ? failure.toString() : message;
@@ -64,7 +71,7 @@ final class Failures {
         if (failure instanceof SessionExpiredException || failure instanceof DeadlineExceededException) {
             return ExitCode.NOT_CONNECTED;
         }
-        if (failure instanceof NoNodeException) {
+        if (failure instanceof NoNodeException || failure instanceof NoSuchJobException) {
             return ExitCode.NO_ZNODE;
         }
         if (failure instanceof NoAuthException || failure instanceof AuthFailedException) {

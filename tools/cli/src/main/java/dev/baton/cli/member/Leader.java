@@ -4,6 +4,7 @@ import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.ensemble.EnsembleProbe;
+import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.net.AdminClient;
 import java.util.List;
@@ -17,36 +18,44 @@ public record Leader(MemberState state, List<MemberState> members) {
     /**
      * Finds the leader.
      *
-     * @throws CommandException if no server leads
+     * @throws CommandException if there is no leader
      */
     public static Leader find(BatonCommand baton) throws InterruptedException {
-        List<MemberState> members = EnsembleProbe.require(baton).members();
+        return of(baton, EnsembleProbe.require(baton));
+    }
+
+    /** Like {@link #find}, but uses the result of an earlier probe. */
+    public static Leader of(BatonCommand baton, EnsembleState ensemble) {
+        List<MemberState> members = ensemble.members();
         return MemberState.findLeader(members)
                 .map(state -> new Leader(state, members))
                 .orElseThrow(() -> new CommandException(
-                        ExitCode.NOT_CONNECTED, "No leader answers at " + baton.servers() + ". See 'baton status'."));
+                        ExitCode.NOT_CONNECTED,
+                        "Cannot find a leader through " + baton.servers() + ". See 'baton status'."
+                                + (members.stream().anyMatch(MemberState::isServing)
+                                        ? " If you use a tunnel or a load balancer, forward the admin port (8080) too,"
+                                                + " or set its address with --admin."
+                                        : "")));
     }
 
     /**
-     * Returns the admin HTTP of the leader.
+     * Returns a client for admin commands on the leader. Another member may relay them.
      *
-     * @throws CommandException if the leader is not Baton's, or its admin HTTP does not answer
+     * @throws CommandException if the leader is not a Baton server, or its admin HTTP does not answer
      */
     public AdminClient requireAdmin() {
-        String version = state.version();
-        if (version != null && version.startsWith("zookeeper ")) {
+        if (state.isApache()) {
             throw new CommandException(
                     ExitCode.VERSION,
-                    "The leader " + state.address() + " is a server of Apache ZooKeeper, which has no such command.");
+                    "The leader " + state.address() + " runs Apache ZooKeeper, which does not support this command.");
         }
         AdminClient admin = state.admin();
         if (admin == null) {
             throw new CommandException(
                     ExitCode.NOT_CONNECTED,
-                    "The admin HTTP of the leader " + state.address()
-                            + " does not answer. Set its address with --admin,"
-                            + " or run this command on the leader's machine with --connect localhost:"
-                            + state.address().port() + ".");
+                    "Cannot reach the leader " + state.address() + " through the admin port of any member."
+                            + " By default that port accepts only local connections: run this command on the machine"
+                            + " of a running member, or forward the port and set its address with --admin.");
         }
         return admin;
     }

@@ -1,9 +1,14 @@
 package dev.baton.cli.member;
 
 import dev.baton.cli.BatonCommand;
+import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.ServerAddress;
 import dev.baton.cli.ensemble.Member;
+import dev.baton.cli.net.FourLetterWord;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -15,9 +20,11 @@ import picocli.CommandLine.Parameters;
 /** Shows and moves the leadership. */
 @Command(
         name = "leader",
-        description = "Shows the leader.",
+        description = "Shows the leader, or transfers leadership.",
         footer = {"", "Examples:", "  baton leader", "  baton leader move 3"})
 public final class LeaderCommand implements Callable<Integer> {
+    private static final Duration WAIT = Duration.ofSeconds(5);
+
     private final BatonCommand baton;
 
     public LeaderCommand(BatonCommand baton) {
@@ -39,39 +46,60 @@ public final class LeaderCommand implements Callable<Integer> {
     /**
      * Moves the leadership to another member.
      *
-     * @param to the number of the member, or null for the most current follower
+     * @param to the server ID of the member, or null for the most up-to-date follower
      */
     @Command(
             name = "move",
             description = {
-                "Moves the leadership to another member, which interrupts writes for some milliseconds.",
-                "Needs the admin HTTP of the leader, which must be Baton's."
+                "Transfers leadership to another member. Writes pause for a few milliseconds.",
+                "Requires the admin port of any member, and a leader that runs Baton."
             },
             footer = {"", "Examples:", "  baton leader move", "  baton leader move 3"})
     int move(
-            @Parameters(paramLabel = "MEMBER", arity = "0..1", description = "Default: the most current follower.")
+            @Parameters(
+                            paramLabel = "MEMBER",
+                            arity = "0..1",
+                            description = "The new leader's server ID. Default: the most up-to-date follower.")
                     @Nullable
                     Long to,
             @Option(
                             names = "--if-leader",
                             description =
-                                    "Do nothing if the first server of --connect does not lead. For stop scripts.")
+                                    "Do nothing unless the first server in --connect is the leader. Intended for shutdown scripts.")
                     boolean ifLeader)
             throws InterruptedException {
-        Leader leader = Leader.find(baton);
         ServerAddress first = ServerAddress.parse(baton.servers()).get(0);
-        if (ifLeader && !leader.state().isAt(first)) {
-            baton.printer().print("Nothing to do: " + first + " does not lead.", Map.of("moved", false));
+        if (ifLeader && !leads(first)) {
+            baton.printer().print("Nothing to do: " + first + " is not the leader.", Map.of("moved", false));
             return ExitCode.OK;
         }
         Map<String, @Nullable Object> answer =
-                leader.requireAdmin().post("move_leader" + (to == null ? "" : "?to=" + to));
+                Leader.find(baton).requireAdmin().post("move_leader" + (to == null ? "" : "?to=" + to));
         answer.remove("command");
         answer.remove("error");
         baton.printer()
                 .print(
-                        "Member " + answer.get("leader") + " leads. The change took " + answer.get("millis") + " ms.",
+                        "Member " + answer.get("leader") + " is now the leader. The transfer took "
+                                + answer.get("millis") + " ms.",
                         answer);
         return ExitCode.OK;
+    }
+
+    /**
+     * Returns whether a server is the leader. Queries only that server, so that a stop script neither waits for other
+     * members nor fails without a quorum.
+     */
+    private boolean leads(ServerAddress server) {
+        try {
+            return FourLetterWord.ask(server, "srvr", baton.tls(), (int)
+                            baton.timeout(WAIT).toMillis())
+                    .lines()
+                    .anyMatch("Mode: leader"::equals);
+        } catch (ConnectException e) {
+            return false;
+        } catch (IOException e) {
+            throw new CommandException(
+                    ExitCode.NOT_CONNECTED, "Cannot tell whether " + server + " is the leader: " + e.getMessage());
+        }
     }
 }

@@ -12,14 +12,17 @@ import org.jspecify.annotations.Nullable;
  * One step of a reconfiguration, and the reasons to refuse it.
  *
  * @param members the members before the step
- * @param leaving the number of the member that leaves, or null
+ * @param leaving the server ID of the member that leaves, or null
  * @param joining the member that joins, or null
  */
 record MemberChange(
         List<Member> members,
         @Nullable Long leaving,
         @Nullable Member joining) {
-    /** A new member that is further behind would hold up writes, because the next quorum can need it. */
+    /**
+     * The number of transactions by which a joining member may lag. One that is further behind would hold up writes,
+     * because the new quorum may depend on it.
+     */
     private static final long LAG_MAX = 1000;
 
     /** Returns the members after the step. */
@@ -36,7 +39,8 @@ record MemberChange(
     @Nullable
     String refusal(List<MemberState> states) {
         if (members.isEmpty()) {
-            return "this is a standalone server, not an ensemble. See the manual, 'Grow from one server to three'.";
+            return "this is a standalone server, not an ensemble. See 'Grow"
+                    + " from one server to three' in the documentation.";
         }
         if (leaving != null && members.stream().noneMatch(member -> member.id() == leaving)) {
             return "the ensemble has no member " + leaving + ". See 'baton member'.";
@@ -48,31 +52,34 @@ record MemberChange(
     private @Nullable String refusalOf(Member added, List<MemberState> states) {
         for (Member member : members) {
             if (member.id() == added.id()) {
-                return "the ensemble has a member " + added.id() + " already. Give the new one another number.";
+                return "the ensemble already has a member " + added.id()
+                        + ". Give the new member a different server ID.";
             }
             if (EnsembleMember.lastByte(member.id()) == EnsembleMember.lastByte(added.id())) {
-                return "the numbers " + member.id() + " and " + added.id() + " have the same last byte, so sessions of"
-                        + " both members would have the same ids. Give the new one another number.";
+                return "the server IDs " + member.id() + " and " + added.id()
+                        + " have the same last byte, so their session IDs would"
+                        + " collide. Give the new member a different server ID.";
             }
             boolean sameHost = member.host().equals(added.host());
             if (sameHost
                     && (member.quorumPort() == added.quorumPort() || member.electionPort() == added.electionPort())) {
-                return "member " + member.id() + " has the same address already.";
+                return "member " + member.id() + " already uses this address.";
             }
         }
         ServerAddress client = added.client();
         if (client == null) {
-            return "the line has no port for clients. Add ;2181 to its end.";
+            return "the new member has no client port. Append one, such as ;2181.";
         }
         MemberState state = stateAt(client, states);
         Member owner = state == null ? null : state.member();
         if (owner != null && (leaving == null || owner.id() != leaving)) {
-            return "member " + owner.id() + " serves at " + client + ". Give the new one its own port for clients.";
+            return "member " + owner.id() + " already serves clients at " + client
+                    + ". Give the new member its own client port.";
         }
         return reasonToWait(states);
     }
 
-    /** Returns why the new member cannot join yet, or null. Such a reason ends when the member is in sync. */
+    /** Returns why the new member cannot join yet, or null. Such a reason goes away once the member is in sync. */
     @Nullable
     String reasonToWait(List<MemberState> states) {
         ServerAddress client = joining == null ? null : joining.client();
@@ -83,15 +90,15 @@ record MemberChange(
         MemberState leader =
                 states.stream().filter(MemberState::isLeader).findFirst().orElse(null);
         if (state == null || !state.isServing()) {
-            return "the new member does not serve at " + client + ". Start it, and wait until it follows the leader.";
+            return "the new member is not serving at " + client + ". Start it, and wait until it follows the leader.";
         }
         if (leader == null || state.isStandalone()) {
             return "the server at " + client + " does not follow the leader of this ensemble.";
         }
         long lag = state.lag(leader);
         return lag < 0 || lag > LAG_MAX
-                ? "the new member is not in sync: " + (lag < 0 ? "it has another epoch" : lag + " transactions behind")
-                        + "."
+                ? "the new member is not in sync: "
+                        + (lag < 0 ? "it is in a different epoch" : lag + " transactions behind") + "."
                 : null;
     }
 
@@ -99,7 +106,7 @@ record MemberChange(
         return states.stream().filter(one -> one.isAt(client)).findFirst().orElse(null);
     }
 
-    /** Refuses a step after which the failure of one member stops writes, unless that was so before. */
+    /** Rejects a step after which a single failure would stop writes, unless that was already the case. */
     private @Nullable String spareRefusal(List<MemberState> states) {
         long before = spare(members, states);
         long after = spare(result(), states);
@@ -107,9 +114,9 @@ record MemberChange(
             return null;
         }
         return after < 0
-                ? "the new list would have no quorum of members that serve. See 'baton status'."
-                : "no spare member would be left, and the failure of one more would stop all writes."
-                        + " Add a member first, or start those that do not serve.";
+                ? "too few of the resulting members are serving to form a quorum. See 'baton status'."
+                : "no spare member would be left, so one more failure would stop all"
+                        + " writes. Add a member first, or start the members that are down.";
     }
 
     /** Returns how many voters may fail before writes stop. */

@@ -11,6 +11,7 @@ import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.output.Table;
 import dev.baton.client.BatonClient;
 import dev.baton.client.Reconfiguration;
+import dev.baton.client.error.NoAuthException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -25,9 +26,9 @@ import picocli.CommandLine.ScopeType;
 @Command(
         name = "member",
         description = {
-            "Lists the members. Its subcommands add, replace and remove one.",
-            "They refuse each step that could stop writes.",
-            "The servers need reconfigEnabled=true, and the identity of --auth needs write access to /zookeeper/config."
+            "Lists, adds, replaces and removes members.",
+            "Refuses any change that could make the ensemble unavailable for writes.",
+            "Changes require reconfigEnabled=true, and credentials (--auth) with write access to /zookeeper/config."
         },
         footer = {
             "",
@@ -37,16 +38,16 @@ import picocli.CommandLine.ScopeType;
             "  baton member remove 4"
         })
 public final class MemberCommand implements Callable<Integer> {
-    /** A new member receives the whole data first. */
+    /** The default time to wait for a new member to sync. It must first receive a full copy of the data. */
     private static final Duration WAIT = Duration.ofMinutes(10);
 
     private static final long PROBE_MILLIS = 500;
     private static final String WAIT_HELP =
-            "Wait until the new member can join: 10 minutes, or as long as --timeout says.";
+            "Wait until the new member can join, for up to --timeout. Default: 10 minutes.";
 
     private final BatonCommand baton;
 
-    @Option(names = "--dry-run", scope = ScopeType.INHERIT, description = "Only check the step.")
+    @Option(names = "--dry-run", scope = ScopeType.INHERIT, description = "Check the change without making it.")
     private boolean dryRun;
 
     public MemberCommand(BatonCommand baton) {
@@ -75,11 +76,11 @@ public final class MemberCommand implements Callable<Integer> {
     /** Adds a member that already runs and follows the leader. */
     @Command(
             name = "add",
-            description = "Adds a member. Start it first: it must follow the leader without a vote.",
+            description = "Adds a member. Start it first, so that it syncs with the leader as a non-voter.",
             footer = {"", "Example:", "  baton member add 'server.4=zk4:2888:3888;2181'"})
     int add(
             @Option(names = "--wait", description = WAIT_HELP) boolean waits,
-            @Parameters(paramLabel = "MEMBER", description = "Its line of the configuration.") String line)
+            @Parameters(paramLabel = "MEMBER", description = "The new member's server.N line.") String line)
             throws InterruptedException {
         return change(null, Member.parse(line), waits);
     }
@@ -87,12 +88,12 @@ public final class MemberCommand implements Callable<Integer> {
     /** Replaces a member in one change, so that the ensemble never has fewer members. */
     @Command(
             name = "replace",
-            description = "Replaces a member by another one in one step. Start the new one first.",
+            description = "Replaces a member with another in a single step. Start the new one first.",
             footer = {"", "Example:", "  baton member replace 2 'server.4=zk4:2888:3888;2181'"})
     int replace(
             @Option(names = "--wait", description = WAIT_HELP) boolean waits,
-            @Parameters(paramLabel = "NUMBER", description = "The member that leaves.") long leaving,
-            @Parameters(paramLabel = "MEMBER", description = "The line of the new member.") String line)
+            @Parameters(paramLabel = "NUMBER", description = "The server ID of the member to replace.") long leaving,
+            @Parameters(paramLabel = "MEMBER", description = "The new member's server.N line.") String line)
             throws InterruptedException {
         return change(leaving, Member.parse(line), waits);
     }
@@ -100,7 +101,7 @@ public final class MemberCommand implements Callable<Integer> {
     /** Removes a member. */
     @Command(
             name = "remove",
-            description = "Removes a member, if the others can still lose one.",
+            description = "Removes a member, provided that the rest can still tolerate a failure.",
             footer = {"", "Example:", "  baton member remove 4"})
     int remove(@Parameters(paramLabel = "NUMBER") long leaving) throws InterruptedException {
         return change(leaving, null, false);
@@ -110,10 +111,13 @@ public final class MemberCommand implements Callable<Integer> {
         BatonClient client = baton.client();
         String config = client.getConfig().text();
         List<Member> members = Member.ofConfig(config);
+        if (!members.isEmpty()) {
+            MembershipOwner.requireReconfig(baton, members.get(0));
+        }
         Member started = joining == null ? null : atReachablePort(joining);
         check(new MemberChange(members, leaving, started), waits ? baton.timeout(WAIT) : Duration.ZERO);
         if (dryRun) {
-            baton.printNote("This step is safe. It would change the members to:");
+            baton.printNote("This change is safe. The members would be:");
             print(new MemberChange(members, leaving, joining).result());
             return ExitCode.OK;
         }
@@ -121,10 +125,18 @@ public final class MemberCommand implements Callable<Integer> {
         Reconfiguration request = joining == null
                 ? Reconfiguration.ofLeaving(numbers)
                 : Reconfiguration.ofJoining(joining.line()).withLeaving(numbers);
-        print(Member.ofConfig(
-                client.reconfig(request.withFromVersion(versionOf(config))).text()));
+        try {
+            print(Member.ofConfig(
+                    client.reconfig(request.withFromVersion(versionOf(config))).text()));
+        } catch (NoAuthException e) {
+            throw new CommandException(
+                    ExitCode.NO_RIGHT,
+                    "Insufficient permission : /zookeeper/config. By default only the super user may change the"
+                            + " members. Define one with DigestAuthenticationProvider.superDigest (see 'baton digest'),"
+                            + " and pass it with --auth or BATON_AUTH.");
+        }
         if (leaving != null) {
-            baton.printNote("Stop member " + leaving + " now. It has no vote any more.");
+            baton.printNote("Stop member " + leaving + " now. It is no longer part of the ensemble.");
         }
         return ExitCode.OK;
     }
@@ -137,7 +149,8 @@ public final class MemberCommand implements Callable<Integer> {
         List<ServerAddress> others = address == null ? List.of() : List.of(address);
         boolean isAnnounced = false;
         if (!wait.isZero()) {
-            // With --timeout, a probe of the loop waits that long for a silent server.
+            // Probe once with the default timeouts, to tell the operator promptly why the command waits. With
+            // --timeout, each probe in the loop below waits that long for an unresponsive server.
             EnsembleState early = EnsembleProbe.runWithDefaultTimeouts(baton, others);
             isAnnounced = announce(change, early.members(), wait);
         }
@@ -166,8 +179,8 @@ public final class MemberCommand implements Callable<Integer> {
     }
 
     /**
-     * Returns a new member with the address where this command can ask it. The port in its line is the one
-     * without TLS. With TLS, the new member probably has the port of the first known server.
+     * Returns a new member with an address at which this command can query it. Its configuration line has the plaintext
+     * port; with TLS, assume the same port as the first known server.
      */
     private Member atReachablePort(Member joining) {
         ServerAddress client = joining.client();
@@ -178,7 +191,9 @@ public final class MemberCommand implements Callable<Integer> {
         return joining.withClient(new ServerAddress(client.host(), port));
     }
 
-    /** Returns the version, so that the server refuses this change after a change by another operator. */
+    /**
+     * Returns the configuration version, so that the server rejects this change if another operator got there first.
+     */
     private static long versionOf(String config) {
         return config.lines()
                 .filter(line -> line.startsWith("version="))

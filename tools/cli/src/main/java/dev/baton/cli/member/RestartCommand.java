@@ -3,6 +3,7 @@ package dev.baton.cli.member;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.Interval;
 import dev.baton.cli.ensemble.EnsembleProbe;
 import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Member;
@@ -20,12 +21,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Restarts the members one after the other. */
+/** Performs a rolling restart of the members. */
 @Command(
         name = "restart",
         description = {
-            "Restarts all members, the leader last. Runs a command for each, and waits until it is back in sync.",
-            "If the leader is Baton's, it first hands over the leadership."
+            "Restarts the members one at a time, the leader last.",
+            "Runs your command for each member, and waits until that member is back in sync.",
+            "A Baton leader transfers leadership before it is restarted."
         },
         footer = {"", "Example:", "  baton restart --rolling --exec 'ssh {host} systemctl restart baton'"})
 public final class RestartCommand implements Callable<Integer> {
@@ -36,24 +38,26 @@ public final class RestartCommand implements Callable<Integer> {
 
     private final BatonCommand baton;
 
-    @Option(names = "--rolling", required = true, description = "One member at a time, which is the only way.")
-    @SuppressWarnings("UnusedVariable") // the operator must give it, so that later versions can have another way
+    @Option(names = "--rolling", required = true, description = "Restart one member at a time. This is the only mode.")
+    @SuppressWarnings("UnusedVariable") // required, so that later versions can add other restart modes
     private boolean rolling;
 
     @Option(
             names = "--exec",
             required = true,
             paramLabel = "COMMAND",
-            description = "Restarts one member. {host}, {member} and {port} (of clients) stand for its values.")
+            description =
+                    "The command that restarts one member. {host}, {member} and {port} are replaced with its host, server ID and client port.")
     private String command = "";
 
     @Option(
             names = "--wait",
-            paramLabel = "SECONDS",
-            description = "How long the command may take, and then the member. Default: 600.")
-    private long waitSeconds = 600;
+            paramLabel = "DURATION",
+            converter = Interval.Seconds.class,
+            description = "How long to wait for the command, and again for the member to rejoin. Default: 10m.")
+    private Duration maxWait = Duration.ofMinutes(10);
 
-    @Option(names = "--dry-run", description = "Only print the commands in their order.")
+    @Option(names = "--dry-run", description = "Print the commands in order without running them.")
     private boolean dryRun;
 
     public RestartCommand(BatonCommand baton) {
@@ -85,12 +89,13 @@ public final class RestartCommand implements Callable<Integer> {
     private void execute(MemberState member) throws InterruptedException, IOException {
         Process process =
                 new ProcessBuilder("sh", "-c", commandOf(member)).inheritIO().start();
-        if (!process.waitFor(waitSeconds, TimeUnit.SECONDS)) {
+        if (!process.waitFor(maxWait.toMillis(), TimeUnit.MILLISECONDS)) {
             process.destroy();
-            throw stopped("The command for " + member.address() + " has not ended after " + waitSeconds + " s.");
+            throw stopped(
+                    "The command for " + member.address() + " did not finish within " + maxWait.toSeconds() + " s.");
         }
         if (process.exitValue() != 0) {
-            throw stopped("The command for " + member.address() + " ended with code " + process.exitValue() + ".");
+            throw stopped("The command for " + member.address() + " exited with code " + process.exitValue() + ".");
         }
     }
 
@@ -99,10 +104,12 @@ public final class RestartCommand implements Callable<Integer> {
     }
 
     private List<MemberState> members() throws InterruptedException {
-        return membersOf(EnsembleProbe.run(baton));
+        return membersOf(EnsembleProbe.runPatiently(baton));
     }
 
-    /** Returns the members without a former one, which can still run, and which {@code --connect} can still name. */
+    /**
+     * Returns the current members, excluding removed ones that may still be running and listed in {@code --connect}.
+     */
     static List<MemberState> membersOf(EnsembleState ensemble) {
         List<MemberState> states = new ArrayList<>(ensemble.members());
         if (states.stream().anyMatch(state -> state.member() != null)) {
@@ -124,26 +131,28 @@ public final class RestartCommand implements Callable<Integer> {
             if (!member.isServing() || member.isBlocked() || member.isSeparate(members)) {
                 throw new CommandException(
                         ExitCode.FAILED,
-                        "Refused: " + member.address() + " does not serve in the ensemble. See 'baton status'.");
+                        "Refused: " + member.address()
+                                + " is not serving as part of the ensemble. See 'baton status'.");
             }
         }
     }
 
     /**
-     * Asks a leader of Baton to hand over. Another leader ends its leadership with an election. Returns the state of the
-     * member before its restart.
+     * Asks a Baton leader to hand over leadership; restarting any other leader causes an election. Returns the state of
+     * the member before its restart.
      */
     private MemberState handOver(MemberState member) throws InterruptedException {
-        MemberState now = find(member, EnsembleProbe.run(baton).members());
+        MemberState now = find(member, EnsembleProbe.runPatiently(baton).members());
         if (now == null) {
             return member;
         }
         AdminClient admin = now.admin();
         if (now.isLeader() && admin != null) {
             try {
-                baton.printNote("Member " + admin.post("move_leader").get("leader") + " leads now.");
+                baton.printNote("Member " + admin.post("move_leader").get("leader") + " is now the leader.");
             } catch (CommandException e) {
-                baton.printNote("The restart of the leader needs an election: " + e.getMessage());
+                baton.printNote("Cannot transfer leadership, so restarting the leader will cause an election: "
+                        + e.getMessage());
             }
         }
         return now;
@@ -157,26 +166,27 @@ public final class RestartCommand implements Callable<Integer> {
     }
 
     /**
-     * Waits until all members are in sync. After a change of the leader, a member with a slow disk needs many seconds for
-     * this. Until then, the restart of another member can stop all writes.
+     * Waits until all members are in sync. After a leader change, a member with a slow disk needs many seconds for
+     * this. Until then, restarting another member can stop all writes.
      */
     private void awaitSync(int count) throws InterruptedException {
-        long deadline = System.nanoTime() + Duration.ofSeconds(waitSeconds).toNanos();
+        long deadline = System.nanoTime() + maxWait.toNanos();
         while (!isInSync(members(), count)) {
             if (System.nanoTime() > deadline) {
-                throw stopped("Not all members are in sync after " + waitSeconds + " s. See 'baton status'.");
+                throw stopped("Not all members are in sync after " + maxWait.toSeconds() + " s. See 'baton status'.");
             }
             TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
         }
     }
 
     /**
-     * Waits until a member has restarted, and all members are in sync. The command can end before the restart.
+     * Waits until a member has restarted, and all members are in sync. The restart command may exit before the restart
+     * takes place.
      *
      * @param started when the member last started, as {@link #startOf} returns it
      */
     private void awaitRestart(MemberState member, double started, int count) throws InterruptedException {
-        long deadline = System.nanoTime() + Duration.ofSeconds(waitSeconds).toNanos();
+        long deadline = System.nanoTime() + maxWait.toNanos();
         boolean restarted = false;
         boolean pending = false;
         boolean noted = false;
@@ -184,25 +194,25 @@ public final class RestartCommand implements Callable<Integer> {
         while (steady < STEADY_PROBES) {
             if (System.nanoTime() > deadline) {
                 throw stopped(member.address() + (pending ? " has not restarted after " : " is not in sync after ")
-                        + waitSeconds + " s.");
+                        + maxWait.toSeconds() + " s.");
             }
             TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
             double begun = millis();
             List<MemberState> members = members();
             MemberState now = find(member, members);
             double lastStart = now == null ? Double.NaN : startOf(now, begun);
-            boolean known = !Double.isNaN(started) && !Double.isNaN(lastStart);
-            restarted = restarted || now == null || !now.isServing() || known && lastStart > started;
-            pending = known && !restarted;
+            // The member has restarted if it was seen down or has a later start time. An unknown start time is NaN,
+            // which makes that comparison false.
+            restarted = restarted || now == null || !now.isServing() || lastStart > started;
+            pending = !Double.isNaN(started) && !restarted;
             steady = !pending && isInSync(members, count) ? steady + 1 : 0;
             if (!restarted && !noted) {
                 noted = true;
                 baton.printNote(
                         pending
-                                ? "Waiting for the restart of " + member.address() + "."
-                                : member.address()
-                                        + " already serves. Without its admin HTTP, it is not known whether it"
-                                        + " has restarted.");
+                                ? "Waiting for " + member.address() + " to restart."
+                                : member.address() + " is already serving. Cannot verify that it"
+                                        + " restarted, because its admin port is unreachable.");
             }
         }
     }

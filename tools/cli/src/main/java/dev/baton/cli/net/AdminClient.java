@@ -23,26 +23,60 @@ import org.jspecify.annotations.Nullable;
  * @param url the address without a path, for example {@code http://zk1:8080}
  * @param auth the identity of the operator, or null
  * @param tls for an address with {@code https}; null for the certificates that the JDK trusts
+ * @param member the server ID of the member that is to execute the commands, or null for whichever server receives them.
+ *     Baton servers relay a command to that member; Apache ZooKeeper ignores this
+ * @param fallback another route to the same member, used if this one denies permission; or null
  */
 public record AdminClient(
-        String url, @Nullable AuthInfo auth, @Nullable SSLContext tls, int timeoutMillis) {
-    /** Returns the same for another operator. */
-    public AdminClient withAuth(AuthInfo operator) {
-        return new AdminClient(url, operator, tls, timeoutMillis);
+        String url,
+        @Nullable AuthInfo auth,
+        @Nullable SSLContext tls,
+        int timeoutMillis,
+        @Nullable Long member,
+        @Nullable AdminClient fallback) {
+    /** Creates a client for whichever server is at a URL. */
+    public AdminClient(String url, @Nullable AuthInfo auth, @Nullable SSLContext tls, int timeoutMillis) {
+        this(url, auth, tls, timeoutMillis, null, null);
     }
 
-    /** Asks for facts. */
+    /** Returns a copy with another operator's credentials. */
+    public AdminClient withAuth(AuthInfo operator) {
+        return new AdminClient(
+                url, operator, tls, timeoutMillis, member, fallback == null ? null : fallback.withAuth(operator));
+    }
+
+    /** Returns a copy whose commands run on a specific member, even if the URL belongs to a load balancer. */
+    public AdminClient forMember(long id) {
+        return new AdminClient(url, auth, tls, timeoutMillis, id, fallback);
+    }
+
+    /** Returns a copy that retries through another client if permission is denied. */
+    public AdminClient withFallback(AdminClient other) {
+        return new AdminClient(url, auth, tls, timeoutMillis, member, other);
+    }
+
+    /** Sends a read-only command. */
     public Map<String, @Nullable Object> get(String command) {
         return send("GET", command);
     }
 
-    /** Changes something. */
+    /** Sends a modifying command. */
     public Map<String, @Nullable Object> post(String command) {
         return send("POST", command);
     }
 
-    /** Returns the clock of the server, which has a precision of a second, or null if the answer does not name it. */
+    /** Returns the server's time, with a precision of one second, or null if the response does not include it. */
     public @Nullable Instant clock() {
+        try {
+            // The Date header of a relayed response would show the clock of the wrong member.
+            if (member != null && get("member_summary").get("time_millis") instanceof Number millis) {
+                return Instant.ofEpochMilli(millis.longValue());
+            }
+        } catch (CommandException e) {
+            if (e.exitCode() != ExitCode.VERSION) {
+                return null;
+            }
+        }
         try {
             HttpURLConnection http = open("GET", "ruok");
             long date = http.getDate();
@@ -55,12 +89,14 @@ public record AdminClient(
 
     /** Prepares a request, and fails if the host does not answer. The caller reads the answer. */
     public HttpURLConnection open(String method, String command) throws IOException {
-        URL target = URI.create(url + "/commands/" + command).toURL();
+        // If the command already names a member, that one wins, because the server uses the first value.
+        String query = member == null ? "" : (command.contains("?") ? "&" : "?") + "member=" + member;
+        URL target = URI.create(url + "/commands/" + command + query).toURL();
         int port = target.getPort() < 0 ? target.getDefaultPort() : target.getPort();
-        // Finds out whether the host answers. An interrupt does not end the connection below.
+        // Check first that the host responds, because the connection below cannot be interrupted.
         Connections.open(new InetSocketAddress(target.getHost(), port), timeoutMillis)
                 .close();
-        // The JDK's newer HTTP client needs a fifth of a second for its first request.
+        // Use HttpURLConnection, because the JDK's newer HttpClient needs a fifth of a second for its first request.
         HttpURLConnection http = (HttpURLConnection) target.openConnection();
         if (tls != null && http instanceof HttpsURLConnection https) {
             https.setSSLSocketFactory(tls.getSocketFactory());
@@ -93,23 +129,27 @@ public record AdminClient(
             }
             Object error = answer.get("error");
             if (error != null || status >= HttpURLConnection.HTTP_BAD_REQUEST) {
-                String remedy = exitCode(status) == ExitCode.NO_RIGHT
-                        ? " Give an identity with --auth, or run this command on the server's machine."
-                        : "";
+                if (exitCode(status) == ExitCode.NO_RIGHT && fallback != null) {
+                    return fallback.send(method, command);
+                }
+                // A host name that is not in admin.allowedHosts is rejected with the same status as missing
+                // credentials, but credentials would not help.
+                boolean needsCredentials = exitCode(status) == ExitCode.NO_RIGHT
+                        && !String.valueOf(error).contains("admin.allowedHosts");
+                String remedy = needsCredentials ? " Pass credentials with --auth or BATON_AUTH." : "";
                 String reason = String.valueOf(error).strip();
                 // Apache ZooKeeper before 3.9 refuses unknown commands with status 200.
                 boolean unknown = String.valueOf(error).startsWith("Unknown command");
                 throw new CommandException(
                         unknown ? ExitCode.VERSION : exitCode(status),
-                        url + " refuses the command: " + reason + (reason.endsWith(".") ? "" : ".") + remedy);
+                        url + " rejected the command: " + reason + (reason.endsWith(".") ? "" : ".") + remedy);
             }
             return answer;
         } catch (IOException e) {
             throw new CommandException(
                     ExitCode.NOT_CONNECTED,
-                    "The admin HTTP at " + url + " does not answer: " + e.getMessage()
-                            + ". Set its address with --admin, or run this command on the server's machine with"
-                            + " --connect localhost:2181.");
+                    "Cannot reach the admin HTTP API at " + url + ": " + e.getMessage()
+                            + ". Set its address with --admin, or run this command on a member's machine.");
         }
     }
 
@@ -119,9 +159,9 @@ public record AdminClient(
         } catch (SocketTimeoutException e) {
             throw new CommandException(
                     ExitCode.NOT_CONNECTED,
-                    url + " has not answered within " + timeoutMillis + " ms."
+                    url + " did not respond within " + timeoutMillis + " ms."
                             + (http.getRequestMethod().equals("POST")
-                                    ? " The command may have taken effect, so look before you repeat it."
+                                    ? " The command may have taken effect, so check before you retry."
                                     : "")
                             + " Allow more time with --timeout.");
         }

@@ -9,15 +9,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Opens connections that end when their thread is interrupted. A command need not wait for each server, but when the JVM
- * ends, it waits 300 ms for threads in system calls.
+ * Opens connections that are closed when their thread is interrupted. A command need not wait for every server, but on
+ * exit the JVM waits 300 ms for threads that are blocked in system calls.
  */
 final class Connections {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private Connections() {}
 
-    /** Returns an open channel in blocking mode. An interrupt closes it, also during a read. */
+    /** Returns an open channel in blocking mode. An interrupt closes it, even during a read. */
     static SocketChannel open(InetSocketAddress address, int timeoutMillis) throws IOException {
         if (address.isUnresolved()) {
             throw new IOException("unknown host " + address.getHostString());
@@ -32,7 +32,7 @@ final class Connections {
                     throw new SocketTimeoutException("Connect timed out");
                 }
                 if (Thread.currentThread().isInterrupted()) {
-                    throw new InterruptedIOException("the command ends");
+                    throw new InterruptedIOException("interrupted while connecting");
                 }
                 LockSupport.parkNanos(PAUSE_NANOS);
             }

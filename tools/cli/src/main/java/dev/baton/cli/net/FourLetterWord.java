@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends four-letter words to the client port of a server. */
 public final class FourLetterWord {
-    private static final int ANSWER_BYTES_MAX = 1 << 20;
+    private static final int ANSWER_BYTES_MAX = 64 << 20;
 
     private FourLetterWord() {}
 
@@ -26,13 +26,20 @@ public final class FourLetterWord {
             throws IOException {
         try (Socket socket = connect(server, tls, timeoutMillis)) {
             socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
-            return new String(socket.getInputStream().readNBytes(ANSWER_BYTES_MAX), StandardCharsets.UTF_8);
+            byte[] answer = socket.getInputStream().readNBytes(ANSWER_BYTES_MAX + 1);
+            if (answer.length > ANSWER_BYTES_MAX) {
+                // Fail rather than truncate, since a partial list would look complete.
+                throw new IOException("the response to " + word + " exceeds " + (ANSWER_BYTES_MAX >> 20) + " MiB");
+            }
+            return new String(answer, StandardCharsets.UTF_8);
         }
     }
 
-    /** Returns whether a server does not permit a word, or has too long a list, from its answer. */
+    /** Returns whether a response says that the word is not allowed or that the list is too long. */
     public static boolean isRefused(String answer) {
-        return answer.contains("not in the whitelist") || answer.contains(" and lists at most ");
+        return answer.contains("not in the whitelist")
+                || answer.contains(" lists at most ")
+                || answer.startsWith("The server is still sending large responses");
     }
 
     static Socket connect(ServerAddress server, @Nullable SSLContext tls, int timeoutMillis) throws IOException {

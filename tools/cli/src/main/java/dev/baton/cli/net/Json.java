@@ -21,7 +21,7 @@ public final class Json {
     public static Map<String, @Nullable Object> readObject(InputStream in) throws IOException {
         try (JsonParser json = FACTORY.createParser(in)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
-                throw new IOException("the text is no JSON object");
+                throw new IOException("expected a JSON object");
             }
             return object(json);
         }

@@ -2,11 +2,13 @@ package dev.baton.cli.net;
 
 import dev.baton.cli.ServerAddress;
 import dev.baton.client.AuthInfo;
+import dev.baton.data.Acl;
 import dev.baton.data.ErrorCode;
 import dev.baton.wire.io.WireReader;
 import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.Auth;
 import dev.baton.wire.op.CloseSession;
+import dev.baton.wire.op.GetAcl;
 import dev.baton.wire.op.GetData;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.op.Sync;
@@ -18,11 +20,12 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session for one request. The client of Baton does much more, and loads classes for a quarter of a second before its
+ * A minimal session for a single request. The full Baton client spends a quarter of a second loading classes before its
  * first request.
  */
 public final class ShortSession implements AutoCloseable {
@@ -31,6 +34,7 @@ public final class ShortSession implements AutoCloseable {
     private final Socket socket;
     private final DataInputStream in;
     private int xid;
+    private long id;
 
     private ShortSession(Socket socket) throws IOException {
         this.socket = socket;
@@ -54,31 +58,41 @@ public final class ShortSession implements AutoCloseable {
         }
     }
 
-    /** Adds an identity to the session. A server can require one for each other request. */
+    /** Authenticates the session. A server may require this before any other request. */
     public void authenticate(AuthInfo auth) throws IOException {
         call(new Auth.Request(0, auth.scheme(), auth.credentials()));
     }
 
-    /** Waits for the leader's answer. A server in read-only mode has no leader, and refuses this at once. */
+    /** Waits for the leader's answer. A server in read-only mode has no leader, and rejects this immediately. */
     public void sync() throws IOException {
         exchange(new Sync.Request("/"));
     }
 
-    /** Reads the configuration of an ensemble: its members, one in each line. */
+    /** Reads the configuration of an ensemble: its members, one per line. */
     public String config() throws IOException {
         byte[] data = GetData.Response.read(call(new GetData.Request("/zookeeper/config", false)))
                 .data();
         return data == null ? "" : new String(data, StandardCharsets.UTF_8);
     }
 
+    /** Reads the ACL of the root znode. */
+    public List<Acl> rootAcl() throws IOException {
+        return GetAcl.Response.read(call(new GetAcl.Request("/"))).acl();
+    }
+
+    /** Returns the last byte of the ID of the server that created this session, taken from the session ID. */
+    public int serverIdByte() {
+        return (int) (id >>> (Long.SIZE - Byte.SIZE));
+    }
+
     private void begin() throws IOException {
         WireWriter out = new WireWriter();
         int mark = out.beginFrame();
-        // The session may be on a server without a quorum, which still knows the members.
+        // Allow a read-only server, which has no quorum but still knows the members.
         new ConnectRequest(0, 0, 4000, 0, new byte[ConnectResponse.PASSWORD_BYTES], true).writeTo(out);
         out.endFrame(mark);
         socket.getOutputStream().write(out.toByteArray());
-        ConnectResponse.read(new WireReader(frame()));
+        id = ConnectResponse.read(new WireReader(frame())).sessionId();
     }
 
     private WireReader call(OpRequest request) throws IOException {
@@ -105,17 +119,17 @@ public final class ShortSession implements AutoCloseable {
         try {
             int length = in.readInt();
             if (length < 0 || length > FRAME_BYTES_MAX) {
-                throw new IOException("the port belongs to no server for clients");
+                throw new IOException("unexpected response; this does not seem to be a client port");
             }
             byte[] frame = new byte[length];
             in.readFully(frame);
             return frame;
         } catch (EOFException e) {
-            throw new IOException("the server closed the connection, and its log says why", e);
+            throw new IOException("the server closed the connection; see its log for the reason", e);
         }
     }
 
-    /** Ends the session, so that the server does not keep it until its timeout. */
+    /** Closes the session, so that the server does not keep it until it expires. */
     @Override
     public void close() {
         try (socket) {

@@ -1,4 +1,4 @@
-/** Connections to servers that need no session of a client: four-letter words and admin HTTP. */
+/** Lightweight connections that do not need the full client: four-letter words, admin HTTP and short sessions. */
 @NullMarked
 package dev.baton.cli.net;
 

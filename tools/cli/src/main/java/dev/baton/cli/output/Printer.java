@@ -26,7 +26,7 @@ public final class Printer {
     /** The width of the terminal, or -1 until an output needs it. */
     private int columns = -1;
 
-    /** Creates a printer for an output that is no terminal. */
+    /** Creates a printer for an output that is not a terminal. */
     public Printer(PrintWriter out, OutputFormat format) {
         this(out, format, Terminal.NONE, false);
     }
@@ -59,10 +59,10 @@ public final class Printer {
         return hasColours() ? colour.apply(text) : text;
     }
 
-    /** Fails if a part of the output is lost. A command that prints much, or without an end, calls this method. */
+    /** Fails if output has been lost. Commands with long or unbounded output call this method. */
     public void checkWritten() throws IOException {
         if (out.checkError()) {
-            throw new IOException("Cannot write the output: its reader has ended, or the disk is full.");
+            throw new IOException("Cannot write the output: the pipe is closed, or the disk is full.");
         }
     }
 
@@ -70,7 +70,7 @@ public final class Printer {
         return format;
     }
 
-    /** Prints rows: a table, a JSON array, a JSON object in each line, or a YAML list. */
+    /** Prints rows: a table, a JSON array, one JSON object per line, or a YAML list. */
     public <T> void print(Table<T> table, List<T> rows) {
         List<Map<String, @Nullable Object>> objects =
                 rows.stream().map(table::object).toList();
@@ -85,7 +85,7 @@ public final class Printer {
     /**
      * Prints one result.
      *
-     * @param text what the format {@code table} shows, without the end of the line
+     * @param text what the format {@code table} shows, without the line terminator
      * @param object what the other formats show
      */
     public void print(String text, Map<String, ? extends @Nullable Object> object) {
@@ -98,7 +98,7 @@ public final class Printer {
         return new Rows();
     }
 
-    /** Prints each row of a list at once. To close it ends the list. */
+    /** Prints each row of a list immediately. Closing it finishes the list. */
     public final class Rows implements Closeable {
         private final @Nullable JsonGenerator list;
 
@@ -172,7 +172,7 @@ public final class Printer {
             json.writeBoolean(bool);
         } else if (value instanceof Double || value instanceof Float) {
             double number = ((Number) value).doubleValue();
-            // Not 6.7E10, which a shell does not read as a number.
+            // Avoid 6.7E10, which a shell does not parse as a number.
             if (number == (long) number) {
                 json.writeNumber((long) number);
             } else {

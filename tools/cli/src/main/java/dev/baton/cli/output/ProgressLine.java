@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the present step of long work in one line of a terminal. Without a terminal, it prints nothing. */
+/** Shows the current step of a long-running operation on one terminal line. Without a terminal, it prints nothing. */
 public final class ProgressLine implements ProgressListener {
     private static final long REDRAW_MILLIS = 250;
     private static final String ERASE = "\r\033[K";
@@ -23,7 +23,7 @@ public final class ProgressLine implements ProgressListener {
     /** The width of the terminal, or -1 before the first step. */
     private int columns = -1;
 
-    /** The thread that draws a step: {@code stop} ends it, and it completes {@code erased}. */
+    /** The handles of the thread that draws a step: {@code stop} stops it, after which it completes {@code erased}. */
     private record Drawing(CountDownLatch stop, CompletableFuture<Void> erased) {}
 
     public ProgressLine(PrintWriter err, Terminal terminal) {
@@ -31,7 +31,7 @@ public final class ProgressLine implements ProgressListener {
         this.terminal = terminal;
     }
 
-    /** Returns whether the operator sees the steps. If not, a command need not find the amount of its work. */
+    /** Returns whether progress is visible. If not, a command need not compute the total amount of work. */
     public boolean isShown() {
         if (columns < 0) {
             columns = terminal.columns(Terminal.Stream.ERROR);
@@ -55,7 +55,7 @@ public final class ProgressLine implements ProgressListener {
         thread.start();
     }
 
-    /** Ends the present step, and returns when its line is empty. */
+    /** Finishes the current step and waits until its line is erased. */
     public void end() {
         Drawing last = drawing.getAndSet(null);
         if (last != null) {
@@ -69,7 +69,7 @@ public final class ProgressLine implements ProgressListener {
         try {
             do {
                 String text = text(step, total, done.getAsLong(), Duration.ofNanos(System.nanoTime() - start));
-                // The terminal could not erase a line that wraps.
+                // Truncate, because a line that wraps could not be erased.
                 write(ERASE + text.substring(0, Math.min(text.length(), columns - 1)));
             } while (!stop.await(REDRAW_MILLIS, TimeUnit.MILLISECONDS));
         } catch (InterruptedException e) {
@@ -86,7 +86,7 @@ public final class ProgressLine implements ProgressListener {
     /** Returns the line. The remaining time assumes that the step keeps its mean speed. */
     static String text(String step, long total, long done, Duration elapsed) {
         if (total <= 0) {
-            return step + ": for " + text(elapsed.toSeconds());
+            return step + ": " + text(elapsed.toSeconds()) + " elapsed";
         }
         double part = Math.min(1, (double) done / total);
         String percent = step + ": " + (int) (part * 100) + " %";

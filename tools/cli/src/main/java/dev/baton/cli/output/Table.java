@@ -9,7 +9,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes how to print rows of a type: the columns of the table, and the members of the JSON objects.
+ * Describes how to print rows of a type: the columns of the table, and the fields of the JSON objects.
  *
  * @param <T> the type of a row
  */
@@ -23,7 +23,7 @@ public final class Table<T> {
     /**
      * A column.
      *
-     * @param title the heading, or null if only the other formats have this member
+     * @param title the heading, or null if only the other formats have this field
      * @param value a string, number, boolean, list, map, or null
      * @param text the same value for the table
      */
@@ -44,7 +44,7 @@ public final class Table<T> {
         return this;
     }
 
-    /** Adds a member that only the formats for programs have. */
+    /** Adds a field that only the machine-readable formats include. */
     public Table<T> field(String key, Function<T, @Nullable Object> value) {
         columns.add(new Column<>(key, null, value, row -> ""));
         return this;

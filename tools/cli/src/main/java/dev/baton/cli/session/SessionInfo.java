@@ -3,7 +3,7 @@ package dev.baton.cli.session;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
-import dev.baton.cli.ensemble.EnsembleProbe;
+import dev.baton.cli.ensemble.EnsembleState;
 import dev.baton.cli.ensemble.Ephemerals;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * A session with a connection, as the member that has the connection reports it.
  *
  * @param client address and port of the client
- * @param member the number or the address of the member
+ * @param member the server ID or the address of the member
  */
-record SessionInfo(long id, String client, String member, long timeout, long ephemerals, long maxLatency) {
+public record SessionInfo(long id, String client, String member, long timeout, long ephemerals, long maxLatency) {
     private static final Duration WORD_WAIT = Duration.ofSeconds(5);
 
     /** A line of {@code cons} that belongs to a session: address, session, timeout and longest latency. */
@@ -42,35 +44,83 @@ record SessionInfo(long id, String client, String member, long timeout, long eph
     }
 
     /**
-     * Returns the connected sessions of all members. A member without admin HTTP can answer on its client port.
+     * The connected sessions of an ensemble.
      *
-     * @throws CommandException if no member tells its sessions. If only some do, a note names the others
+     * @param missing one line for each member whose sessions could not be listed
      */
-    static List<SessionInfo> ofEnsemble(BatonCommand baton) throws InterruptedException {
+    public record Listing(List<SessionInfo> sessions, List<String> missing) {
+        /** Prints the missing members, and returns the exit code for a command that has otherwise succeeded. */
+        int report(BatonCommand baton) {
+            missing.forEach(baton::printNote);
+            return missing.isEmpty() ? ExitCode.OK : ExitCode.VOTER_MISSING;
+        }
+    }
+
+    /**
+     * Lists the connected sessions of all members. A member without admin HTTP is queried on its client port.
+     *
+     * @throws CommandException if no member reports its sessions
+     */
+    public static Listing list(BatonCommand baton, EnsembleState ensemble) {
         List<SessionInfo> sessions = new ArrayList<>();
+        List<String> missing = new ArrayList<>();
+        Set<Long> unseen = new TreeSet<>();
+        ensemble.namedMembers().forEach(member -> unseen.add(member.id()));
+        CommandException refusal = null;
         int answers = 0;
-        for (MemberState state : EnsembleProbe.require(baton).members()) {
-            AdminClient admin = state.admin();
+        int unnamedAnswers = 0;
+        for (MemberState state : ensemble.members()) {
             Member member = state.member();
-            String name = member == null ? state.address().toString() : Long.toString(member.id());
-            if (admin != null) {
+            if (member == null
+                    && !state.isAnswering()
+                    && unseen.isEmpty()
+                    && !ensemble.namedMembers().isEmpty()) {
+                // Skip an unresponsive server that is not a member. Servers without an ID come last, so all members
+                // have been seen by now, and this address must be obsolete.
+                continue;
+            }
+            if (member != null) {
+                unseen.remove(member.id());
+            }
+            try {
+                add(baton, state, sessions);
                 answers++;
-                addFromAdminHttp(admin, name, sessions);
-            } else if (addFromFourLetterWords(baton, state, name, sessions)) {
-                answers++;
-            } else {
-                baton.printNote(
-                        "The sessions of " + state.address() + " are missing: it answers neither over its admin HTTP"
-                                + " nor to the four-letter words cons and dump.");
+                unnamedAnswers += member == null ? 1 : 0;
+            } catch (CommandException e) {
+                refusal = refusal == null || e.exitCode() == ExitCode.NO_RIGHT ? e : refusal;
+                String name = member == null ? "" : "member " + member.id() + " at ";
+                missing.add(
+                        "Incomplete: the sessions of " + name + state.address() + " are missing. " + e.getMessage());
             }
         }
-        if (answers == 0) {
+        if (answers == 0 && refusal != null) {
+            throw new CommandException(
+                    refusal.exitCode(), "Cannot list the sessions of any member. " + refusal.getMessage());
+        }
+        if (unseen.size() > unnamedAnswers) {
+            missing.add("Incomplete: not all of the members " + unseen + " were found, so sessions are missing."
+                    + " List all servers in --connect.");
+        }
+        return new Listing(sessions, missing);
+    }
+
+    private static void add(BatonCommand baton, MemberState state, List<SessionInfo> out) {
+        AdminClient admin = state.admin();
+        Member member = state.member();
+        String name = member == null ? state.address().toString() : Long.toString(member.id());
+        if (admin != null) {
+            addFromAdminHttp(admin, name, out);
+        } else if (!state.isAnswering()) {
+            throw new CommandException(ExitCode.NOT_CONNECTED, "The server is unreachable: " + state.problem() + ".");
+        } else if (!addFromFourLetterWords(baton, state, name, out)) {
             throw new CommandException(
                     ExitCode.NOT_CONNECTED,
-                    "No member shows its sessions. Set the address of the admin HTTP with --admin, for example"
-                            + " --admin http://{host}:8080.");
+                    "The server cannot be reached through any admin port, and it"
+                            + " does not allow the four-letter words cons and dump. "
+                            + (state.isApache()
+                                    ? "Allow them in 4lw.commands.whitelist, or set its admin address with --admin."
+                                    : "Run this command on a member's machine, or set an admin address with --admin."));
         }
-        return sessions;
     }
 
     /** Reads the answers to {@code cons} and {@code dump}. Returns false if the server does not give them. */

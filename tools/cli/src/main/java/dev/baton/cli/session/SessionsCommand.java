@@ -1,7 +1,7 @@
 package dev.baton.cli.session;
 
 import dev.baton.cli.BatonCommand;
-import dev.baton.cli.ExitCode;
+import dev.baton.cli.ensemble.EnsembleProbe;
 import dev.baton.cli.output.Table;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,8 +16,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "sessions",
         description = {
-            "Shows the sessions of the whole ensemble, with their clients, ephemeral znodes and latency.",
-            "Needs the admin HTTP of the members, or the four-letter words cons and dump."
+            "Lists the client sessions of the whole ensemble.",
+            "Shows each session's client, ephemeral znodes and latency.",
+            "Requires the admin port of any member, or the four-letter words cons and dump. Exits with 7 if a member is missing."
         },
         footer = {"", "Example:", "  baton sessions --by host"})
 public final class SessionsCommand implements Callable<Integer> {
@@ -30,7 +31,7 @@ public final class SessionsCommand implements Callable<Integer> {
         MEMBER
     }
 
-    @Option(names = "--by", paramLabel = "GROUP", description = "One row for each session, host or member.")
+    @Option(names = "--by", paramLabel = "GROUP", description = "Group by session, host or member. Default: session.")
     private Group by = Group.SESSION;
 
     /** Several sessions of a host or member. */
@@ -50,10 +51,11 @@ public final class SessionsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        List<SessionInfo> sessions = SessionInfo.ofEnsemble(baton);
+        SessionInfo.Listing listing = SessionInfo.list(baton, EnsembleProbe.require(baton));
+        List<SessionInfo> sessions = listing.sessions();
         if (by == Group.SESSION) {
             baton.printer().print(table(), sessions);
-            return ExitCode.OK;
+            return listing.report(baton);
         }
         Map<String, List<SessionInfo>> groups = new TreeMap<>();
         for (SessionInfo session : sessions) {
@@ -70,7 +72,7 @@ public final class SessionsCommand implements Callable<Integer> {
                 .column("EPHEMERALS", "ephemerals", Row::ephemerals)
                 .column("MAX LATENCY", "maxLatencyMillis", Row::maxLatency, row -> row.maxLatency() + " ms");
         baton.printer().print(table, rows);
-        return ExitCode.OK;
+        return listing.report(baton);
     }
 
     static Table<SessionInfo> table() {

@@ -9,10 +9,13 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Prints a script that lets the shell of the system complete commands, options and paths of znodes. */
+/** Prints a tab completion script for the system shell, covering commands, options and znode paths. */
 @Command(
         name = "completion",
-        description = "Prints a script for bash, zsh or fish that completes commands, options and paths of znodes.",
+        description = {
+            "Prints a tab completion script for bash, zsh or fish.",
+            "The script completes commands, options and znode paths."
+        },
         footer = {"", "Examples:", "  source <(baton completion bash)", "  baton completion fish | source"})
 public final class CompletionCommand implements Callable<Integer> {
     private static final String BASH = """
@@ -51,7 +54,7 @@ public final class CompletionCommand implements Callable<Integer> {
                     case "fish" -> FISH;
                     default ->
                         throw new CommandException(
-                                ExitCode.USAGE, "Unknown shell '" + shell + "'. Allowed: bash, zsh, fish.");
+                                ExitCode.USAGE, "Unknown shell '" + shell + "': expected bash, zsh or fish.");
                 });
         return ExitCode.OK;
     }

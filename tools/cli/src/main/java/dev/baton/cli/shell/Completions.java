@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/** Completes commands, options and paths of znodes, for the interactive shell and for the shells of the system. */
+/** Completes commands, options and znode paths, for the interactive shell and for system shells. */
 public final class Completions {
     private static final Duration WAIT = Duration.ofSeconds(2);
     private static final List<String> SHELL_ONLY =
@@ -28,7 +28,7 @@ public final class Completions {
      * Returns the words that can replace the last one.
      *
      * @param words the words of the command line up to the cursor, without {@code baton}; the last one can be empty
-     * @param inShell whether the line is one of the interactive shell
+     * @param inShell whether the line comes from the interactive shell
      */
     public List<String> of(List<String> words, boolean inShell) {
         String last = words.isEmpty() ? "" : words.get(words.size() - 1);

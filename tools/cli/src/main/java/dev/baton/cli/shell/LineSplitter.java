@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /**
  * Splits a line of the shell into words. Only a quote at the beginning of a word has a meaning, as in ZooKeeper's
- * shell. So {@code set /a [1,"b"]} keeps its quotes.
+ * shell, so {@code set /a [1,"b"]} keeps its quotes.
  */
 final class LineSplitter {
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|'([^']*)'|(\\S+)");

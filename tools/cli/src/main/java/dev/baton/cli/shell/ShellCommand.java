@@ -29,8 +29,8 @@ import picocli.CommandLine.Command;
 @Command(
         name = "shell",
         description = {
-            "Runs commands on one connection, as ZooKeeper's zkCli does.",
-            "Without a terminal it runs each line of the standard input."
+            "Starts an interactive shell, like ZooKeeper's zkCli.",
+            "All commands share one session. Without a terminal, it runs each line of standard input."
         },
         footer = {"", "Example:", "  baton shell --connect zk1:2181"})
 public final class ShellCommand implements Callable<Integer> {
@@ -52,7 +52,7 @@ public final class ShellCommand implements Callable<Integer> {
         try {
             baton.client();
         } catch (CommandException e) {
-            baton.printNote(e.getMessage() + " The shell continues to connect.");
+            baton.printNote(e.getMessage() + " The shell keeps trying to connect.");
         }
         return runTerminal(lines);
     }
@@ -91,7 +91,7 @@ public final class ShellCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** Returns a reader that keeps the lines in a file, except those with a password. */
+    /** Returns a reader that saves lines to the history file, except those that contain a password. */
     static LineReader reader(Terminal terminal, Path history, Completer completer) {
         DefaultParser parser = new DefaultParser();
         parser.setEscapeChars(null);
@@ -106,7 +106,7 @@ public final class ShellCommand implements Callable<Integer> {
                 .build();
     }
 
-    /** A path is not complete, because its children can follow. */
+    /** Do not mark a path as complete, because a child name may follow. */
     private static Candidate candidate(String word) {
         return new Candidate(word, word, null, null, null, null, !word.startsWith("/"));
     }

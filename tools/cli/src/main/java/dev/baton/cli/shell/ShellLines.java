@@ -8,7 +8,7 @@ import dev.baton.client.error.BatonException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs the lines of a shell. It has the commands that exist only there, such as {@code history}. */
+/** Runs shell lines, and implements the built-in commands such as {@code history}. */
 final class ShellLines {
     private static final int SHOWN = 10;
 

@@ -3,23 +3,25 @@ package dev.baton.cli.status;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.Interval;
 import dev.baton.cli.ensemble.EnsembleProbe;
 import dev.baton.cli.ensemble.EnsembleState;
+import dev.baton.cli.ensemble.Health;
 import dev.baton.cli.ensemble.Member;
 import dev.baton.cli.ensemble.MemberState;
 import dev.baton.cli.output.Colour;
 import dev.baton.cli.output.OutputFormat;
 import dev.baton.cli.output.Printer;
 import dev.baton.cli.output.Table;
+import dev.baton.server.health.Verdict;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,9 +30,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description = {
-            "Shows each member of the ensemble: its role, state, distance from the leader and version.",
-            "Asks the given servers for the other members. Works with Apache ZooKeeper, too.",
-            "Ends with 0 if all voters serve, 7 if one is missing, 1 if clients cannot write, 3 if no server answers."
+            "Shows the role, state, lag and version of each member.",
+            "Discovers the other members from the given servers. Also works with Apache ZooKeeper.",
+            "Exits with 0 if all voters are serving, 7 if one is missing, 1 if clients cannot write, and 3 if no server is reachable."
         },
         footer = {"", "Examples:", "  baton status --connect zk1:2181", "  baton status --watch"})
 public final class StatusCommand implements Callable<Integer> {
@@ -44,9 +46,10 @@ public final class StatusCommand implements Callable<Integer> {
             names = "--watch",
             arity = "0..1",
             fallbackValue = "2",
-            paramLabel = "SECONDS",
-            description = "Repeat the output until Ctrl-C. Default: every 2 seconds.")
-    private @Nullable Double watchSeconds;
+            paramLabel = "DURATION",
+            converter = Interval.Seconds.class,
+            description = "Refresh at this interval until you press Ctrl-C. Default: 2s.")
+    private @Nullable Duration watchInterval;
 
     public StatusCommand(BatonCommand baton) {
         this.baton = baton;
@@ -54,11 +57,11 @@ public final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException, IOException {
-        if (watchSeconds != null && !(watchSeconds > 0)) {
-            throw new CommandException(ExitCode.USAGE, "Option --watch needs more than 0 seconds.");
+        if (watchInterval != null && watchInterval.toMillis() == 0) {
+            throw new CommandException(ExitCode.USAGE, "Option --watch must be at least 1ms.");
         }
         EnsembleState ensemble = EnsembleProbe.runBriefly(baton, List.of());
-        if (watchSeconds == null) {
+        if (watchInterval == null) {
             return print(baton.printer(), ensemble);
         }
         while (true) {
@@ -69,8 +72,8 @@ public final class StatusCommand implements Callable<Integer> {
             }
             print(printer, ensemble);
             printer.checkWritten();
-            TimeUnit.MILLISECONDS.sleep((long) (watchSeconds * 1000));
-            // With the last list, the probe also finds the members after the given server has ended.
+            TimeUnit.MILLISECONDS.sleep(watchInterval.toMillis());
+            // With the previous list, the probe still finds the members after the given server has stopped.
             ensemble = EnsembleProbe.runBriefly(baton, ensemble.namedMembers());
         }
     }
@@ -102,19 +105,23 @@ public final class StatusCommand implements Callable<Integer> {
                         state -> withUnit(state.diskFreeBytes(), GIBIBYTE, "GiB"))
                 .column("VERSION", "version", MemberState::version)
                 .field("zxid", state -> state.zxid() < 0 ? null : "0x" + Long.toHexString(state.zxid()))
-                .field("problem", MemberState::problem);
+                .field("problem", state -> state.dataProblem() == null ? state.problem() : state.dataProblem())
+                .field("waiting", MemberState::waiting);
         printer.print(table, members);
         Health health = Health.of(ensemble);
         if (printer.format() == OutputFormat.TABLE) {
-            baton.printLine("\n" + printer.inColour(health.colour(), health.sentence()));
+            printVerdict(printer, health.verdict());
             for (MemberState state : members) {
-                if (state.neededMembers() != null) {
-                    baton.printLine(state.address() + " elects no leader without member " + state.neededMembers()
-                            + ", because other members have lost data. See 'No quorum' in the runbook.");
+                if (state.dataProblem() != null) {
+                    baton.printLine(state.address() + ": " + state.dataProblem());
+                } else if (state.waiting() != null) {
+                    baton.printLine(state.address() + " " + state.waiting());
                 } else if (state.isBlocked()) {
                     baton.printLine(state.address() + " " + state.problem() + ".");
+                } else if (state.isOutOfContact()) {
+                    baton.printLine(state.address() + " " + MemberState.NO_CONTACT);
                 } else if (stateOf(state).equals(UNREACHABLE)) {
-                    baton.printLine(state.address() + " does not answer: " + state.problem());
+                    baton.printLine(state.address() + " is unreachable: " + state.problem());
                 } else if (state.isDiskFull()) {
                     baton.printLine(state.address() + " " + MemberState.DISK_FULL);
                 } else if (state.isServing() && state.isDiskSlow()) {
@@ -126,90 +133,26 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     /**
-     * Says in one sentence whether the ensemble works.
-     *
-     * @param exitCode 0 if clients can write, or 7 if they can although a voter is missing
+     * Prints the details of informational findings, such as what is unknown, and then the most important finding. Other
+     * warnings and errors are already explained by the lines about individual members.
      */
-    record Health(String sentence, int exitCode) {
-        private static final String ADD_MISSING = " If a member is missing here, add it to --connect.";
-
-        Colour colour() {
-            return exitCode == ExitCode.OK
-                    ? Colour.NONE
-                    : exitCode == ExitCode.VOTER_MISSING ? Colour.YELLOW : Colour.RED;
+    private void printVerdict(Printer printer, Verdict verdict) {
+        baton.printLine("");
+        for (Verdict.Finding finding : verdict.findings()) {
+            boolean isProblem = finding.level() == Verdict.Level.WARNING || finding.level() == Verdict.Level.ERROR;
+            if (!isProblem && !finding.detail().isEmpty()) {
+                baton.printLine(finding.detail());
+            }
         }
+        baton.printLine(printer.inColour(colourOf(verdict.level()), verdict.sentence()));
+    }
 
-        static Health of(EnsembleState ensemble) {
-            List<MemberState> members = ensemble.members();
-            List<MemberState> serving =
-                    members.stream().filter(MemberState::isServing).toList();
-            boolean isPartial = ensemble.namedMembers().isEmpty() || ensemble.votersWithoutAddress() > 0;
-            if (members.stream().noneMatch(MemberState::isAnswering)) {
-                return new Health("No server answers.", ExitCode.NOT_CONNECTED);
-            }
-            if (serving.isEmpty()) {
-                return new Health(
-                        isPartial
-                                ? "No quorum: clients of these servers cannot write." + ADD_MISSING
-                                : "No quorum: clients cannot write.",
-                        ExitCode.FAILED);
-            }
-            Optional<MemberState> separate =
-                    serving.stream().filter(state -> state.isSeparate(members)).findFirst();
-            if (separate.isPresent()) {
-                return new Health(separate.get().address() + " " + MemberState.SEPARATE, ExitCode.FAILED);
-            }
-            List<MemberState> blocked =
-                    serving.stream().filter(MemberState::isBlocked).toList();
-            if (!blocked.isEmpty()) {
-                return new Health(ofBlocked(blocked, serving) + (isPartial ? ADD_MISSING : ""), ExitCode.FAILED);
-            }
-            String fine = serving.stream().anyMatch(state -> state.isDiskFull() || state.isDiskSlow()) ? "" : "Fine. ";
-            if (serving.stream().anyMatch(MemberState::isStandalone)) {
-                return new Health(fine + "A standalone server has no spare member.", ExitCode.OK);
-            }
-            if (ensemble.namedMembers().isEmpty()) {
-                return new Health(
-                        "Clients can write. No server shows the list of members. Give an identity with --auth, or name"
-                                + " all servers with --connect.",
-                        // Without the list, each server can be a voter.
-                        serving.size() < members.size() ? ExitCode.VOTER_MISSING : ExitCode.OK);
-            }
-            return ofQuorum(fine, ensemble.voters(), ensemble.servingVoters(), ensemble.votersWithoutAddress());
-        }
-
-        private static String ofBlocked(List<MemberState> blocked, List<MemberState> serving) {
-            String some = blocked.size() == serving.size()
-                    ? ""
-                    : " of "
-                            + blocked.stream()
-                                    .map(state -> state.address().toString())
-                                    .collect(Collectors.joining(" and "));
-            return "Clients" + some + " cannot write, or they wait long.";
-        }
-
-        private static Health ofQuorum(String fine, long voters, long alive, long unknown) {
-            int exitCode = alive + unknown < voters ? ExitCode.VOTER_MISSING : ExitCode.OK;
-            if (unknown > 0) {
-                return new Health(
-                        "Clients can write. The addresses of " + unknown + " of " + voters
-                                + " voters are not known. Name all servers with --connect.",
-                        exitCode);
-            }
-            long spare = alive - (voters / 2 + 1);
-            if (spare < 0) {
-                // A session was created, so the servers that do not answer here answer the others.
-                return new Health(
-                        "Clients can write, but only " + alive + " of " + voters + " voters answer this machine.",
-                        exitCode);
-            }
-            String rest = spare == 0
-                    ? "No member may fail."
-                    : spare == 1 ? "One member may fail." : spare + " members may fail.";
-            return new Health(
-                    (alive == voters ? fine : (voters - alive) + " of " + voters + " voters do not serve. ") + rest,
-                    exitCode);
-        }
+    private static Colour colourOf(Verdict.Level level) {
+        return switch (level) {
+            case GOOD -> Colour.NONE;
+            case UNKNOWN, WARNING -> Colour.YELLOW;
+            case ERROR -> Colour.RED;
+        };
     }
 
     private static @Nullable Object idOf(@Nullable Member member) {
@@ -232,10 +175,13 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private static String stateOf(MemberState state) {
+        if (state.dataProblem() != null) {
+            return "DATA DIFFERS";
+        }
         if (!state.isServing()) {
             return state.isWithoutQuorum() ? "NO QUORUM" : UNREACHABLE;
         }
-        if (state.isBlocked()) {
+        if (state.isBlocked() || state.isOutOfContact()) {
             return "NO WRITES";
         }
         if (state.isDiskFull()) {
@@ -254,7 +200,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     private static @Nullable Object connections(MemberState state) {
         String count = state.answer().get("Connections");
-        // The question itself is a connection.
+        // Do not count the connection of this query.
         return count == null ? null : (Object) Math.max(0, Long.parseLong(count) - 1);
     }
 

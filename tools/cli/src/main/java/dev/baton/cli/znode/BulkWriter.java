@@ -6,6 +6,7 @@ import dev.baton.client.Transaction;
 import dev.baton.data.Acl;
 import dev.baton.data.CreateMode;
 import dev.baton.server.backup.ProgressListener;
+import dev.baton.server.tree.SequenceCounter;
 import dev.baton.wire.io.WireWriter;
 import dev.baton.wire.op.CreateRequest;
 import dev.baton.wire.op.Delete;
@@ -24,17 +25,21 @@ public final class BulkWriter {
 
     private BulkWriter() {}
 
-    /** Sends requests in their order, and shows this as a step of long work. */
-    public static void send(BatonClient client, List<OpRequest> requests, ProgressListener progress, String step)
-            throws InterruptedException {
+    /** Sends requests in order, and reports this as one progress step. */
+    public static void send(BatonClient client, List<OpRequest> requests, ProgressListener progress, String step) {
         AtomicLong sent = new AtomicLong();
         progress.begin(step, requests.size(), sent::get);
         Transaction batch = client.transaction();
         int bytes = 0;
         for (OpRequest request : requests) {
             int size = sizeOf(request);
-            // A transaction cannot change rights.
-            if (request instanceof SetAcl.Request || batch.size() == BATCH_OPS_MAX || bytes + size > BATCH_BYTES_MAX) {
+            boolean isFull = batch.size() >= BATCH_OPS_MAX || bytes + size > BATCH_BYTES_MAX;
+            // Never start a new batch between the create and the delete of a sequence counter's marker znode, so that
+            // no client can see the marker.
+            boolean deletesMarker =
+                    request instanceof Delete.Request delete && SequenceCounter.requestedBy(delete.path()) > 0;
+            // A multi transaction cannot contain setAcl.
+            if (request instanceof SetAcl.Request || isFull && !deletesMarker) {
                 commit(batch);
                 batch = client.transaction();
                 bytes = 0;
@@ -48,20 +53,20 @@ public final class BulkWriter {
             } else if (request instanceof Delete.Request delete) {
                 batch = batch.delete(delete.path(), delete.version());
             } else if (request instanceof SetAcl.Request set) {
-                List<Acl> acl = Objects.requireNonNull(set.acl(), "the new rights");
+                List<Acl> acl = Objects.requireNonNull(set.acl(), "the new ACL");
                 client.setAcl(set.path(), acl, set.version());
             }
         }
         commit(batch);
     }
 
-    private static void commit(Transaction batch) throws InterruptedException {
+    private static void commit(Transaction batch) {
         if (batch.size() > 0) {
             batch.commit();
         }
     }
 
-    /** Returns about how many bytes a request adds to a transaction. */
+    /** Returns the approximate number of bytes that a request adds to a transaction. */
     private static int sizeOf(OpRequest request) {
         WireWriter out = new WireWriter();
         request.writeTo(out);
@@ -71,7 +76,7 @@ public final class BulkWriter {
     private static CreateOptions optionsOf(CreateRequest create) {
         CreateMode mode = Objects.requireNonNull(CreateMode.ofFlag(create.flags()), "the mode of a new znode");
         CreateOptions options =
-                CreateOptions.of(mode).withAcl(Objects.requireNonNull(create.acl(), "the rights of a new znode"));
+                CreateOptions.of(mode).withAcl(Objects.requireNonNull(create.acl(), "the ACL of a new znode"));
         return mode.isTtl() ? options.withTtl(Duration.ofMillis(create.ttlMillis())) : options;
     }
 }

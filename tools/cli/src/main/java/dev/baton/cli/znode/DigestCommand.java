@@ -19,12 +19,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Prints the identity for a user and a password. No argument has the password, because other users can see those. */
+/**
+ * Prints the digest ID for a user and password. The password is not an argument, since other users could see it there.
+ */
 @Command(
         name = "digest",
         description = {
-            "Prints USER:HASH, the value for DigestAuthenticationProvider.superDigest and for ACLs with the scheme digest.",
-            "Asks for the password, or reads it from the first line of the standard input. Needs no server."
+            "Hashes a password for a digest ACL or the super user.",
+            "Prints USER:HASH, the value for DigestAuthenticationProvider.superDigest and for digest ACLs.",
+            "Prompts for the password, or reads it from the first line of standard input. Does not need a server."
         },
         footer = {"", "Examples:", "  baton digest", "  baton digest admin < password.txt"})
 public final class DigestCommand implements Callable<Integer> {
@@ -36,7 +39,7 @@ public final class DigestCommand implements Callable<Integer> {
     @Option(
             names = "--algorithm",
             paramLabel = "NAME",
-            description = "DigestAuthenticationProvider.digestAlg of the servers. Default: SHA1.")
+            description = "The servers' DigestAuthenticationProvider.digestAlg. Default: SHA1.")
     private String algorithm = "SHA1";
 
     public DigestCommand(BatonCommand baton) {
@@ -46,7 +49,8 @@ public final class DigestCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (user.isEmpty() || user.contains(":")) {
-            throw new CommandException(ExitCode.USAGE, "Name only the user. The command asks for the password.");
+            throw new CommandException(
+                    ExitCode.USAGE, "Expected a user name without ':'. The command prompts for the password.");
         }
         MessageDigest hash;
         try {
@@ -69,9 +73,9 @@ public final class DigestCommand implements Callable<Integer> {
         if (console == null) {
             return new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
         }
-        char[] password = console.readPassword("Password of %s: ", user);
-        if (password != null && !Arrays.equals(password, console.readPassword("Again: "))) {
-            throw new CommandException(ExitCode.FAILED, "The two passwords differ.");
+        char[] password = console.readPassword("Password for %s: ", user);
+        if (password != null && !Arrays.equals(password, console.readPassword("Repeat the password: "))) {
+            throw new CommandException(ExitCode.FAILED, "The passwords do not match.");
         }
         return password == null ? null : new String(password);
     }

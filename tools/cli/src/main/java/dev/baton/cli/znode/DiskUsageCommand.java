@@ -16,16 +16,19 @@ import picocli.CommandLine.Parameters;
 /** Shows which subtrees are large. */
 @Command(
         name = "du",
-        description = "Counts the znodes and the bytes of data at and below a znode and each child, the largest first.",
+        description = {
+            "Shows the size of a subtree in znodes and bytes.",
+            "Lists the path and each of its children, largest first."
+        },
         footer = {"", "Examples:", "  baton du /", "  baton du --depth 2 /jobs"})
 public final class DiskUsageCommand extends ZnodeCommand {
     @Parameters(paramLabel = "PATH", arity = "0..1", description = "Default: /.")
     private String path = ZnodePath.ROOT;
 
-    @Option(names = "--depth", paramLabel = "N", description = "Levels below the path that have rows. Default: 1.")
+    @Option(names = "--depth", paramLabel = "N", description = "How many levels below the path to list. Default: 1.")
     private int depthMax = 1;
 
-    /** The sums of a subtree. */
+    /** The totals of a subtree. */
     private static final class Usage {
         final String path;
         long bytes;
@@ -51,7 +54,7 @@ public final class DiskUsageCommand extends ZnodeCommand {
     void run(BatonClient client) throws InterruptedException, IOException {
         Subtree.requireZnode(client, path);
         List<Usage> rows = new ArrayList<>();
-        // The rows that count the present znode, by their depth.
+        // The rows that include the current znode, by depth.
         List<Usage> above = new ArrayList<>();
         Subtree subtree = new Subtree(client, path, false);
         subtree.show(baton.progress(), "Counting");

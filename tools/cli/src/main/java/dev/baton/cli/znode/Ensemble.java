@@ -31,16 +31,16 @@ public final class Ensemble {
     /** Prints the members. */
     @Command(
             name = "config",
-            description = "Prints the configuration of the ensemble.",
+            description = "Prints the ensemble's membership configuration.",
             footer = {"", "Example:", "  baton config"})
     public static final class Config extends ZnodeCommand {
-        @Option(names = "-s", description = "Also print the stat of the znode.")
+        @Option(names = "-s", description = "Also print the znode's stat.")
         private boolean stat;
 
-        @Option(names = "-w", description = "Watch the configuration once.")
+        @Option(names = "-w", description = "Set a one-time watch on the configuration.")
         private boolean watch;
 
-        @Option(names = "-c", description = "Only print the version and the addresses for clients.")
+        @Option(names = "-c", description = "Print only the version and the client addresses.")
         private boolean clients;
 
         public Config(BatonCommand baton) {
@@ -48,7 +48,7 @@ public final class Ensemble {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
+        void run(BatonClient client) {
             NodeData node = client.getConfig(watch ? baton.watcher() : null);
             String text = clients ? addresses(node.text()) : node.text();
             if (stat) {
@@ -77,29 +77,36 @@ public final class Ensemble {
     /** Changes the members. */
     @Command(
             name = "reconfig",
-            description = "Changes the members of the ensemble at once. 'baton member' checks each step.",
+            description = {
+                "Changes the membership without safety checks.",
+                "Prefer 'baton member', which checks each change first."
+            },
             footer = {"", "Example:", "  baton reconfig -remove 2"})
     public static final class Reconfig extends ZnodeCommand {
-        @Option(names = "-s", description = "Also print the stat of the configuration.")
+        @Option(names = "-s", description = "Also print the configuration's stat.")
         private boolean stat;
 
-        @Option(names = "-v", paramLabel = "VERSION", description = "Only if the configuration has this version.")
+        @Option(names = "-v", paramLabel = "VERSION", description = "Fail unless the configuration has this version.")
         private long version = -1;
 
-        @Option(names = "-file", paramLabel = "FILE", description = "Take the new list of members from this file.")
+        @Option(names = "-file", paramLabel = "FILE", description = "Read the new member list from this file.")
         private @Nullable Path file;
 
-        @Option(names = "-members", split = ",", paramLabel = "MEMBER", description = "The new list of members.")
+        @Option(names = "-members", split = ",", paramLabel = "MEMBER", description = "The new member list.")
         private List<String> members = List.of();
 
         @Option(
                 names = "-add",
                 split = ",",
                 paramLabel = "MEMBER",
-                description = "For example server.4=h4:2888:3888;2181")
+                description = "Members to add, such as server.4=h4:2888:3888;2181.")
         private List<String> add = List.of();
 
-        @Option(names = "-remove", split = ",", paramLabel = "NUMBER", description = "Numbers of members.")
+        @Option(
+                names = "-remove",
+                split = ",",
+                paramLabel = "NUMBER",
+                description = "Server IDs of the members to remove.")
         private List<String> remove = List.of();
 
         public Reconfig(BatonCommand baton) {
@@ -107,7 +114,7 @@ public final class Ensemble {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
+        void run(BatonClient client) {
             Reconfiguration change = change();
             NodeData node = client.reconfig(version < 0 ? change : change.withFromVersion(version));
             String text = "Committed new configuration:\n" + node.text();
@@ -123,7 +130,7 @@ public final class Ensemble {
             boolean parts = !add.isEmpty() || !remove.isEmpty();
             if (whole == parts || file != null && !members.isEmpty()) {
                 throw new CommandException(
-                        ExitCode.USAGE, "Give either -file, or -members, or at least one of -add and -remove.");
+                        ExitCode.USAGE, "Specify either -file, -members, or at least one of -add and -remove.");
             }
             if (file != null) {
                 return Reconfiguration.ofMembers(membersOf(file));
@@ -151,7 +158,7 @@ public final class Ensemble {
     /** Prints the version of this program. */
     @Command(
             name = "version",
-            description = "Prints the version of the command line.",
+            description = "Prints the version of this tool.",
             footer = {"", "Example:", "  baton version"})
     public static final class ShowVersion implements Callable<Integer> {
         private final BatonCommand baton;
@@ -171,7 +178,7 @@ public final class Ensemble {
     /** Prints the identities of the client. */
     @Command(
             name = "whoami",
-            description = "Prints the identities that the server has authenticated.",
+            description = "Prints the identities that this session is authenticated as.",
             footer = {"", "Example:", "  baton whoami"})
     public static final class WhoAmI extends ZnodeCommand {
         public WhoAmI(BatonCommand baton) {
@@ -179,7 +186,7 @@ public final class Ensemble {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
+        void run(BatonClient client) {
             List<ClientInfo> identities = client.whoAmI();
             List<Map<String, String>> objects = new ArrayList<>();
             for (ClientInfo identity : identities) {
@@ -198,7 +205,7 @@ public final class Ensemble {
     /** Adds an identity to the connection of the shell. */
     @Command(
             name = "addauth",
-            description = "Adds an identity to the connection of the shell.",
+            description = "Adds credentials to the shell's session.",
             footer = {"", "Example:", "  addauth digest user:password"})
     public static final class AddAuth extends ZnodeCommand {
         @Parameters(paramLabel = "SCHEME", index = "0")
@@ -212,7 +219,7 @@ public final class Ensemble {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
+        void run(BatonClient client) {
             client.addAuth(AuthInfo.of(scheme, credentials.getBytes(StandardCharsets.UTF_8)));
         }
     }

@@ -14,16 +14,19 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "export",
         description = {
-            "Prints a znode and all below it for baton import: one JSON object in each line, with data and ACL.",
-            "Leaves out ephemeral znodes and /zookeeper. Clients can change znodes meanwhile.",
-            "Servers show containers and znodes with a time to live as persistent. 'baton at' exports their kinds, too."
+            "Exports a subtree as JSON for 'baton import'.",
+            "Prints one JSON object per line, with the znode's data and ACL.",
+            "Omits ephemeral znodes and /zookeeper. The export is not atomic, so it may include only some concurrent writes.",
+            "Containers and TTL znodes are exported as persistent. 'baton at' preserves their types."
         },
         footer = {"", "Example:", "  baton export /config > config.ndjson"})
 public final class ExportCommand extends ZnodeCommand {
     @Parameters(paramLabel = "PATH")
     private String path = "";
 
-    @Option(names = "--no-acl", description = "Leave out the ACLs. An import then creates znodes that are open to all.")
+    @Option(
+            names = "--no-acl",
+            description = "Omit the ACLs. Importing the file then creates znodes that are open to everyone.")
     private boolean noAcl;
 
     public ExportCommand(BatonCommand baton) {
@@ -44,7 +47,8 @@ public final class ExportCommand extends ZnodeCommand {
                 throw new CommandException(
                         ExitCode.NO_RIGHT,
                         "The server hides the hashes in the ACL of " + node.path()
-                                + ". Give an identity that may change this ACL with --auth, or add --no-acl.");
+                                + ". Use --auth with credentials that have the admin permission on it,"
+                                + " or add --no-acl.");
             }
             file.add(node);
         });
@@ -52,7 +56,9 @@ public final class ExportCommand extends ZnodeCommand {
         file.end();
     }
 
-    /** Returns whether the server has replaced a hash. No client could use an imported znode with this entry. */
+    /**
+     * Returns whether the server has masked the entry's hash. No client could access a znode imported with this entry.
+     */
     private static boolean isMasked(Acl entry) {
         return entry.id().scheme().equals("digest") && entry.id().id().endsWith(":x");
     }

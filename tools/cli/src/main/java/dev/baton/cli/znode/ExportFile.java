@@ -9,6 +9,7 @@ import dev.baton.cli.output.Printer;
 import dev.baton.data.Acl;
 import dev.baton.data.Stat;
 import dev.baton.server.backup.ZnodeState;
+import dev.baton.server.tree.SequenceCounter;
 import dev.baton.server.tree.ZnodeLifetime;
 import dev.baton.wire.path.ZnodePath;
 import java.io.BufferedReader;
@@ -27,11 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The format of an export. Each line is a JSON object with one znode, parents first. The last line says that the export
- * is complete, so an import notices a file that lacks its end.
+ * is complete, so an import detects a truncated file.
  */
 public final class ExportFile {
     private static final String COMPLETE = "complete";
-    private static final Stat NO_STAT = new Stat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     private ExportFile() {}
 
@@ -47,7 +47,7 @@ public final class ExportFile {
         /**
          * Creates a writer.
          *
-         * @param hasChroot whether the paths lie below a chroot, where {@code /zookeeper} is a znode as any other
+         * @param hasChroot whether the paths lie below a chroot, where {@code /zookeeper} is an ordinary znode
          */
         public Writer(BatonCommand baton, boolean withAcl, boolean hasChroot) {
             this.baton = baton;
@@ -84,6 +84,9 @@ public final class ExportFile {
             } else if (ZnodeLifetime.of(node.owner()) == ZnodeLifetime.TTL) {
                 object.put("ttlMillis", ZnodeLifetime.ttlMillis(node.owner()));
             }
+            if (SequenceCounter.of(node.stat()) > 0) {
+                object.put("sequence", SequenceCounter.of(node.stat()));
+            }
             return object;
         }
 
@@ -91,7 +94,7 @@ public final class ExportFile {
         public void end() throws IOException {
             print(Map.of(COMPLETE, true));
             baton.printNote("Exported " + exported + " znodes"
-                    + (ephemerals == 0 ? "." : ", and left out " + ephemerals + " ephemeral ones."));
+                    + (ephemerals == 0 ? "." : ", and skipped " + ephemerals + " ephemeral ones."));
         }
 
         private void print(Map<String, ? extends @Nullable Object> object) throws IOException {
@@ -124,7 +127,7 @@ public final class ExportFile {
             try {
                 String line = lines.readLine();
                 if (line == null) {
-                    throw new IllegalArgumentException("the export is not complete, because its last line is missing");
+                    throw new IllegalArgumentException("the file is truncated: its end marker is missing");
                 }
                 Map<String, @Nullable Object> object =
                         Json.readObject(new ByteArrayInputStream(line.getBytes(StandardCharsets.UTF_8)));
@@ -132,13 +135,13 @@ public final class ExportFile {
                     return znodeOf(object);
                 }
                 if (lines.lines().anyMatch(rest -> !rest.isBlank())) {
-                    throw new IllegalArgumentException("the export ends here, but more lines follow");
+                    throw new IllegalArgumentException("more lines follow the end marker");
                 }
                 isEnded = true;
                 return null;
             } catch (IOException | IllegalArgumentException | CommandException e) {
                 throw new CommandException(
-                        ExitCode.FAILED, "Line " + number + " of the export is wrong: " + e.getMessage());
+                        ExitCode.FAILED, "Line " + number + " of the export is invalid: " + e.getMessage());
             }
         }
 
@@ -158,12 +161,19 @@ public final class ExportFile {
                     : ZnodeText.parseAcl(entries.stream().map(String::valueOf).toList());
             Long ttlMillis = member(object, "ttlMillis", Long.class);
             if (ttlMillis != null && (ttlMillis < 1 || ttlMillis > ZnodeLifetime.TTL_MILLIS_MAX)) {
-                throw new IllegalArgumentException("no znode can have the time to live " + ttlMillis);
+                throw new IllegalArgumentException("the TTL " + ttlMillis + " is out of range");
             }
             long owner = Boolean.TRUE.equals(member(object, "container", Boolean.class))
                     ? ZnodeLifetime.CONTAINER_OWNER
                     : ttlMillis == null ? 0 : ZnodeLifetime.ttlOwner(ttlMillis);
-            return new ZnodeState(newPathOf(path), data, acl, NO_STAT, owner);
+            Long sequence = member(object, "sequence", Long.class);
+            if (sequence != null && (sequence < 0 || sequence > Integer.MAX_VALUE)) {
+                throw new IllegalArgumentException("the sequence counter " + sequence + " is out of range");
+            }
+            // Build a stat that carries only the sequence counter: that of a znode whose children were all created and
+            // deleted again, which counts twice in cversion.
+            Stat stat = new Stat(0, 0, 0, 0, 0, sequence == null ? 0 : 2 * sequence.intValue(), 0, 0, 0, 0, 0);
+            return new ZnodeState(newPathOf(path), data, acl, stat, owner);
         }
 
         private static <T> @Nullable T member(Map<String, @Nullable Object> object, String name, Class<T> type) {

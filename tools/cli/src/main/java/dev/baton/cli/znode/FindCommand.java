@@ -9,6 +9,7 @@ import dev.baton.server.backup.ZnodeState;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,7 +22,10 @@ import picocli.CommandLine.Parameters;
 /** Prints the znodes of a subtree that meet conditions. */
 @Command(
         name = "find",
-        description = "Prints the paths at and below a znode that meet all given conditions.",
+        description = {
+            "Finds znodes by name, data, size or age.",
+            "Prints the paths in a subtree that meet all the given conditions."
+        },
         footer = {
             "",
             "Examples:",
@@ -35,22 +39,29 @@ public final class FindCommand extends ZnodeCommand {
     @Option(
             names = "--name",
             paramLabel = "PATTERN",
-            description = "The whole name matches; * is any text, ? any character.")
+            description = "Only znodes whose whole name matches. * matches any text, and ? any character.")
     private String name = "*";
 
-    @Option(names = "--data", paramLabel = "REGEX", description = "A part of the data matches this regular expression.")
+    @Option(
+            names = "--data",
+            paramLabel = "REGEX",
+            description = "Only znodes whose data contains a match for this regular expression.")
     private @Nullable Pattern data;
 
-    @Option(names = "--ephemeral", description = "The znode belongs to a session.")
+    @Option(names = "--ephemeral", description = "Only ephemeral znodes.")
     private boolean ephemeral;
 
-    @Option(names = "--larger", paramLabel = "BYTES", description = "The data is longer.")
+    @Option(names = "--larger", paramLabel = "BYTES", description = "Only znodes with more data than this.")
     private long bytes = -1;
 
-    @Option(names = "--older", paramLabel = "TIME", description = "The data has not changed for, say, 30m, 1h or 7d.")
-    private @Nullable String older;
+    @Option(
+            names = "--older",
+            paramLabel = "DURATION",
+            converter = Interval.Positive.class,
+            description = "Only znodes whose data has not changed for this long, such as 30m or 7d.")
+    private @Nullable Duration older;
 
-    @Option(names = "--depth", paramLabel = "N", description = "Look at most N levels below the path.")
+    @Option(names = "--depth", paramLabel = "N", description = "Descend at most N levels below the path.")
     private int depthMax = Subtree.ALL_LEVELS;
 
     public FindCommand(BatonCommand baton) {
@@ -61,9 +72,8 @@ public final class FindCommand extends ZnodeCommand {
     void run(BatonClient client) throws InterruptedException, IOException {
         Pattern names =
                 Pattern.compile(Pattern.quote(name).replace("*", "\\E.*\\Q").replace("?", "\\E.\\Q"));
-        long changedBefore = older == null
-                ? Long.MAX_VALUE
-                : Instant.now().minus(Interval.parse(older)).toEpochMilli();
+        long changedBefore =
+                older == null ? Long.MAX_VALUE : Instant.now().minus(older).toEpochMilli();
         Subtree.requireZnode(client, path);
         Subtree subtree = new Subtree(client, path, data != null);
         try (Printer.Rows rows = baton.printer().rows()) {

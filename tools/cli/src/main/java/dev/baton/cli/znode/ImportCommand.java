@@ -9,8 +9,8 @@ import dev.baton.client.error.NoAuthException;
 import dev.baton.data.Acl;
 import dev.baton.server.backup.Difference;
 import dev.baton.server.backup.ProgressListener;
-import dev.baton.server.backup.Undo;
 import dev.baton.server.backup.ZnodeState;
+import dev.baton.server.tree.SequenceCounter;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,24 +19,27 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Creates the znodes of an export. It reads the file twice, first to check it and then to write, a part at a time. */
+/** Creates the znodes of an export. It reads the file twice, first to check it and then to write in batches. */
 @Command(
         name = "import",
         description = {
-            "Creates the znodes of an export with their data and ACLs, and missing parents. Deletes nothing.",
-            "Checks the whole file first. Passes over znodes that are equal already, so you can repeat it."
+            "Creates znodes from an export file.",
+            "Restores their data and ACLs, creates missing parents, and never deletes anything.",
+            "Validates the whole file first, and skips znodes that already match, so it is safe to run again."
         },
         footer = {
             "",
@@ -47,26 +50,37 @@ import picocli.CommandLine.Parameters;
 public final class ImportCommand extends ZnodeCommand {
     private static final int PART_ZNODES_MAX = 256;
     private static final int PART_BYTES_MAX = 1 << 20;
-    private static final Pattern SEQUENTIAL = Pattern.compile("\\d{10}$");
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "The export, or - for the standard input.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "The export file, or - for standard input.")
     private String file = "";
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "PATH",
-            description = "The new path. Default: the exported one.")
+            description = "Where to import the subtree. Default: its original path.")
     private @Nullable String target;
 
     @Option(
             names = "--existing",
             paramLabel = "refuse|keep|overwrite",
-            description = "What to do if a znode exists with other data or another ACL. Default: refuse the import.")
+            description = "What to do if a znode exists with different data or a different ACL. Default: refuse.")
     private Existing existing = Existing.REFUSE;
 
-    @Option(names = "--dry-run", description = "Only check the file, and count the changes.")
+    @Option(names = "--dry-run", description = "Validate the file and count the changes without making them.")
     private boolean dryRun;
+
+    @Option(names = "--yes", description = BatonCommand.YES_IF_LARGE_HELP)
+    private boolean yes;
+
+    @Mixin
+    private SequenceRestorer sequences = new SequenceRestorer();
+
+    /**
+     * The znodes for which the export specifies a sequence counter. For other parents, the counter is derived from the
+     * names of their children.
+     */
+    private final Set<String> withCounter = new HashSet<>();
 
     enum Existing {
         REFUSE,
@@ -79,7 +93,6 @@ public final class ImportCommand extends ZnodeCommand {
         final AtomicLong read = new AtomicLong();
         long created;
         long changed;
-        long sequential;
     }
 
     public ImportCommand(BatonCommand baton) {
@@ -89,13 +102,13 @@ public final class ImportCommand extends ZnodeCommand {
     @Override
     void run(BatonClient client) throws InterruptedException, IOException {
         if (target != null && !ZnodePath.isValid(target)) {
-            throw new CommandException(ExitCode.USAGE, "'" + target + "' is no path of a znode.");
+            throw new CommandException(ExitCode.USAGE, "'" + target + "' is not a valid znode path.");
         }
         if (!file.equals("-") && Files.isRegularFile(Path.of(file))) {
             importFile(client, Path.of(file));
             return;
         }
-        // A pipe has its content only once. Only this user can read the copy.
+        // A pipe can be read only once, so copy it to a file that only this user can read.
         Path copy = Files.createTempFile("baton-import", ".ndjson");
         try (InputStream in = file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
             try (OutputStream out = Files.newOutputStream(copy)) {
@@ -116,11 +129,15 @@ public final class ImportCommand extends ZnodeCommand {
         }
         Counts counts = pass(client, export, total, false);
         if (!dryRun) {
+            baton.confirmIfLarge(yes, counts.changed, "Overwrite " + counts.changed + " existing znodes?");
             try {
                 counts = pass(client, export, total, true);
+                sequences.finish(client);
             } catch (BatonException | CommandException e) {
-                baton.printNote("Stopped. Some of the znodes can be imported already. Run the command again."
-                        + (e instanceof NoAuthException ? " You need the rights that the imported ACLs demand." : ""));
+                baton.printNote("Stopped. Some znodes may already be imported. Run the command again."
+                        + (e instanceof NoAuthException
+                                ? " You need the permissions that the imported ACLs require."
+                                : ""));
                 throw e;
             }
         }
@@ -132,11 +149,7 @@ public final class ImportCommand extends ZnodeCommand {
                                         : "Created %d znodes, changed %d and kept %d.")
                                 .formatted(counts.created, counts.changed, kept),
                         new TreeMap<>(Map.of("create", counts.created, "change", counts.changed, "keep", kept)));
-        if (counts.sequential > 0) {
-            baton.printNote(
-                    "Warning: " + counts.sequential + " names end in a sequence number. A new parent counts from"
-                            + " its number of children, so later sequential znodes can sort before them, or collide with them.");
-        }
+        sequences.requireComplete();
     }
 
     private Counts pass(BatonClient client, Path export, long total, boolean writes)
@@ -153,16 +166,16 @@ public final class ImportCommand extends ZnodeCommand {
                         createIfMissing(client, ZnodePath.parent(root));
                     }
                 }
-                List<Difference> steps = stepsOf(client, part, isNew);
+                List<Difference> steps = stepsOf(client, part, isNew, !writes);
                 if (writes) {
-                    BulkWriter.send(client, Undo.requests(steps), ProgressListener.NONE, "");
+                    sequences.write(client, steps, ProgressListener.NONE);
+                } else {
+                    sequences.plan(steps);
                 }
                 for (Difference step : steps) {
                     boolean isCreated = step.before() == null;
                     counts.created += isCreated ? 1 : 0;
                     counts.changed += isCreated ? 0 : 1;
-                    counts.sequential +=
-                            isCreated && SEQUENTIAL.matcher(step.path()).find() ? 1 : 0;
                 }
                 counts.read.addAndGet(part.size());
             }
@@ -185,8 +198,8 @@ public final class ImportCommand extends ZnodeCommand {
         return part;
     }
 
-    /** Creates a persistent znode and its parents. The client's option would create containers. */
-    private static void createIfMissing(BatonClient client, String path) throws InterruptedException {
+    /** Creates a persistent znode and its missing parents. {@code withParents()} would create them as containers. */
+    private static void createIfMissing(BatonClient client, String path) {
         if (!path.equals(ZnodePath.ROOT) && client.exists(path).isEmpty()) {
             createIfMissing(client, ZnodePath.parent(path));
             client.create(path, null);
@@ -194,11 +207,12 @@ public final class ImportCommand extends ZnodeCommand {
     }
 
     /**
-     * Compares a part with the ensemble, and returns what must change.
+     * Compares a batch with the ensemble, and returns what must change.
      *
      * @param isNew whether the whole subtree was missing, which saves the reads
+     * @param plans whether to record which sequence counters must be advanced
      */
-    private List<Difference> stepsOf(BatonClient client, List<ZnodeState> part, boolean isNew)
+    private List<Difference> stepsOf(BatonClient client, List<ZnodeState> part, boolean isNew, boolean plans)
             throws InterruptedException {
         List<CompletableFuture<ZnodeState>> answers = isNew
                 ? List.of()
@@ -212,8 +226,25 @@ public final class ImportCommand extends ZnodeCommand {
             if (present == null || mustChange(present, wanted)) {
                 steps.add(new Difference(node.path(), present, wanted));
             }
+            if (plans) {
+                planSequence(wanted, present);
+            }
         }
         return steps;
+    }
+
+    private void planSequence(ZnodeState wanted, @Nullable ZnodeState present) {
+        String path = wanted.path();
+        if (present != null) {
+            sequences.found(path, SequenceCounter.of(present.stat()));
+        }
+        if (SequenceCounter.of(wanted.stat()) > 0) {
+            sequences.need(path, SequenceCounter.of(wanted.stat()));
+            withCounter.add(path);
+        }
+        if (SequenceCounter.impliedBy(path) > 0 && !withCounter.contains(ZnodePath.parent(path))) {
+            sequences.need(ZnodePath.parent(path), SequenceCounter.impliedBy(path));
+        }
     }
 
     private boolean mustChange(ZnodeState present, ZnodeState wanted) {
@@ -223,14 +254,14 @@ public final class ImportCommand extends ZnodeCommand {
         if (present.owner() != 0) {
             throw new CommandException(
                     ExitCode.FAILED,
-                    "Refused: " + present.path()
-                            + " is ephemeral, and would end with its session. Delete it, or add --existing keep.");
+                    "Refused: " + present.path() + " is ephemeral, and will be deleted when its session"
+                            + " closes. Delete it, or add --existing keep.");
         }
         if (existing == Existing.REFUSE && !present.hasContentOf(wanted)) {
             throw new CommandException(
                     ExitCode.FAILED,
-                    "Refused: " + present.path()
-                            + " exists with other data or another ACL. Add --existing keep, or --existing overwrite.");
+                    "Refused: " + present.path() + " already exists with different data or a different ACL."
+                            + " Add --existing keep or --existing overwrite.");
         }
         return !present.hasContentOf(wanted);
     }

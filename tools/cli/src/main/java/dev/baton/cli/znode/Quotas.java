@@ -53,7 +53,7 @@ public final class Quotas {
         }
     }
 
-    private static Limits read(BatonClient client, String path) throws InterruptedException {
+    private static Limits read(BatonClient client, String path) {
         try {
             return Limits.parse(client.getData(ROOT + path + LIMITS).text());
         } catch (NoNodeException e) {
@@ -64,7 +64,7 @@ public final class Quotas {
     /** Sets one limit of a subtree. */
     @Command(
             name = "setquota",
-            description = "Limits the number of znodes or the bytes of a subtree.",
+            description = "Limits the number of znodes or bytes in a subtree.",
             footer = {"", "Example:", "  baton setquota -N 10000 /jobs"})
     public static final class SetQuota extends ZnodeCommand {
         @ArgGroup(multiplicity = "1")
@@ -75,16 +75,25 @@ public final class Quotas {
 
         /** The option that the operator gives. */
         static final class Limit {
-            @Option(names = "-n", paramLabel = "COUNT", description = "Znodes; the server only logs a warning.")
+            @Option(
+                    names = "-n",
+                    paramLabel = "COUNT",
+                    description = "Soft limit on znodes: the server logs a warning.")
             private @Nullable Long count;
 
-            @Option(names = "-b", paramLabel = "BYTES", description = "Bytes; the server only logs a warning.")
+            @Option(names = "-b", paramLabel = "BYTES", description = "Soft limit on bytes: the server logs a warning.")
             private @Nullable Long bytes;
 
-            @Option(names = "-N", paramLabel = "COUNT", description = "Znodes; the server refuses more.")
+            @Option(
+                    names = "-N",
+                    paramLabel = "COUNT",
+                    description = "Hard limit on znodes: the server rejects writes beyond it.")
             private @Nullable Long hardCount;
 
-            @Option(names = "-B", paramLabel = "BYTES", description = "Bytes; the server refuses more.")
+            @Option(
+                    names = "-B",
+                    paramLabel = "BYTES",
+                    description = "Hard limit on bytes: the server rejects writes beyond it.")
             private @Nullable Long hardBytes;
 
             void applyTo(Limits limits) {
@@ -106,7 +115,7 @@ public final class Quotas {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
+        void run(BatonClient client) {
             baton.refuseChroot(path);
             if (client.exists(path).isEmpty()) {
                 throw new CommandException(ExitCode.NO_ZNODE, path + " does not exist.");
@@ -131,14 +140,15 @@ public final class Quotas {
 
         private void warn(long used, String unit, long soft, long hard) {
             if (hard >= 0 && used > hard) {
-                baton.printNote(path + " already has " + used + " " + unit + ". The server refuses more.");
+                baton.printNote(path + " already has " + used + " " + unit
+                        + ", more than the hard limit. The server will reject writes that add more.");
             } else if (soft >= 0 && used > soft) {
                 baton.printNote(path + " already has " + used + " " + unit + ", more than the limit.");
             }
         }
 
-        /** Only the nearest quota of a znode counts, so two on one path would surprise. */
-        private void refuseNested(BatonClient client) throws InterruptedException {
+        /** Rejects nested quotas, which would be confusing because only a znode's nearest quota applies. */
+        private void refuseNested(BatonClient client) {
             for (String at = path; at.length() > 1; ) {
                 at = ZnodePath.parent(at);
                 if (at.length() > 1 && client.exists(ROOT + at + LIMITS).isPresent()) {
@@ -153,7 +163,7 @@ public final class Quotas {
             }
         }
 
-        private @Nullable String nestedQuota(BatonClient client, String at) throws InterruptedException {
+        private @Nullable String nestedQuota(BatonClient client, String at) {
             try {
                 for (String child : client.getChildren(at).names()) {
                     if (!at.equals(ROOT + path) && LIMITS.endsWith(child)) {
@@ -171,10 +181,10 @@ public final class Quotas {
         }
     }
 
-    /** Prints the limits and the use of a subtree. */
+    /** Prints the limits and the usage of a subtree. */
     @Command(
             name = "listquota",
-            description = "Prints the quota of a subtree and its use.",
+            description = "Prints the quota and current usage of a subtree.",
             footer = {"", "Example:", "  baton listquota /jobs"})
     public static final class ListQuota extends ZnodeCommand {
         @Parameters(paramLabel = "PATH")
@@ -185,7 +195,7 @@ public final class Quotas {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
+        void run(BatonClient client) {
             baton.refuseChroot(path);
             baton.printNote("absolute path is " + ROOT + path + LIMITS);
             Limits limits = read(client, path);
@@ -204,19 +214,19 @@ public final class Quotas {
     /** Removes limits of a subtree. */
     @Command(
             name = "delquota",
-            description = "Removes one limit of a subtree, or its whole quota.",
+            description = "Removes a subtree's quota, or one of its limits.",
             footer = {"", "Example:", "  baton delquota /jobs"})
     public static final class DelQuota extends ZnodeCommand {
-        @Option(names = "-n", description = "Only the soft limit of znodes.")
+        @Option(names = "-n", description = "Remove only the soft limit on znodes.")
         private boolean count;
 
-        @Option(names = "-b", description = "Only the soft limit of bytes.")
+        @Option(names = "-b", description = "Remove only the soft limit on bytes.")
         private boolean bytes;
 
-        @Option(names = "-N", description = "Only the hard limit of znodes.")
+        @Option(names = "-N", description = "Remove only the hard limit on znodes.")
         private boolean hardCount;
 
-        @Option(names = "-B", description = "Only the hard limit of bytes.")
+        @Option(names = "-B", description = "Remove only the hard limit on bytes.")
         private boolean hardBytes;
 
         @Parameters(paramLabel = "PATH")
@@ -227,7 +237,7 @@ public final class Quotas {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
+        void run(BatonClient client) {
             baton.refuseChroot(path);
             if (client.exists(ROOT + path + LIMITS).isEmpty()) {
                 throw new CommandException(ExitCode.NO_ZNODE, "Quota does not exist for " + path);
@@ -252,15 +262,15 @@ public final class Quotas {
             }
         }
 
-        private void deleteEmptyParents(BatonClient client) throws InterruptedException {
+        private void deleteEmptyParents(BatonClient client) {
             for (String at = path; at.length() > 1; at = ZnodePath.parent(at)) {
                 try {
                     client.delete(ROOT + at);
                 } catch (NoNodeException e) {
-                    // Some servers delete it themselves.
+                    // Some servers delete an empty quota znode themselves.
                     continue;
                 } catch (NotEmptyException e) {
-                    // Another quota is below this one.
+                    // Keep this znode and its ancestors, because another quota is stored below it.
                     return;
                 }
             }

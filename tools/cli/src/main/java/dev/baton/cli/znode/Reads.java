@@ -30,13 +30,13 @@ public final class Reads {
             description = "Lists the children of a znode.",
             footer = {"", "Example:", "  baton ls -R /config"})
     public static final class Ls extends ZnodeCommand {
-        @Option(names = "-s", description = "Also print the stat of the znode.")
+        @Option(names = "-s", description = "Also print the znode's stat.")
         private boolean stat;
 
-        @Option(names = "-w", description = "Watch the children once.")
+        @Option(names = "-w", description = "Set a one-time watch on the children.")
         private boolean watch;
 
-        @Option(names = "-R", description = "List all descendants, each with its path.")
+        @Option(names = "-R", description = "List all descendants with their full paths.")
         private boolean recursive;
 
         @Parameters(paramLabel = "PATH")
@@ -47,7 +47,7 @@ public final class Reads {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
+        void run(BatonClient client) {
             if (recursive) {
                 List<String> paths = new ArrayList<>(List.of(path));
                 List<String> refused = new ArrayList<>();
@@ -66,8 +66,7 @@ public final class Reads {
         }
 
         private static void addChildren(
-                BatonClient client, List<String> names, String parent, List<String> out, List<String> refused)
-                throws InterruptedException {
+                BatonClient client, List<String> names, String parent, List<String> out, List<String> refused) {
             List<String> children = names.stream()
                     .sorted()
                     .map(name -> ZnodePath.child(parent, name))
@@ -92,10 +91,10 @@ public final class Reads {
             description = "Prints the data of a znode.",
             footer = {"", "Example:", "  baton get -s /config/timeout"})
     public static final class Get extends ZnodeCommand {
-        @Option(names = "-s", description = "Also print the stat of the znode.")
+        @Option(names = "-s", description = "Also print the znode's stat.")
         private boolean stat;
 
-        @Option(names = "-w", description = "Watch the data once.")
+        @Option(names = "-w", description = "Set a one-time watch on the data.")
         private boolean watch;
 
         @Option(names = "-b", description = "Print the data in base64.")
@@ -112,7 +111,7 @@ public final class Reads {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
+        void run(BatonClient client) {
             NodeData node = client.getData(path, watch ? baton.watcher() : null);
             String text = text(node.data());
             if (stat) {
@@ -136,10 +135,10 @@ public final class Reads {
     /** Prints the stat of a znode. */
     @Command(
             name = "stat",
-            description = "Prints versions, times and sizes of a znode.",
+            description = "Prints a znode's versions, timestamps and sizes.",
             footer = {"", "Example:", "  baton stat /config"})
     public static final class StatOf extends ZnodeCommand {
-        @Option(names = "-w", description = "Watch the znode once.")
+        @Option(names = "-w", description = "Set a one-time watch on the znode.")
         private boolean watch;
 
         @Parameters(paramLabel = "PATH")
@@ -150,7 +149,7 @@ public final class Reads {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
+        void run(BatonClient client) {
             Stat stat = client.exists(path, watch ? baton.watcher() : null)
                     .orElseThrow(() -> new CommandException(ExitCode.NO_ZNODE, "Node does not exist: " + path));
             print("", "path", path, stat);
@@ -160,10 +159,10 @@ public final class Reads {
     /** Prints the ACL of a znode. */
     @Command(
             name = "getAcl",
-            description = "Prints the access control list of a znode.",
+            description = "Prints the ACL of a znode.",
             footer = {"", "Example:", "  baton getAcl /config"})
     public static final class GetAcl extends ZnodeCommand {
-        @Option(names = "-s", description = "Also print the stat of the znode.")
+        @Option(names = "-s", description = "Also print the znode's stat.")
         private boolean stat;
 
         @Parameters(paramLabel = "PATH")
@@ -174,7 +173,7 @@ public final class Reads {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
+        void run(BatonClient client) {
             NodeAcl node = client.getAcl(path);
             if (stat) {
                 print(ZnodeText.of(node.acl()), "acl", ZnodeText.list(node.acl()), node.stat());
@@ -187,7 +186,7 @@ public final class Reads {
     /** Prints the ephemeral znodes of this session. */
     @Command(
             name = "getEphemerals",
-            description = "Lists the ephemeral znodes of this session. Useful in the shell.",
+            description = "Lists this session's ephemeral znodes (for the shell).",
             footer = {"", "Example:", "  getEphemerals /services"})
     public static final class GetEphemerals extends ZnodeCommand {
         @Parameters(paramLabel = "PREFIX", arity = "0..1")
@@ -198,7 +197,7 @@ public final class Reads {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
+        void run(BatonClient client) {
             List<String> paths = client.getEphemerals(prefix).stream().sorted().toList();
             print(paths.toString(), "paths", paths);
         }
@@ -207,7 +206,7 @@ public final class Reads {
     /** Prints the number of descendants. */
     @Command(
             name = "getAllChildrenNumber",
-            description = "Prints the number of descendants of a znode.",
+            description = "Counts the descendants of a znode.",
             footer = {"", "Example:", "  baton getAllChildrenNumber /"})
     public static final class GetAllChildrenNumber extends ZnodeCommand {
         @Parameters(paramLabel = "PATH")
@@ -218,7 +217,7 @@ public final class Reads {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
+        void run(BatonClient client) {
             int count = client.countDescendants(path);
             print(Integer.toString(count), "count", count);
         }
@@ -227,7 +226,7 @@ public final class Reads {
     /** Waits until the connected server has all transactions. */
     @Command(
             name = "sync",
-            description = "Waits until the connected server has applied all committed transactions.",
+            description = "Waits until the server has caught up with the leader.",
             footer = {"", "Example:", "  sync /"})
     public static final class Sync extends ZnodeCommand {
         @Parameters(paramLabel = "PATH")
@@ -238,7 +237,7 @@ public final class Reads {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
+        void run(BatonClient client) {
             client.sync(path);
             print("Sync is OK", "synced", true);
         }

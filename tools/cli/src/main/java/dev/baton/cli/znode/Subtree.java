@@ -26,10 +26,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a znode and those below it from the running ensemble: parents first, and siblings in the order of their names.
- * It keeps only the paths that it has yet to visit, and sends the requests for the next ones in advance.
+ * Walks a subtree of the running ensemble, parents first and siblings in name order. It keeps only the paths that it
+ * has yet to visit, and pipelines the requests for the next ones.
  *
- * <p>It leaves out znodes that another client deletes meanwhile, and those that it may not read.
+ * <p>It skips znodes that are deleted concurrently, and those that it has no permission to read.
  */
 public final class Subtree {
     /** The depth of a walk without a limit. */
@@ -78,14 +78,14 @@ public final class Subtree {
     }
 
     /** Fails if a znode does not exist. */
-    static void requireZnode(BatonClient client, String path) throws InterruptedException {
+    static void requireZnode(BatonClient client, String path) {
         if (client.exists(path).isEmpty()) {
             throw new CommandException(ExitCode.NO_ZNODE, "Node does not exist: " + path);
         }
     }
 
-    /** Shows the walk that follows as a step of long work. */
-    public void show(ProgressLine progress, String step) throws InterruptedException {
+    /** Reports the following walk as one progress step. */
+    public void show(ProgressLine progress, String step) {
         if (progress.isShown()) {
             long total;
             try {
@@ -160,7 +160,7 @@ public final class Subtree {
         }
     }
 
-    /** Fails if the walk has left out znodes that this client may not read. */
+    /** Fails if the walk skipped znodes that this client has no permission to read. */
     public void requireComplete() {
         requireNone(refused);
     }

@@ -12,10 +12,10 @@ import picocli.CommandLine.Parameters;
 public final class Watches {
     private Watches() {}
 
-    /** Adds a watch that stays after an event. */
+    /** Adds a persistent watch. */
     @Command(
             name = "addWatch",
-            description = "Prints each change of a znode, and of its descendants. Useful in the shell.",
+            description = "Prints every change to a znode or subtree (for the shell).",
             footer = {"", "Example:", "  addWatch -m PERSISTENT /config"})
     public static final class AddWatch extends ZnodeCommand {
         @Option(names = "-m", paramLabel = "MODE", description = "PERSISTENT or PERSISTENT_RECURSIVE (the default).")
@@ -29,7 +29,7 @@ public final class Watches {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
+        void run(BatonClient client) {
             client.addWatch(path, mode, baton.watcher());
         }
     }
@@ -37,16 +37,16 @@ public final class Watches {
     /** Removes watches of this session. */
     @Command(
             name = "removewatches",
-            description = "Removes the watches of this session from a znode.",
+            description = "Removes this session's watches from a znode.",
             footer = {"", "Example:", "  removewatches -d /config"})
     public static final class RemoveWatches extends ZnodeCommand {
-        @Option(names = "-c", description = "Only watches on the children.")
+        @Option(names = "-c", description = "Remove only child watches.")
         private boolean children;
 
-        @Option(names = "-d", description = "Only watches on the data.")
+        @Option(names = "-d", description = "Remove only data watches.")
         private boolean data;
 
-        @Option(names = "-a", description = "All watches (the default).")
+        @Option(names = "-a", description = "Remove all watches (the default).")
         private boolean any;
 
         @Parameters(paramLabel = "PATH")
@@ -57,7 +57,7 @@ public final class Watches {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
+        void run(BatonClient client) {
             WatcherType one = children ? WatcherType.CHILDREN : WatcherType.DATA;
             client.removeWatches(path, any || children == data ? WatcherType.ANY : one);
         }

@@ -3,6 +3,7 @@ package dev.baton.cli.znode;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.Interval;
 import dev.baton.cli.output.OutputFormat;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
@@ -20,7 +21,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,20 +40,25 @@ public final class Writes {
             description = "Creates a znode.",
             footer = {"", "Example:", "  baton create -p -s /jobs/job- data"})
     public static final class Create extends ZnodeCommand {
-        @Option(names = "-s", description = "Append a growing number to the name.")
+        @Option(names = "-s", description = "Sequential: append an increasing number to the name.")
         private boolean sequential;
 
-        @Option(names = "-e", description = "Ephemeral: delete the znode when this session ends.")
+        @Option(names = "-e", description = "Ephemeral: delete the znode when this session closes or expires.")
         private boolean ephemeral;
 
-        @Option(names = "-c", description = "Container: delete the znode after its last child.")
+        @Option(names = "-c", description = "Container: delete the znode once its last child is deleted.")
         private boolean container;
 
-        @Option(names = "-p", description = "Create missing parents, as containers.")
+        @Option(names = "-p", description = "Create missing parents as containers.")
         private boolean parents;
 
-        @Option(names = "-t", paramLabel = "MILLIS", description = "Time to live without a change or a child.")
-        private @Nullable Long ttl;
+        @Option(
+                names = "-t",
+                paramLabel = "TTL",
+                converter = Interval.Millis.class,
+                description =
+                        "Delete the znode once it has no children and is unchanged for this long: milliseconds, or a duration such as 5m.")
+        private @Nullable Duration ttl;
 
         @Parameters(paramLabel = "PATH", index = "0")
         private String path = "";
@@ -65,13 +74,13 @@ public final class Writes {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
+        void run(BatonClient client) {
             CreateOptions options = CreateOptions.of(mode());
             if (parents) {
                 options = options.withParents();
             }
             if (ttl != null) {
-                options = options.withTtl(Duration.ofMillis(ttl));
+                options = options.withTtl(ttl);
             }
             if (acl != null) {
                 options = options.withAcl(ZnodeText.parseAcl(acl));
@@ -89,7 +98,8 @@ public final class Writes {
         private CreateMode mode() {
             if ((ephemeral ? 1 : 0) + (container ? 1 : 0) + (ttl == null ? 0 : 1) > 1 || container && sequential) {
                 throw new CommandException(
-                        ExitCode.USAGE, "Options -e, -c and -t exclude each other, and -c excludes -s.");
+                        ExitCode.USAGE,
+                        "Options -e, -c and -t are mutually exclusive, and -c cannot be combined with -s.");
             }
             if (container) {
                 return CreateMode.CONTAINER;
@@ -110,13 +120,13 @@ public final class Writes {
             description = "Replaces the data of a znode.",
             footer = {"", "Example:", "  baton set -v 3 /config/timeout 500"})
     public static final class SetData extends ZnodeCommand {
-        @Option(names = "-s", description = "Also print the new stat of the znode.")
+        @Option(names = "-s", description = "Also print the znode's new stat.")
         private boolean stat;
 
-        @Option(names = "-v", paramLabel = "VERSION", description = "Only if the data has this version.")
+        @Option(names = "-v", paramLabel = "VERSION", description = "Fail unless the data has this version.")
         private int version = BatonClient.ANY_VERSION;
 
-        @Option(names = "-b", description = "The data is in base64.")
+        @Option(names = "-b", description = "DATA is base64-encoded.")
         private boolean base64;
 
         @Parameters(paramLabel = "PATH", index = "0")
@@ -130,8 +140,12 @@ public final class Writes {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
-            byte[] bytes = base64 ? Base64.getDecoder().decode(data) : data.getBytes(StandardCharsets.UTF_8);
+        void run(BatonClient client) {
+            // Strip whitespace, because the base64 tool wraps long lines. The MIME decoder is no alternative: it
+            // silently skips invalid characters too.
+            byte[] bytes = base64
+                    ? Base64.getDecoder().decode(data.replaceAll("\\s", ""))
+                    : data.getBytes(StandardCharsets.UTF_8);
             Stat after = client.setData(path, bytes, version);
             if (stat || baton.printer().format() != OutputFormat.TABLE) {
                 print("", "path", path, after);
@@ -145,10 +159,10 @@ public final class Writes {
             description = "Deletes a znode that has no children.",
             footer = {"", "Example:", "  baton delete /config/timeout"})
     public static final class Delete extends ZnodeCommand {
-        @Option(names = "-v", paramLabel = "VERSION", description = "Only if the data has this version.")
+        @Option(names = "-v", paramLabel = "VERSION", description = "Fail unless the data has this version.")
         private int version = BatonClient.ANY_VERSION;
 
-        @Option(names = "--dry-run", description = "Only check that the znode exists.")
+        @Option(names = "--dry-run", description = "Check that the znode exists without deleting it.")
         private boolean dryRun;
 
         @Parameters(paramLabel = "PATH")
@@ -159,7 +173,7 @@ public final class Writes {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
+        void run(BatonClient client) {
             if (dryRun) {
                 client.getChildren(path);
                 print("Would delete 1 znode.", "count", 1);
@@ -176,12 +190,15 @@ public final class Writes {
             description = "Deletes a znode and all its descendants.",
             footer = {"", "Example:", "  baton deleteall --dry-run /old"})
     public static final class DeleteAll extends ZnodeCommand {
-        @Option(names = "-b", paramLabel = "SIZE", description = "Accepted for old scripts, without effect.")
+        @Option(names = "-b", paramLabel = "SIZE", description = "Ignored. Accepted for compatibility with zkCli.")
         @SuppressWarnings("UnusedVariable") // the client chooses the size itself
         private int batchSize;
 
-        @Option(names = "--dry-run", description = "Only print the number of znodes.")
+        @Option(names = "--dry-run", description = "Count the znodes without deleting them.")
         private boolean dryRun;
+
+        @Option(names = "--yes", description = BatonCommand.YES_IF_LARGE_HELP)
+        private boolean yes;
 
         @Parameters(paramLabel = "PATH")
         private String path = "";
@@ -195,20 +212,30 @@ public final class Writes {
             if (dryRun) {
                 int count = client.countDescendants(path) + 1;
                 print("Would delete " + count + " znodes.", "count", count);
-            } else if (path.equals(ZnodePath.ROOT)) {
-                for (String child : client.getChildren(path).names()) {
-                    if (!child.equals("zookeeper")) {
-                        delete(client, ZnodePath.child(path, child));
-                    }
-                }
-            } else {
-                // The client accepts a path that does not exist; an operator has probably mistyped it.
-                client.getChildren(path);
-                delete(client, path);
+                return;
+            }
+            // Listing the children also makes the command fail on a missing path, which the operator has probably
+            // mistyped.
+            List<String> children = client.getChildren(path).names();
+            List<String> roots = path.equals(ZnodePath.ROOT)
+                    ? children.stream()
+                            .filter(child -> !child.equals("zookeeper"))
+                            .map(child -> ZnodePath.child(path, child))
+                            .toList()
+                    : List.of(path);
+            // List everything first, so that nothing is deleted before the operator has seen the total.
+            Map<String, List<OpRequest>> deletions = new LinkedHashMap<>();
+            for (String root : roots) {
+                deletions.put(root, list(client, root));
+            }
+            long count = deletions.values().stream().mapToLong(List::size).sum();
+            baton.confirmIfLarge(yes, count, "Delete " + count + " znodes at and below " + path + "?");
+            for (Map.Entry<String, List<OpRequest>> subtree : deletions.entrySet()) {
+                delete(client, subtree.getKey(), subtree.getValue());
             }
         }
 
-        private void delete(BatonClient client, String root) throws InterruptedException, IOException {
+        private List<OpRequest> list(BatonClient client, String root) throws InterruptedException, IOException {
             Deque<OpRequest> childrenFirst = new ArrayDeque<>();
             Subtree subtree = new Subtree(client, root, false);
             subtree.show(baton.progress(), "Listing " + root);
@@ -217,11 +244,16 @@ public final class Writes {
                     (node, depth) -> childrenFirst.push(
                             new dev.baton.wire.op.Delete.Request(node.path(), BatonClient.ANY_VERSION)));
             subtree.requireComplete();
+            return List.copyOf(childrenFirst);
+        }
+
+        private void delete(BatonClient client, String root, List<OpRequest> childrenFirst)
+                throws InterruptedException {
             try {
-                BulkWriter.send(client, List.copyOf(childrenFirst), baton.progress(), "Deleting " + root);
+                BulkWriter.send(client, childrenFirst, baton.progress(), "Deleting " + root);
             } catch (NoNodeException | NotEmptyException | OutcomeUnknownException e) {
-                // Another client changes the subtree, or a reply is lost. The method of the client begins anew, but
-                // reports no progress.
+                // Another client is changing the subtree, or a reply was lost. Fall back to the client, which retries
+                // but reports no progress.
                 baton.progress().begin("Deleting the rest of " + root, 0, () -> 0);
                 client.delete(root, DeleteOptions.DEFAULT.withChildren());
             }
@@ -231,17 +263,20 @@ public final class Writes {
     /** Replaces the ACL of a znode. */
     @Command(
             name = "setAcl",
-            description = "Replaces the access control list of a znode.",
+            description = "Replaces the ACL of a znode.",
             footer = {"", "Example:", "  baton setAcl /config world:anyone:r,digest:admin:HASH:cdrwa"})
     public static final class SetAcl extends ZnodeCommand {
-        @Option(names = "-s", description = "Also print the new stat of the znode.")
+        @Option(names = "-s", description = "Also print the znode's new stat.")
         private boolean stat;
 
-        @Option(names = "-v", paramLabel = "VERSION", description = "Only if the list has this version.")
+        @Option(names = "-v", paramLabel = "VERSION", description = "Fail unless the ACL has this version.")
         private int version = BatonClient.ANY_VERSION;
 
-        @Option(names = "-R", description = "Also change all descendants.")
+        @Option(names = "-R", description = "Also apply the ACL to all descendants.")
         private boolean recursive;
+
+        @Option(names = "--yes", description = BatonCommand.YES_IF_LARGE_HELP)
+        private boolean yes;
 
         @Parameters(paramLabel = "PATH", index = "0")
         private String path = "";
@@ -254,14 +289,20 @@ public final class Writes {
         }
 
         @Override
-        void run(BatonClient client) throws InterruptedException {
+        void run(BatonClient client) throws InterruptedException, IOException {
+            if (recursive && !yes) {
+                AtomicLong count = new AtomicLong();
+                new Subtree(client, path, false).walk(Subtree.ALL_LEVELS, (node, depth) -> count.incrementAndGet());
+                baton.confirmIfLarge(
+                        false, count.get(), "Replace the ACLs of " + count + " znodes at and below " + path + "?");
+            }
             Stat after = change(client, path);
             if (stat || baton.printer().format() != OutputFormat.TABLE) {
                 print("", "path", path, after);
             }
         }
 
-        private Stat change(BatonClient client, String at) throws InterruptedException {
+        private Stat change(BatonClient client, String at) {
             if (recursive) {
                 for (String child : client.getChildren(at).names()) {
                     try {

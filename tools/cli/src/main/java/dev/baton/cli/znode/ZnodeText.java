@@ -82,7 +82,8 @@ final class ZnodeText {
     /**
      * Parses an ACL such as {@code world:anyone:r,digest:user:hash:cdrwa}.
      *
-     * @throws CommandException for a wrong entry. A znode with less rights than meant could be lost to all clients
+     * @throws CommandException if an entry is invalid. A znode with fewer permissions than intended could become
+     *     inaccessible to all clients
      */
     static List<Acl> parseAcl(String text) {
         return parseAcl(List.of(text.split(",")));
@@ -111,7 +112,7 @@ final class ZnodeText {
         return acl;
     }
 
-    /** Returns the bytes in hexadecimal, with 16 in each line. */
+    /** Returns the bytes in hexadecimal, 16 per line. */
     static String hexDump(byte[] data) {
         String line = "+--------+-------------------------------------------------+----------------+";
         StringBuilder out = new StringBuilder("         +-------------------------------------------------+\n"

@@ -44,7 +44,7 @@ class BackupObserverTest {
                 .hasMessageContaining("standalone");
         assertThatThrownBy(() -> BackupObserver.start(ENSEMBLE, 7L, directory, null))
                 .isInstanceOf(CommandException.class)
-                .hasMessageContaining("needs a higher number");
+                .hasMessageContaining("server ID must be higher");
         assertThat(directory).isEmptyDirectory();
     }
 

@@ -6,9 +6,10 @@ import com.sun.net.httpserver.HttpServer;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.config.Settings;
 import dev.baton.cli.main.BatonMain;
+import dev.baton.server.file.FileOpener;
+import dev.baton.server.file.NewHistory;
 import dev.baton.server.file.StoredHistory;
 import dev.baton.server.tree.DataTree;
-import dev.baton.server.zab.identity.EnsembleRecord;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -33,7 +34,7 @@ class SnapshotDownloadTest {
 
     @BeforeEach
     void start() throws IOException {
-        StoredHistory.create(dir.resolve("data"), new DataTree(), 7, EnsembleRecord.NONE);
+        StoredHistory.create(dir.resolve("data"), new DataTree(), new NewHistory(7, 1), FileOpener.REAL);
         snapshot = Files.readAllBytes(dir.resolve("data/version-2/snapshot.700000000"));
         http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         http.createContext("/commands/snapshot", exchange -> {
@@ -70,7 +71,7 @@ class SnapshotDownloadTest {
                 .isZero();
 
         assertThat(run("backup", "verify", file)).as("%s", out).isZero();
-        assertThat(out.toString()).contains("Fine: ", "0x700000000");
+        assertThat(out.toString()).contains("The backup is valid: ", "0x700000000");
     }
 
     @Test
@@ -82,7 +83,7 @@ class SnapshotDownloadTest {
         });
 
         assertThat(run("backup", "save", dir.resolve("backup.zip").toString())).isEqualTo(ExitCode.FAILED);
-        assertThat(out.toString()).contains("one in five minutes").doesNotContain("--auth");
+        assertThat(out.toString()).contains("one snapshot every five minutes").doesNotContain("--auth");
     }
 
     @Test

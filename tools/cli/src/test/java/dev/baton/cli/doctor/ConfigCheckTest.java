@@ -43,8 +43,8 @@ class ConfigCheckTest {
                         "multiAddress.enabled=true", "server.1=127.0.0.1:1:2|127.0.0.1:3:4", "server.2=127.0.0.1:5:6"))
                 .isEmpty();
         assertThat(findingsOf(dir.resolve("zoo.cfg")))
-                .anyMatch(finding -> finding.detail().startsWith("127.0.0.1:2 does not answer"))
-                .anyMatch(finding -> finding.detail().startsWith("127.0.0.1:4 does not answer"));
+                .anyMatch(finding -> finding.detail().startsWith("127.0.0.1:2 is unreachable"))
+                .anyMatch(finding -> finding.detail().startsWith("127.0.0.1:4 is unreachable"));
     }
 
     /** The server reads such files, too. */
@@ -66,7 +66,7 @@ class ConfigCheckTest {
         assertThat(errorsOf("server.1=127.0.0.1:1:2", "server.2=127.0.0.1:3:4"))
                 .singleElement()
                 .asString()
-                .contains("no entry server.9 for this server, whose number is 9");
+                .contains("no entry server.9 for this server, whose ID is 9");
     }
 
     @Test
@@ -75,7 +75,7 @@ class ConfigCheckTest {
         assertThat(errorsOf("server.1=127.0.0.1:1:2", "server.1=127.0.0.1:3:4"))
                 .singleElement()
                 .asString()
-                .contains("Option server.1: is on several lines of " + dir.resolve("zoo.cfg") + ": 2, 3.");
+                .contains("Option server.1: appears on several lines of " + dir.resolve("zoo.cfg") + ": 2, 3.");
     }
 
     @Test
@@ -93,14 +93,14 @@ class ConfigCheckTest {
         assertThat(errorsOf("server.1=127.0.0.1:1:2", "server.257=127.0.0.1:3:4"))
                 .singleElement()
                 .asString()
-                .contains("server.1 and server.257: the numbers have the same last byte");
+                .contains("server.1 and server.257: the IDs have the same lowest byte");
     }
 
     @Test
     void aWrongLineAndAMissingDirectoryAreErrors() throws IOException {
         Path missing = dir.resolve("missing");
         assertThat(errorsOf("server.1=nonsense", "dataLogDir=" + missing))
-                .anyMatch(error -> error.contains("server.1: value 'nonsense' is not allowed"))
+                .anyMatch(error -> error.contains("server.1: value 'nonsense' is invalid"))
                 .anyMatch(error -> error.contains(missing + " does not exist"));
     }
 
@@ -152,5 +152,33 @@ class ConfigCheckTest {
                 .singleElement()
                 .extracting(Finding::level)
                 .isEqualTo(Finding.Level.ERROR);
+    }
+
+    @Test
+    void readsKeysAsTheServerDoes() throws IOException {
+        Path samples = Path.of("../../wire/src/test/resources/certificate");
+        String certificate = Files.readString(samples.resolve("ec.crt"));
+        Path store = dir.resolve("store");
+        String[] options = {"ssl.keyStore.location=" + store, "ssl.keyStore.type=PEM"};
+
+        Files.writeString(store, certificate + Files.readString(samples.resolve("ec.key")));
+        assertThat(errorsOf(options)).isEmpty();
+        Files.writeString(store, certificate + Files.readString(samples.resolve("ec-encrypted.key")));
+        assertThat(errorsOf(options)).singleElement().asString().contains("openssl pkcs8 -topk8");
+        Files.writeString(store, certificate);
+        assertThat(errorsOf(options)).singleElement().asString().contains("holds no private key");
+        assertThat(errorsOf("ssl.quorum.trustStore.location=" + dir.resolve("missing.pem")))
+                .singleElement()
+                .asString()
+                .contains("missing.pem cannot be read");
+    }
+
+    @Test
+    void aHostNameThatResolvesToLoopbackIsAnError() throws IOException {
+        Files.writeString(dir.resolve("myid"), "1");
+        assertThat(errorsOf("server.1=localhost:1:2", "server.2=0.0.0.0:3:4"))
+                .singleElement()
+                .asString()
+                .contains("localhost resolves to the loopback address");
     }
 }

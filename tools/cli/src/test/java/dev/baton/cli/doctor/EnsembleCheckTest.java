@@ -27,8 +27,9 @@ class EnsembleCheckTest {
         assertThat(new EnsembleCheck(new EnsembleState(List.of(), List.of(state))).findings())
                 .extracting(Finding::level, Finding::check)
                 .containsExactly(
+                        tuple(Finding.Level.SKIPPED, "health"),
                         tuple(Finding.Level.OK, "member 127.0.0.1:2181"),
-                        tuple(Finding.Level.OK, "versions"),
+                        tuple(Finding.Level.SKIPPED, "versions"),
                         tuple(Finding.Level.SKIPPED, "admin HTTP"));
     }
 
@@ -39,13 +40,15 @@ class EnsembleCheckTest {
         MemberState removed = serving("zk2", null);
 
         assertThat(new EnsembleCheck(new EnsembleState(List.of(member), List.of(first, removed))).findings())
-                .contains(Finding.warn(
-                        "server zk2:2181", "runs, but is no member. Stop it, or add it with 'baton member add'."));
+                .contains(
+                        Finding.warn(
+                                "server zk2:2181",
+                                "is running, but is not a member of the ensemble. Stop it, or add it with 'baton member add'."));
 
         // The address of a member is not known, so the second server can be this member.
         Member other = Member.parse("server.2=10.0.0.2:2888:3888");
         assertThat(new EnsembleCheck(new EnsembleState(List.of(member, other), List.of(first, removed))).findings())
-                .contains(Finding.ok("member zk2:2181", "serves as follower"));
+                .contains(Finding.ok("member zk2:2181", "is serving as follower"));
     }
 
     private static MemberState serving(String host, @Nullable Member member) {

@@ -2,6 +2,7 @@ package dev.baton.cli.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.baton.cli.BatonCommand;
@@ -35,8 +36,14 @@ class EnsembleProbeTest {
         private final Queue<Socket> waiting = new ConcurrentLinkedQueue<>();
         private final String role;
         private final Duration end;
+        private final Duration delay;
 
         BlockedServer(String role, Duration end) throws IOException {
+            this(role, end, Duration.ZERO);
+        }
+
+        BlockedServer(String role, Duration end, Duration delay) throws IOException {
+            this.delay = delay;
             this.role = role;
             this.end = end;
             Thread thread = new Thread(this::serve, "blocked-server");
@@ -52,8 +59,8 @@ class EnsembleProbeTest {
                     byte[] word = socket.getInputStream().readNBytes(4);
                     if (new String(word, StandardCharsets.US_ASCII).equals("srvr")) {
                         String answer = role.isEmpty() ? "" : "Zxid: 0x100000001\nMode: " + role + "\n";
-                        socket.getOutputStream().write(answer.getBytes(StandardCharsets.US_ASCII));
-                        socket.close();
+                        CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS)
+                                .execute(() -> reply(socket, answer));
                     } else {
                         CompletableFuture.delayedExecutor(end.toMillis(), TimeUnit.MILLISECONDS)
                                 .execute(() -> close(socket));
@@ -68,6 +75,14 @@ class EnsembleProbeTest {
 
         String address() {
             return "127.0.0.1:" + port.getLocalPort();
+        }
+
+        private static void reply(Socket socket, String answer) {
+            try (socket) {
+                socket.getOutputStream().write(answer.getBytes(StandardCharsets.US_ASCII));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
 
         private static void close(Socket socket) {
@@ -129,20 +144,45 @@ class EnsembleProbeTest {
     @Test
     void aServerThatClosesTheConnectionCreatesNoSession() throws IOException, InterruptedException {
         assertThat(problemOf("follower", Duration.ZERO))
-                .isEqualTo("creates no session: the server closed the connection, and its log says why");
+                .isEqualTo("cannot create a session: the server closed the connection; see its log for the reason");
     }
 
     @Test
     void aPortForTlsClosesOtherConnections() throws IOException, InterruptedException {
-        assertThat(problemOf("", NEVER)).isEqualTo("it closes the connection. A port with TLS needs --tls");
+        assertThat(problemOf("", NEVER))
+                .isEqualTo("the server closed the connection. If this is a TLS port, add --tls");
     }
 
     /** On a busy machine, a session can take a second although clients can write. */
     @Test
     void aBriefRunWaitsLongerWhileAllServersAnswer() throws IOException, InterruptedException {
         for (String role : List.of("leader", "standalone", "follower")) {
-            assertThat(problemOf(role, Duration.ofSeconds(1))).startsWith("creates no session: ");
+            assertThat(problemOf(role, Duration.ofSeconds(1))).startsWith("cannot create a session: ");
         }
+    }
+
+    @Test
+    void aBriefRunWaitsLongerIfTheAnswersSoFarWereSlow() {
+        // A stall of the machine can spoil one attempt, but a wrong time limit spoils all of them.
+        await().atMost(Duration.ofSeconds(60))
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .untilAsserted(() -> {
+                    try (BlockedServer follower =
+                                    new BlockedServer("follower", Duration.ofSeconds(1), Duration.ofSeconds(1));
+                            BlockedServer leader = new BlockedServer("leader", Duration.ZERO, Duration.ofSeconds(2));
+                            BatonCommand baton = new BatonCommand(new Settings(
+                                    Map.of(
+                                            "BATON_CONNECT",
+                                            follower.address() + "," + leader.address(),
+                                            "BATON_ADMIN",
+                                            "http://127.0.0.1:1"),
+                                    Path.of("/nonexistent")))) {
+                        assertThat(EnsembleProbe.runBriefly(baton, List.of()).members())
+                                .extracting(MemberState::role)
+                                .containsExactlyInAnyOrder("follower", "leader");
+                    }
+                });
     }
 
     private static @Nullable String problemOf(String role, Duration end) throws IOException, InterruptedException {
@@ -155,28 +195,35 @@ class EnsembleProbeTest {
     }
 
     @Test
-    void aBriefRunDoesNotWaitForALeaderThatHangs() throws IOException, InterruptedException {
-        try (BlockedServer first = new BlockedServer("follower", NEVER);
-                BlockedServer second = new BlockedServer("follower", NEVER);
-                ServerSocket hanging = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
-                BatonCommand baton = new BatonCommand(new Settings(
-                        Map.of(
-                                "BATON_CONNECT",
-                                first.address() + "," + second.address() + ",127.0.0.1:" + hanging.getLocalPort(),
-                                "BATON_ADMIN",
-                                "http://127.0.0.1:1"),
-                        Path.of("/nonexistent")))) {
-            long start = System.nanoTime();
-            EnsembleState ensemble = EnsembleProbe.runBriefly(baton, List.of());
+    void aBriefRunDoesNotWaitForALeaderThatHangs() {
+        // A stall of the machine can spoil one attempt, but a wrong time limit spoils all of them.
+        await().atMost(Duration.ofSeconds(60))
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .untilAsserted(() -> {
+                    try (BlockedServer first = new BlockedServer("follower", NEVER);
+                            BlockedServer second = new BlockedServer("follower", NEVER);
+                            ServerSocket hanging = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+                            BatonCommand baton = new BatonCommand(new Settings(
+                                    Map.of(
+                                            "BATON_CONNECT",
+                                            first.address() + "," + second.address() + ",127.0.0.1:"
+                                                    + hanging.getLocalPort(),
+                                            "BATON_ADMIN",
+                                            "http://127.0.0.1:1"),
+                                    Path.of("/nonexistent")))) {
+                        long start = System.nanoTime();
+                        EnsembleState ensemble = EnsembleProbe.runBriefly(baton, List.of());
 
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(4));
-            assertThat(ensemble.namedMembers()).isEmpty();
-            assertThat(ensemble.members()).hasSize(3);
-            assertThat(ensemble.members().subList(0, 2)).allSatisfy(state -> {
-                assertThat(state.role()).isEqualTo("follower");
-                assertThat(state.isBlocked()).isTrue();
-                assertThat(state.problem()).startsWith("has created no session for ");
-            });
-        }
+                        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(4));
+                        assertThat(ensemble.namedMembers()).isEmpty();
+                        assertThat(ensemble.members()).hasSize(3);
+                        assertThat(ensemble.members().subList(0, 2)).allSatisfy(state -> {
+                            assertThat(state.role()).isEqualTo("follower");
+                            assertThat(state.isBlocked()).isTrue();
+                            assertThat(state.problem()).startsWith("did not create a session within ");
+                        });
+                    }
+                });
     }
 }

@@ -17,7 +17,7 @@ class MemberMatchTest {
                 ServerAddress.parse(address).get(0),
                 member,
                 role == null ? Map.of() : Map.of("Mode", role),
-                role == null ? "no answer in time" : null,
+                role == null ? "timed out" : null,
                 Map.of(),
                 null);
         return new MemberMatch.Server(state, host, guessed);

@@ -46,7 +46,7 @@ class MemberTest {
     @Test
     void aWrongLineNamesTheAllowedForm() {
         assertThatThrownBy(() -> Member.parse("server.x=zk1"))
-                .hasMessageContaining("'server.x=zk1' is no member")
+                .hasMessageContaining("Cannot parse member 'server.x=zk1'")
                 .hasMessageContaining("server.N=host:quorumPort:electionPort");
     }
 

@@ -22,9 +22,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** Tests what needs no server. The tests with servers are in the module {@code conformance}. */
+/** Tests what needs no server. The tests with servers are in the module {@code integration-tests}. */
 class BatonMainTest {
     /** No server listens at this port. */
     private static final String NOWHERE = "127.0.0.1:1";
@@ -44,6 +47,55 @@ class BatonMainTest {
     void theHelpNamesAllCommands() {
         assertThat(run("--help")).isEqualTo(ExitCode.OK);
         assertThat(out.toString()).contains("status", "shell", "locks", "deleteall");
+    }
+
+    @Test
+    void withoutArgumentsItPrintsTheCommandsByTask() {
+        assertThat(run()).isEqualTo(ExitCode.OK);
+        assertThat(out.toString())
+                .containsSubsequence(
+                        "Check the ensemble:", "  status ", "Back up and recover:", "  undo ", "--connect");
+        assertThat(out.toString().lines()).allMatch(line -> line.length() <= 80, "fits a terminal");
+        assertThat(err.toString()).isEmpty();
+
+        assertThat(run("help", "undo")).isEqualTo(ExitCode.OK);
+        assertThat(out.toString()).contains("Usage: baton undo");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"backup, verify", "log, blame", "settings, rollback"})
+    void aMissingSubcommandFailsAndListsTheSubcommands(String command, String subcommand) {
+        assertThat(run(command)).isEqualTo(ExitCode.USAGE);
+        assertThat(err.toString()).containsPattern("(?m)^  " + subcommand + " +[A-Z]");
+    }
+
+    /** Parsing succeeds, so each command gets as far as the missing server. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "get /a --timeout 200ms",
+                "lock --wait 5m /a -- true",
+                "restart --rolling --exec true --wait 1h30m",
+                "create -t 5m /a",
+                "backup follow --data-dir a --every 1h30m ."
+            })
+    void everyOptionThatTakesADurationAcceptsUnits(String line) {
+        Settings settings = new Settings(
+                Map.of("BATON_CONNECT", NOWHERE, "BATON_ADMIN", "http://" + NOWHERE), Path.of("/nonexistent"));
+        assertThat(run(settings, line.split(" "))).as(err::toString).isIn(ExitCode.NOT_CONNECTED, ExitCode.FAILED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "undo /a --from missing --at 5m",
+                "at 5m get /a --from missing",
+                "restore missing --to missing --at 5m",
+                "log diff --from missing 5m..now"
+            })
+    void everyPointInTimeCanBeRelative(String line) {
+        run(new Settings(Map.of("BATON_CONNECT", NOWHERE), Path.of("/nonexistent")), line.split(" "));
+        assertThat(err.toString()).startsWith("Interpreting '5m' as 20");
     }
 
     @Test
@@ -68,7 +120,7 @@ class BatonMainTest {
                 .isEqualTo(ExitCode.USAGE);
         assertThat(run("status", "--connect", NOWHERE, "--auth", "super")).isEqualTo(ExitCode.USAGE);
         assertThat(err.toString())
-                .contains("Unknown command 'nonsense'.", "'soon' is no time in seconds.", "--auth needs a scheme");
+                .contains("Unknown command 'nonsense'.", "cannot parse duration 'soon'", "Cannot parse --auth");
         assertThat(run("create", "/a", "b", "world:anyone:z", "--connect", NOWHERE, "--timeout", "0.2"))
                 .isEqualTo(ExitCode.NOT_CONNECTED);
     }
@@ -79,13 +131,16 @@ class BatonMainTest {
         PrintWriter errors = new PrintWriter(new OutputStreamWriter(bytes, StandardCharsets.UTF_8), true);
         BatonMain.run(new Settings(Map.of(), Path.of("/nonexistent")), new PrintWriter(out), errors, "staus");
         assertThat(bytes.toString(StandardCharsets.UTF_8))
-                .contains("Did you mean: baton status", "Usage: baton [OPTIONS] COMMAND", "--help lists all commands");
+                .contains(
+                        "Did you mean: baton status",
+                        "Usage: baton [OPTIONS] COMMAND",
+                        "'baton --help' to list all commands");
     }
 
     @Test
     void anUnreachableServerIsShown() {
         assertThat(run("status", "--connect", NOWHERE)).isEqualTo(ExitCode.NOT_CONNECTED);
-        assertThat(out.toString()).contains(NOWHERE, "UNREACHABLE", "No server answers.");
+        assertThat(out.toString()).contains(NOWHERE, "UNREACHABLE", "No server is reachable.");
     }
 
     @Test
@@ -134,7 +189,7 @@ class BatonMainTest {
 
     @Test
     void onlyATerminalShowsColours() {
-        assertThat(statusAt(80, Map.of())).contains("\033[31mUNREACHABLE\033[0m  -", "\033[31mNo server answers.");
+        assertThat(statusAt(80, Map.of())).contains("\033[31mUNREACHABLE\033[0m  -", "\033[31mNo server is reachable.");
         assertThat(statusAt(80, Map.of("NO_COLOR", "1"))).doesNotContain("\033");
         assertThat(statusAt(80, Map.of("TERM", "dumb"))).doesNotContain("\033");
         assertThat(statusAt(0, Map.of())).doesNotContain("\033");
@@ -145,13 +200,13 @@ class BatonMainTest {
         Writer reader = new FilterWriter(out) {
             @Override
             public void flush() throws IOException {
-                if (out.toString().split("No server answers", -1).length > 3) {
+                if (out.toString().split("No server is reachable", -1).length > 3) {
                     throw new IOException("broken pipe");
                 }
             }
         };
         Settings settings = new Settings(Map.of("BATON_CONNECT", NOWHERE), Path.of("/nonexistent"));
-        BatonMain.run(settings, new PrintWriter(reader), new PrintWriter(err), "status", "--watch", "0.01");
+        BatonMain.run(settings, new PrintWriter(reader), new PrintWriter(err), "status", "--watch", "10ms");
         assertThat(out.toString().lines())
                 .filteredOn(line -> line.startsWith("MEMBER"))
                 .hasSize(3);
@@ -176,14 +231,14 @@ class BatonMainTest {
     void aMissingFileIsNamed(@TempDir Path dir) {
         String missing = dir.resolve("missing.zip").toString();
         assertThat(run("backup", "verify", missing)).isEqualTo(ExitCode.FAILED);
-        assertThat(err.toString()).isEqualToIgnoringNewLines("There is no file " + missing + ".");
+        assertThat(err.toString()).isEqualToIgnoringNewLines("File not found: " + missing);
     }
 
     @Test
     void aBackupDoesNotTakeTheNameOfAMissingDirectory(@TempDir Path dir) {
         String missing = dir.resolve("backups").toString();
         assertThat(run("backup", "save", "--data-dir", dir.toString(), missing)).isEqualTo(ExitCode.USAGE);
-        assertThat(err.toString()).contains("There is no directory " + missing + ". Create it");
+        assertThat(err.toString()).contains("The directory " + missing + " does not exist. Create it");
     }
 
     @Test

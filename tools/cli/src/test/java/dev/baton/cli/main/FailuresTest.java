@@ -13,7 +13,7 @@ class FailuresTest {
     void aChangeWithoutReplyMayHaveHappened() {
         assertThat(messageOfLate("reconfig", Applied.UNKNOWN))
                 .startsWith("reconfig: no reply before the timeout")
-                .endsWith(" The servers can still make this change. Check this before you repeat it.");
+                .endsWith(" The change may still be applied, so check before you retry.");
         assertThat(messageOfLate("getData", Applied.NO)).doesNotContain("change");
     }
 

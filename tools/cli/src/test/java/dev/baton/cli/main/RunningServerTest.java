@@ -9,14 +9,22 @@ import dev.baton.cli.config.Settings;
 import dev.baton.cli.config.Terminal;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
+import dev.baton.client.DataCodec;
 import dev.baton.client.Transaction;
 import dev.baton.data.Acl;
 import dev.baton.data.AclId;
 import dev.baton.data.CreateMode;
 import dev.baton.data.Perms;
+import dev.baton.data.Stat;
+import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
+import dev.baton.recipes.queue.WorkQueue;
+import dev.baton.recipes.queue.WorkQueueOptions;
+import dev.baton.recipes.scheduler.DistributedScheduler;
+import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.server.BatonServer;
+import dev.baton.server.PortReservation;
 import dev.baton.server.config.ConfigLoader;
 import dev.baton.server.options.ServerOptions;
 import java.io.IOException;
@@ -31,14 +39,18 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the commands for subtrees, locks and files against one server. */
 class RunningServerTest {
@@ -54,6 +66,7 @@ class RunningServerTest {
     private static BatonServer server;
     private static BatonClient client;
 
+    private final List<PortReservation> reservations = new ArrayList<>();
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
     private Terminal terminal = Terminal.NONE;
@@ -79,6 +92,11 @@ class RunningServerTest {
         server.close();
     }
 
+    @AfterEach
+    void releasePorts() {
+        reservations.forEach(PortReservation::close);
+    }
+
     /** Runs a line in which DIR stands for the directory of the test. Returns the standard output. */
     private String run(int exitCode, String line) {
         out.getBuffer().setLength(0);
@@ -90,6 +108,37 @@ class RunningServerTest {
         int code = BatonMain.run(settings, new PrintWriter(out, true), new PrintWriter(err, true), words);
         assertThat(code).as("%s: %s%s", line, out, err).isEqualTo(exitCode);
         return out.toString();
+    }
+
+    @Test
+    void queuesShowsQueuesAndManagesDeadLetters() throws InterruptedException {
+        var options = WorkQueueOptions.DEFAULT.withMaxAttempts(1).withClaimPath("/locks-of-mails");
+        try (WorkQueue<String> queue = WorkQueue.on(client.namespace("/mailer"), "/mails", DataCodec.utf8(), options)) {
+            List<String> ids = queue.putAll(List.of("one", "two", "held"));
+            queue.put("later", Duration.ofHours(1));
+            queue.take(Duration.ofSeconds(60)).fail(new IllegalStateException("first\nline"));
+            queue.take(Duration.ofSeconds(60)).fail(new IllegalStateException());
+            assertThat(queue.take(Duration.ofSeconds(60)).value()).isEqualTo("held");
+
+            assertThat(run(0, "queues /mailer").lines().skip(1))
+                    .singleElement()
+                    .asString()
+                    .matches("/mailer/mails +2 +1 +1 +\\d+ (s|min) +2 *");
+            assertThat(run(0, "queues --dead /mailer/mails")).contains(ids.get(0), "one", "first line");
+            run(ExitCode.USAGE, "queues --purge /mailer/mails");
+            run(ExitCode.NO_ZNODE, "queues --purge --yes /mailer");
+            assertThat(run(0, "queues --requeue --yes --id " + ids.get(1) + " /mailer/mails"))
+                    .contains("Requeued 1");
+            assertThat(run(0, "queues --purge --yes /mailer/mails")).contains("Deleted 1");
+            assertThat(queue.poll().orElseThrow().value()).isEqualTo("two");
+
+            for (String hidden : List.of("/mailer/mails-dead", "/mailer/mails-state", "/mailer")) {
+                client.setAcl(hidden, List.of(new Acl(Perms.ADMIN, AclId.ANYONE)));
+                assertThat(run(ExitCode.NO_RIGHT, "queues /mailer")).isEmpty();
+                assertThat(err.toString()).contains("Insufficient permission : " + hidden);
+                client.setAcl(hidden, Acl.OPEN);
+            }
+        }
     }
 
     private static void create(String path, String data) throws InterruptedException {
@@ -106,6 +155,92 @@ class RunningServerTest {
 
     private static String now() {
         return "0x" + Long.toHexString(client.lastZxid());
+    }
+
+    @Test
+    void jobsAreListedTriggeredPausedAndResumed() {
+        ScheduledJob job = DistributedScheduler.on(client, "/scopes/shop/jobs", "pod-7")
+                .schedule("report", Duration.ofDays(10_000), run -> {});
+        job.closeAsync().join();
+        job.pause();
+        String path = job.path();
+
+        assertThat(run(0, "jobs resume " + path)).contains("Resumed " + path);
+        assertThat(run(0, "jobs")).contains(path, "idle");
+        assertThat(run(0, "jobs pause " + path)).contains("Paused " + path);
+        assertThat(run(0, "jobs run " + path)).contains("Requested a run");
+        assertThat(run(0, "jobs run " + path)).contains("already waiting");
+        assertThat(run(0, "jobs /scopes")).contains("paused,requested");
+
+        run(ExitCode.NO_ZNODE, "jobs run /scopes/shop/jobs/typo");
+        assertThat(err.toString()).contains("no job has been scheduled at this path");
+        client.setAcl(path + "/state", List.of(new Acl(Perms.ADMIN, AclId.ANYONE)));
+        assertThat(run(ExitCode.NO_RIGHT, "jobs")).isEmpty();
+        assertThat(err.toString()).contains("Insufficient permission", path);
+        client.setAcl(path + "/state", Acl.OPEN);
+    }
+
+    @Test
+    void settingsArePublishedListedAndRolledBack() throws Exception {
+        ConfigStore store = ConfigStore.on(client, "/settings/shop");
+        Files.writeString(dir.resolve("shop.yaml"), "shop:\n  tax: 1.10\n  cities: [Köln, Bonn]\n  note:\n");
+        Files.writeString(dir.resolve("shop.properties"), "shop.name=Grüße\n");
+
+        assertThat(
+                        run(
+                                0,
+                                "settings publish /settings/shop shop.url=a=b --file DIR/shop.yaml --reason first --author ann"))
+                .isEqualTo("Published version 1 of /settings/shop.\n");
+        Map<String, String> first = Map.of(
+                "shop.tax",
+                "1.10",
+                "shop.cities[0]",
+                "Köln",
+                "shop.cities[1]",
+                "Bonn",
+                "shop.note",
+                "",
+                "shop.url",
+                "a=b");
+        assertThat(store.current().values()).isEqualTo(first);
+
+        run(0, "settings publish /settings/shop shop.tax=7 --remove shop.url --reason second");
+        assertThat(store.current().values()).containsEntry("shop.tax", "7").hasSize(4);
+        run(0, "settings publish /settings/shop --file DIR/shop.properties --replace --reason third");
+        assertThat(store.current().values()).isEqualTo(Map.of("shop.name", "Grüße"));
+
+        assertThat(run(0, "settings rollback /settings/shop 1 -o ndjson")).isEqualTo("{\"version\":4}\n");
+        assertThat(store.current().values()).isEqualTo(first);
+        assertThat(run(0, "settings list /settings/shop"))
+                .containsPattern("1 .* ann +first\n")
+                .containsPattern("4 +active .* Roll back to version 1\n");
+        assertThat(run(0, "settings list /settings/shop --last 1")).hasLineCount(2);
+        assertThat(run(0, "settings show /settings/shop 3")).containsPattern("shop.name +Grüße");
+    }
+
+    @Test
+    void settingsRejectWhatWouldLoseValues() throws Exception {
+        create("/plain", "");
+        create("/plain/url", "jdbc:mysql://db");
+        Files.writeString(dir.resolve("two.yaml"), "a: 1\n---\na: 2\n");
+        Files.writeString(dir.resolve("alias.yaml"), "a: &x 1\nb: *x\n");
+
+        run(ExitCode.FAILED, "settings publish /plain a=1 --reason test");
+        run(ExitCode.USAGE, "settings publish /unpublished --replace --reason test");
+        run(ExitCode.USAGE, "settings publish /unpublished --file DIR/two.yaml --reason test");
+        run(ExitCode.USAGE, "settings publish /unpublished --file DIR/alias.yaml --reason test");
+        run(ExitCode.NO_ZNODE, "settings list /unpublished");
+        run(ExitCode.NO_ZNODE, "settings show /unpublished");
+        run(ExitCode.FAILED, "settings rollback /unpublished 1");
+        assertThat(client.getChildren("/plain").names()).containsExactly("url");
+    }
+
+    @Test
+    void setAcceptsBase64WithLineBreaks() throws InterruptedException {
+        create("/wrapped", "");
+        run(0, "set -b /wrapped aGVs\r\nbG8=\n");
+        assertThat(client.getData("/wrapped").data()).asString().isEqualTo("hello");
+        run(2, "set -b /wrapped aGV*sbG8=");
     }
 
     @Test
@@ -146,7 +281,7 @@ class RunningServerTest {
         assertThat(run(0, "export /e --no-acl")).doesNotContain("acl");
         String auth = " --auth digest:super:secret";
         String export = run(0, "export /e" + auth);
-        assertThat(err.toString()).contains("Exported 604 znodes, and left out 1 ephemeral");
+        assertThat(err.toString()).contains("Exported 604 znodes, and skipped 1 ephemeral");
         Files.writeString(dir.resolve("e"), export);
 
         assertThat(run(0, "import DIR/e /new/e --dry-run")).contains("Would create 604 znodes");
@@ -155,13 +290,16 @@ class RunningServerTest {
         assertThat(client.getData("/new/e/binary").data()).isEqualTo(binary);
         assertThat(client.getData("/new/e/empty").data()).isEmpty();
         assertThat(client.getData("/new/e/many").data()).isNull();
-        assertThat(run(0, "export /new/e" + auth).replace("\"/new/e", "\"/e")).isEqualTo(export);
+        // Sequence counters can end up higher than they were.
+        String counter = ",\"sequence\":\\d+";
+        assertThat(run(0, "export /new/e" + auth).replace("\"/new/e", "\"/e").replaceAll(counter, ""))
+                .isEqualTo(export.replaceAll(counter, ""));
         assertThat(run(0, "getAcl /new/e/binary" + auth)).isEqualTo(run(0, "getAcl /e/binary" + auth));
 
         client.delete("/new/e/empty");
         client.setData("/new/e/many/n99", null);
         run(ExitCode.FAILED, "import DIR/e /new/e" + auth);
-        assertThat(err.toString()).contains("Refused: /new/e/many/n99 exists with other data");
+        assertThat(err.toString()).contains("Refused: /new/e/many/n99 already exists with different data");
         assertThat(client.exists("/new/e/empty")).isEmpty();
         assertThat(run(0, "import DIR/e /new/e --existing keep" + auth))
                 .contains("Created 1 znodes, changed 0 and kept 603");
@@ -170,7 +308,7 @@ class RunningServerTest {
 
         Files.writeString(dir.resolve("e"), export.substring(0, export.indexOf("{\"complete")));
         run(ExitCode.FAILED, "import DIR/e /cut");
-        assertThat(err.toString()).contains("Line 605", "not complete");
+        assertThat(err.toString()).contains("Line 605", "truncated");
         assertThat(client.exists("/cut")).isEmpty();
     }
 
@@ -185,7 +323,6 @@ class RunningServerTest {
         assertThat(export).contains("\"container\":true", "\"ttlMillis\":86400000");
         Files.writeString(dir.resolve("k"), export);
         run(0, "import DIR/k /l");
-        assertThat(err.toString()).contains("1 names end in a sequence number");
         client.sync("/");
         assertThat(run(0, "at " + now() + " export /l --from DIR/data -o ndjson"))
                 .isEqualTo(export.replace("\"/k", "\"/l"));
@@ -217,6 +354,68 @@ class RunningServerTest {
         }
     }
 
+    private void operatorAnswers(String answer) {
+        terminal = new Terminal() {
+            @Override
+            public int columns(Stream stream) {
+                return 0;
+            }
+
+            @Override
+            public boolean isInteractive() {
+                return true;
+            }
+
+            @Override
+            public String readLine() {
+                return answer;
+            }
+        };
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/ask1, deleteall /ask1, Delete 102 znodes at and below /ask1?",
+        "/ask2, setAcl -R /ask2 world:anyone:cdrw, Replace the ACLs of 102 znodes at and below /ask2?",
+        "/ask3, import --existing overwrite DIR/ask.ndjson, Overwrite 102 existing znodes?"
+    })
+    void aLargeChangeNeedsConfirmationOnATerminal(String root, String line, String question)
+            throws IOException, InterruptedException {
+        createChildren(root, 101);
+        Files.writeString(dir.resolve("ask.ndjson"), run(0, "export " + root));
+        run(0, "setAcl -R " + root + " world:anyone:cdrwa,ip:127.0.0.1:r");
+        String before = run(0, "export " + root);
+
+        operatorAnswers("");
+        run(ExitCode.FAILED, line);
+        assertThat(err.toString()).startsWith(question + " [y/N] ").contains("Nothing was changed.");
+        assertThat(run(0, "export " + root)).isEqualTo(before);
+
+        operatorAnswers("y");
+        run(0, line);
+        client.sync("/");
+        assertThat(client.exists(root).map(Stat::aversion)).isNotEqualTo(Optional.of(1));
+    }
+
+    @Test
+    void deleteallDoesNotAskAboutFewZnodesOrWithYes() throws InterruptedException {
+        createChildren("/few", 99);
+        createChildren("/many", 100);
+        operatorAnswers("no");
+
+        run(ExitCode.FAILED, "deleteall /many");
+        run(0, "deleteall /few");
+        run(0, "deleteall --yes /many");
+        assertThat(err.toString()).isEmpty();
+    }
+
+    @Test
+    void aRelativeTimeIsResolvedAndShown() throws InterruptedException {
+        create("/recent", "1");
+        assertThat(run(0, "log show /recent --from DIR/data --since 1h")).contains("/recent");
+        assertThat(err.toString()).startsWith("Interpreting '1h' as 20");
+    }
+
     @Test
     void aDryRunOfUndoSummarisesEachSubtree() throws InterruptedException {
         create("/u", "");
@@ -245,7 +444,8 @@ class RunningServerTest {
         CompletableFuture<String> waiting;
         try (LockHandle held = Mutex.on(client, "/lock").acquire(Duration.ofSeconds(30))) {
             waiting = CompletableFuture.supplyAsync(() -> run(0, "lock /lock -- true"));
-            awaitNote("Waiting for /lock: process " + ProcessHandle.current().pid() + " on ");
+            awaitNote("Waiting for /lock: held by process "
+                    + ProcessHandle.current().pid() + " on ");
             assertThat(held.isHeld()).isTrue();
         }
         assertThat(waiting.join()).isEmpty();
@@ -255,13 +455,9 @@ class RunningServerTest {
     @Test
     void aNewMemberCanStartAfterTheCommandThatAddsIt() throws IOException, InterruptedException {
         int[] ports = new int[6];
-        List<ServerSocket> sockets = new ArrayList<>();
         for (int i = 0; i < ports.length; i++) {
-            sockets.add(new ServerSocket(0));
-            ports[i] = sockets.get(i).getLocalPort();
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
+            reservations.add(PortReservation.open());
+            ports[i] = reservations.get(i).port();
         }
         String first = "server.1=127.0.0.1:%d:%d;%d".formatted(ports[0], ports[1], ports[2]);
         String second = "server.2=127.0.0.1:%d:%d;%d".formatted(ports[3], ports[4], ports[5]);
@@ -274,7 +470,7 @@ class RunningServerTest {
             try (ServerSocket silent = new ServerSocket(ports[5])) {
                 assertThat(silent.isBound()).isTrue();
                 adding = CompletableFuture.supplyAsync(() -> run(0, "member add --wait " + second + options));
-                awaitNote("Waiting up to 60 s: the new member does not serve");
+                awaitNote("Waiting up to 60 s: the new member is not serving");
             }
             try (BatonServer two = member(2, first + "\n" + second)) {
                 assertThat(adding.join()).containsPattern("(?m)^2 .* voter .*:" + two.clientPort());

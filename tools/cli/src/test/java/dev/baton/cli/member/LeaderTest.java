@@ -12,10 +12,10 @@ class LeaderTest {
     @Test
     void noAddressOfAdminHttpHelpsWithALeaderOfApacheZooKeeper() {
         assertThatThrownBy(() -> leader("3.9.5-abc, built on 2026-02-11").requireAdmin())
-                .hasMessageContaining("is a server of Apache ZooKeeper");
+                .hasMessageContaining("runs Apache ZooKeeper");
         assertThatThrownBy(
                         () -> leader("3.9.5-baton-0.1.0, built on 2026-02-11").requireAdmin())
-                .hasMessageContaining("Set its address with --admin");
+                .hasMessageContaining("set its address with --admin");
     }
 
     private static Leader leader(String version) {

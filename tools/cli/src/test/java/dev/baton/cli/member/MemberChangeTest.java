@@ -71,22 +71,22 @@ class MemberChangeTest {
     @Test
     void aNumberOrAnAddressInUseIsRefused() {
         assertThat(new MemberChange(THREE, null, member(2)).refusal(running(1, 2, 3)))
-                .contains("has a member 2 already");
+                .contains("already has a member 2");
         Member sameByte = Member.parse("server.258=127.0.0.1:104:204;304");
         assertThat(new MemberChange(THREE, 2L, sameByte).refusal(running(1, 3, 4)))
                 .contains("2 and 258 have the same last byte");
         Member copy = Member.parse("server.4=127.0.0.1:102:204;304");
         assertThat(new MemberChange(THREE, null, copy).refusal(running(1, 2, 3, 4)))
-                .contains("same address");
+                .contains("already uses this address");
         Member samePort = Member.parse("server.4=127.0.0.1:104:204;301");
         assertThat(new MemberChange(THREE, null, samePort).refusal(running(1, 2, 3)))
-                .contains("member 1 serves at 127.0.0.1:301");
+                .contains("member 1 already serves clients at 127.0.0.1:301");
     }
 
     @Test
     void aMemberThatDoesNotRunOrIsBehindCannotJoin() {
         assertThat(new MemberChange(THREE, null, member(4)).refusal(running(1, 2, 3)))
-                .contains("does not serve");
+                .contains("is not serving");
         List<MemberState> states = running(1, 2, 3);
         states.add(state(4, "follower", 100));
         assertThat(new MemberChange(THREE, null, member(4)).refusal(states)).contains("4900 transactions behind");

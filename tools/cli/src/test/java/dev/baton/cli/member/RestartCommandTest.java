@@ -13,6 +13,7 @@ import dev.baton.cli.main.BatonMain;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.server.BatonServer;
+import dev.baton.server.PortReservation;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
 import dev.baton.server.options.AdminOptions;
@@ -22,16 +23,20 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +46,12 @@ class RestartCommandTest {
     Path dir;
 
     private final StringWriter err = new StringWriter();
+    private final List<PortReservation> ports = new ArrayList<>();
+
+    @AfterEach
+    void releasePorts() {
+        ports.forEach(PortReservation::close);
+    }
 
     private int restart(boolean adminAnswers, String command) {
         ServerOptions options = ServerOptions.DEFAULT
@@ -57,7 +68,8 @@ class RestartCommandTest {
                             "BATON_ADMIN",
                             "http://127.0.0.1:" + (adminAnswers ? server.adminPort() : 1)),
                     Path.of("/nonexistent"));
-            return restart(settings, "2", command);
+            // Without the admin HTTP the command should succeed, so its time limit must not matter.
+            return restart(settings, adminAnswers ? "2" : "120", command);
         }
     }
 
@@ -68,6 +80,9 @@ class RestartCommandTest {
                 new PrintWriter(err, true),
                 "restart",
                 "--rolling",
+                // On a busy machine, the first session of a new JVM can take longer than the default timeout.
+                "--timeout",
+                "120",
                 "--wait",
                 waitSeconds,
                 "--exec",
@@ -78,20 +93,50 @@ class RestartCommandTest {
     void aCommandWithoutEffectIsAnError() {
         assertThat(restart(true, "true")).isEqualTo(ExitCode.FAILED);
         assertThat(err.toString())
-                .contains(
-                        "Waiting for the restart of 127.0.0.1:", " has not restarted after 2 s. The remaining members");
+                .contains("Waiting for 127.0.0.1:", " has not restarted after 2 s. The remaining members");
+    }
+
+    @Test
+    @Tag("extended")
+    void aSlowAdminHttpIsNotMistakenForAMissingOne() throws IOException {
+        HttpServer admin = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        try (BatonServer server =
+                BatonServer.start(ServerOptions.DEFAULT.withDataDir(dir).withClientPort(0))) {
+            int port = ServerAddress.parse(server.connectString()).get(0).port();
+            answer(admin, "configuration", "{\"client_port\":" + port + "}", () -> {});
+            long start = System.nanoTime();
+            admin.createContext("/commands/monitor", exchange -> {
+                long uptime = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+                byte[] body = ("{\"uptime\":" + uptime + "}").getBytes(StandardCharsets.UTF_8);
+                CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(700, TimeUnit.MILLISECONDS))
+                        .join();
+                exchange.sendResponseHeaders(200, body.length);
+                exchange.getResponseBody().write(body);
+                exchange.close();
+            });
+            admin.start();
+            String url = "http://127.0.0.1:" + admin.getAddress().getPort();
+            Settings settings = new Settings(
+                    Map.of("BATON_CONNECT", server.connectString(), "BATON_ADMIN", url), Path.of("/nonexistent"));
+
+            assertThat(restart(settings, "2", "true")).isEqualTo(ExitCode.FAILED);
+            assertThat(err.toString()).contains(" has not restarted after 2 s.");
+        } finally {
+            admin.stop(0);
+        }
     }
 
     @Test
     void withoutAdminHttpTheOperatorMustCheckTheRestart() {
-        assertThat(restart(false, "true")).isEqualTo(ExitCode.OK);
-        assertThat(err.toString()).contains("it is not known whether it has restarted");
+        assertThat(restart(false, "true")).as("%s", err).isEqualTo(ExitCode.OK);
+        assertThat(err.toString()).contains("Cannot verify that it restarted");
     }
 
     @Test
+    @Tag("extended")
     void aCommandThatHangsIsAnError() {
         assertThat(restart(true, "exec sleep 60")).isEqualTo(ExitCode.FAILED);
-        assertThat(err.toString()).contains("The command for 127.0.0.1:", " has not ended after 2 s. The remaining");
+        assertThat(err.toString()).contains("The command for 127.0.0.1:", " did not finish within 2 s. The remaining");
     }
 
     /** A member with a slow disk needs many seconds until it follows the new leader. */
@@ -144,13 +189,15 @@ class RestartCommandTest {
         return new MemberState(new ServerAddress(host, 2181), member, Map.of("Mode", "follower"), null, Map.of(), null);
     }
 
-    private static EnsembleMember memberConfig(int id) throws IOException {
-        try (ServerSocket quorum = new ServerSocket(0);
-                ServerSocket election = new ServerSocket(0);
-                ServerSocket client = new ServerSocket(0)) {
-            return EnsembleMember.of(id, "127.0.0.1", quorum.getLocalPort(), election.getLocalPort())
-                    .withClientAddress("127.0.0.1", client.getLocalPort());
-        }
+    private EnsembleMember memberConfig(int id) {
+        return EnsembleMember.of(id, "127.0.0.1", reservePort(), reservePort())
+                .withClientAddress("127.0.0.1", reservePort());
+    }
+
+    private int reservePort() {
+        PortReservation reservation = PortReservation.open();
+        ports.add(reservation);
+        return reservation.port();
     }
 
     private BatonServer start(EnsembleConfig members, int id) {

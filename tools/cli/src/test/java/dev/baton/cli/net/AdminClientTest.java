@@ -38,8 +38,8 @@ class AdminClientTest {
 
     private static void assertRefused(Runnable command) {
         assertThatThrownBy(command::run)
-                .hasMessageEndingWith(" refuses the command: Not authorized."
-                        + " Give an identity with --auth, or run this command on the server's machine.")
+                .hasMessageEndingWith(
+                        " rejected the command: Not authorized." + " Pass credentials with --auth or BATON_AUTH.")
                 .isInstanceOfSatisfying(
                         CommandException.class,
                         refused -> assertThat(refused.exitCode()).isEqualTo(ExitCode.NO_RIGHT));
@@ -50,7 +50,7 @@ class AdminClientTest {
         try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             AdminClient admin = new AdminClient("http://127.0.0.1:" + silent.getLocalPort(), null, null, 100);
             assertThatThrownBy(() -> admin.post("move_leader"))
-                    .hasMessageContaining("has not answered within 100 ms. The command may have taken effect");
+                    .hasMessageContaining("did not respond within 100 ms. The command may have taken effect");
         }
     }
 }

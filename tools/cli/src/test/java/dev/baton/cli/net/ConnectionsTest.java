@@ -54,7 +54,7 @@ class ConnectionsTest {
             });
             refusing.start();
             assertThatThrownBy(() -> ShortSession.open(address, null, TIMEOUT_MILLIS))
-                    .hasMessage("the server closed the connection, and its log says why");
+                    .hasMessage("the server closed the connection; see its log for the reason");
             refusing.join(Duration.ofSeconds(20).toMillis());
         }
     }

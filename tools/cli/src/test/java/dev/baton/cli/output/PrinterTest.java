@@ -83,7 +83,7 @@ class PrinterTest {
         assertThat(ProgressLine.text("Saving", 100, 120, Duration.ofSeconds(10)))
                 .isEqualTo("Saving: 100 %, 0 s left");
         assertThat(ProgressLine.text("Saving", 100, 0, Duration.ofSeconds(10))).isEqualTo("Saving: 0 %");
-        assertThat(ProgressLine.text("Saving", -1, 5, Duration.ofSeconds(10))).isEqualTo("Saving: for 10 s");
+        assertThat(ProgressLine.text("Saving", -1, 5, Duration.ofSeconds(10))).isEqualTo("Saving: 10 s elapsed");
     }
 
     @Test

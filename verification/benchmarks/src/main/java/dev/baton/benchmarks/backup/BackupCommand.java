@@ -25,9 +25,8 @@ import picocli.CommandLine.Spec;
         name = "backup",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description =
-                "Writes at a constant rate, with and without a backup in alternation, and compares the latencies.",
-        footer = "Ends with 3 if --check is given and the backup raises the median p99 latency by 25 % or more.")
+        description = "Writes at a constant rate, alternately with and without a backup, and compares the latencies.",
+        footer = "Exits with 3 if --check is given and the backup raises the median p99 latency by 25 % or more.")
 public final class BackupCommand implements Callable<Integer> {
     private static final double RATIO_MAX = 1.25;
     private static final int GATE_MISSED = 3;
@@ -37,7 +36,7 @@ public final class BackupCommand implements Callable<Integer> {
     @Spec
     CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--writes", defaultValue = "5000", description = "Per second (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--writes", defaultValue = "5000", description = "Writes per second (default: ${DEFAULT-VALUE}).")
     int writes;
 
     @Option(names = "--seconds", defaultValue = "10", description = "Length of a run (default: ${DEFAULT-VALUE}).")
@@ -46,14 +45,17 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(names = "--rounds", defaultValue = "5", description = "Runs of each kind (default: ${DEFAULT-VALUE}).")
     int rounds;
 
-    @Option(names = "--znodes", defaultValue = "100000", description = "In the data tree (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--znodes",
+            defaultValue = "100000",
+            description = "Number of znodes in the data tree (default: ${DEFAULT-VALUE}).")
     int znodes;
 
     @Option(names = "--home", description = "Directory for the server's files (default: a temporary one).")
     @Nullable
     Path home;
 
-    @Option(names = "--check", description = "End with 3 if the gate is missed.")
+    @Option(names = "--check", description = "Exit with 3 if the gate is missed.")
     boolean check;
 
     @Override

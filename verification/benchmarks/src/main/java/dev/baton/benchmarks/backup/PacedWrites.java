@@ -11,8 +11,8 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * Sends writes at a constant rate. Latencies begin when a write was due, so a pause of the server counts for all writes
- * that wait for it.
+ * Sends writes at a constant rate. Latency is measured from when a write was due, so a server pause counts against
+ * every write that it delays.
  */
 final class PacedWrites {
     private static final int BYTES = 128;
@@ -29,7 +29,7 @@ final class PacedWrites {
     }
 
     /** Creates the znodes that the writes change. */
-    static PacedWrites prepare(BatonClient client, int znodes) throws InterruptedException {
+    static PacedWrites prepare(BatonClient client, int znodes) {
         client.create(ROOT, null);
         List<CompletableFuture<?>> creates = new ArrayList<>();
         for (int i = 0; i < znodes; i++) {

@@ -3,7 +3,7 @@ package dev.baton.benchmarks.clients;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Measures asynchronous calls from one thread, with a fixed number of open calls. */
+/** Measures asynchronous calls from one thread, with a fixed number of calls in flight. */
 final class AsyncBench {
     /** Starts one call. */
     interface Call {

@@ -8,6 +8,7 @@ import dev.baton.recipes.lock.Mutex;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /** Baton's client, as applications use it. */
@@ -20,7 +21,7 @@ public record BatonBenchClient(BatonClient client) implements BenchClient {
         BatonClient client = BatonClient.connect("127.0.0.1:" + port);
         if (!client.awaitConnected(CONNECT_WITHIN)) {
             client.close();
-            throw new IllegalStateException("no session: " + client.diagnostics());
+            throw new IllegalStateException("cannot establish a session: " + client.diagnostics());
         }
         return new BatonBenchClient(client);
     }
@@ -36,7 +37,7 @@ public record BatonBenchClient(BatonClient client) implements BenchClient {
     }
 
     @Override
-    public void getDataAndWait(String path) throws InterruptedException {
+    public void getDataAndWait(String path) {
         client.getData(path);
     }
 
@@ -46,7 +47,7 @@ public record BatonBenchClient(BatonClient client) implements BenchClient {
         cache.ready().get(CACHE_WITHIN_SECONDS, TimeUnit.SECONDS);
         int found = cache.snapshot().size();
         if (found <= nodes) {
-            throw new IllegalStateException("the cache has " + found + " nodes of more than " + nodes);
+            throw new IllegalStateException("the cache has " + found + " nodes, expected more than " + nodes);
         }
         return cache;
     }

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The operations that the benchmarks need from a client. The adapters add no measurable cost. */
 public interface BenchClient extends AutoCloseable {
-    /** Receives the end of each operation, once, on a thread of the client. */
+    /** Called once when an operation completes, on one of the client's threads. */
     interface Done {
         void done(@Nullable Throwable failure);
     }

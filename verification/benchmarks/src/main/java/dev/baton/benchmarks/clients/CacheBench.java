@@ -13,10 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Measures how long a cache of a tree takes to load everything. The znodes have 100 B, and each parent has a thousand
- * of them.
- */
+/** Measures how long a tree cache takes to load. Each znode holds 100 B, and each parent has a thousand children. */
 final class CacheBench {
     private static final int CHILDREN = 1000;
     private static final byte[] DATA = new byte[100];

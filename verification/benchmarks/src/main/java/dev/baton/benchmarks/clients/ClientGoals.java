@@ -66,7 +66,7 @@ enum ClientGoals {
         return holds(ratio, aim);
     }
 
-    /** Returns the gate as the table shows it. */
+    /** Formats the gate for the table. */
     String text() {
         return (metric.higherIsBetter() ? ">= " : "<= ") + gate + " of " + other.label();
     }

@@ -13,12 +13,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The command {@code clients}: measures the three clients on one kind of server after the other. */
+/** The {@code clients} command: measures the three clients against each kind of server in turn. */
 @Command(
         name = "clients",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Runs Baton's client, Apache's client and Curator in alternation on the same server.")
+        description = "Runs Baton's client, Apache's client and Curator in turn on the same server.")
 public final class ClientsCommand implements Callable<Integer> {
     private static final int GATE_MISSED = 3;
 
@@ -35,7 +35,7 @@ public final class ClientsCommand implements Callable<Integer> {
             description = "Default: ${DEFAULT-VALUE}.")
     List<ClientKind> clients = List.of();
 
-    @Option(names = "--benches", split = ",", description = "Names of benches as in the table (default: all).")
+    @Option(names = "--benches", split = ",", description = "Benchmarks to run, named as in the table (default: all).")
     List<String> benches = List.of();
 
     @Mixin
@@ -44,10 +44,13 @@ public final class ClientsCommand implements Callable<Integer> {
     @Option(
             names = "--threads",
             defaultValue = "64",
-            description = "Threads of the blocking calls (default: ${DEFAULT-VALUE}).")
+            description = "Threads that make blocking calls (default: ${DEFAULT-VALUE}).")
     int threads;
 
-    @Option(names = "--further", defaultValue = "100", description = "Further clients (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--further",
+            defaultValue = "100",
+            description = "Number of additional clients (default: ${DEFAULT-VALUE}).")
     int further;
 
     @Option(
@@ -55,10 +58,10 @@ public final class ClientsCommand implements Callable<Integer> {
             split = ",",
             arity = "1",
             defaultValue = "10000,200000",
-            description = "Nodes of the cache and of the large one (default: ${DEFAULT-VALUE}).")
+            description = "Number of nodes in the small and in the large cache (default: ${DEFAULT-VALUE}).")
     List<Integer> cacheNodes = List.of();
 
-    @Option(names = "--check", description = "End with 3 if a gate is missed.")
+    @Option(names = "--check", description = "Exit with 3 if a gate is missed.")
     boolean check;
 
     @Option(names = "--out", defaultValue = "clients.json", description = "JSON file (default: ${DEFAULT-VALUE}).")

@@ -3,7 +3,7 @@ package dev.baton.benchmarks.clients;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 
-/** Measures how long a client takes to open a session and to close it, again and again. */
+/** Measures how long a client takes to open and close a session, in a loop. */
 final class ConnectBench {
     private static final int DIGITS = 3;
 

@@ -6,22 +6,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The CPU time of this machine since its start, and the part that a hypervisor gave to other machines. Time counts as
- * stolen only while this machine had work to do. So the value cannot be known before a window.
+ * This machine's CPU time since boot, and the part of it that the hypervisor gave to other machines. Steal time accrues
+ * only while this machine has work to do, so it cannot be measured ahead of a window.
  *
- * @param ticks time of all processors
+ * @param ticks total time of all processors
  * @param stolen the part of these ticks that the hypervisor gave to other machines
  */
 public record CpuSteal(long ticks, long stolen) {
     private static final Path STAT = Path.of("/proc/stat");
 
     /**
-     * The number of relevant fields: user, nice, system, idle, iowait, irq, softirq and steal. The first two include
-     * the fields that follow.
+     * The number of relevant fields: user, nice, system, idle, iowait, irq, softirq and steal. The remaining fields are
+     * already included in the first two.
      */
     private static final int KINDS = 8;
 
-    /** Returns the values until now. */
+    /** Reads the current counters. */
     public static CpuSteal now() {
         try {
             return parse(Files.readAllLines(STAT).get(0));

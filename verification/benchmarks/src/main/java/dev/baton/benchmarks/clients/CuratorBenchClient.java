@@ -18,7 +18,7 @@ public record CuratorBenchClient(CuratorFramework client) implements BenchClient
         CuratorFramework client = CuratorFrameworkFactory.newClient("127.0.0.1:" + port, new RetryNTimes(3, 100));
         client.start();
         if (!client.blockUntilConnected(CONNECT_WITHIN_SECONDS, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("Curator does not connect");
+            throw new IllegalStateException("Curator failed to connect");
         }
         return new CuratorBenchClient(client);
     }
@@ -55,7 +55,8 @@ public record CuratorBenchClient(CuratorFramework client) implements BenchClient
             throw new IllegalStateException("Curator's cache is not ready");
         }
         if (cache.size() <= nodes) {
-            throw new IllegalStateException("Curator's cache has " + cache.size() + " of more than " + nodes);
+            throw new IllegalStateException(
+                    "Curator's cache has " + cache.size() + " nodes, expected more than " + nodes);
         }
         return cache;
     }

@@ -5,10 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Measures the cost of each further client in a process: threads, and memory that remains after a full garbage
- * collection.
- */
+/** Measures the cost of each additional client in a process: its threads, and the memory retained after a full GC. */
 final class FurtherClientsBench {
     private static final int COLLECTIONS = 3;
 

@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Limits the number of open calls of one thread. The thread wakes up only after a quarter of the calls has returned. To
- * wake it for each call would cost more than the measured calls.
+ * Limits the number of calls that one thread has in flight. The thread is woken only after a quarter of them have
+ * completed, because waking it for each one would cost more than the calls being measured.
  */
 final class InFlightLimiter {
     private final int size;

@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * Threads that acquire and release one lock without a pause. Each thread has a separate lock object. The latency is the
- * time from the call of release until another participant has acquired the lock. With one participant, it is the time
- * of acquire and release together.
+ * Threads that acquire and release one lock in a tight loop, each through its own lock object. Latency is the time from
+ * calling release until another participant has acquired the lock or, with a single participant, the time to acquire
+ * and release.
  */
 public final class LockRun {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -32,14 +32,14 @@ public final class LockRun {
 
     private volatile long acquiredInAll;
 
-    /** Creates a run with one thread for each lock object. All objects must stand for the same lock of the ensemble. */
+    /** Creates a run with one thread per lock object. All objects must refer to the same distributed lock. */
     public LockRun(List<BenchClient.Lock> locks) {
         this.locks = List.copyOf(locks);
     }
 
     /**
-     * Runs for the settling time and the window. The window gets longer if the machine is too slow to complete anything
-     * in it.
+     * Runs for the settling time and the window. The window is extended if the machine is too slow to complete anything
+     * within it.
      */
     public LockRun run(double windowSeconds) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(locks.size());
@@ -78,7 +78,7 @@ public final class LockRun {
         return acquired == 0 || latencies.getTotalCount() == 0;
     }
 
-    /** Throws the failure of a thread that has ended early. */
+    /** Rethrows the failure of a thread that has terminated early. */
     private static void failIfEnded(List<Future<?>> running) throws Exception {
         for (Future<?> thread : running) {
             if (thread.isDone()) {
@@ -111,7 +111,7 @@ public final class LockRun {
         }
     }
 
-    /** Returns the number of acquisitions, with those before and after the window. */
+    /** Returns the number of acquisitions, including those before and after the window. */
     public long acquiredInAll() {
         return acquiredInAll;
     }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /**
- * Loads a server that has just started, so that its JIT compiler does not influence the comparison of clients. The load
+ * Warms up a freshly started server, so that its JIT compiler does not distort the comparison of clients. The load
  * comes from the load generator, so it favours neither client.
  */
 final class WarmUpLoad {

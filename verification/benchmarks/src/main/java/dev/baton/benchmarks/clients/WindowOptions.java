@@ -14,16 +14,22 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The options of the commands that compare clients on one server after the other: the length and the number of windows,
+ * Options shared by the commands that compare clients against each server in turn: the length and number of windows,
  * and the directory.
  */
 public final class WindowOptions {
     private static final int FAILED = 1;
 
-    @Option(names = "--seconds", defaultValue = "2", description = "Length of a window (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--seconds",
+            defaultValue = "2",
+            description = "Length of a measurement window in seconds (default: ${DEFAULT-VALUE}).")
     double seconds;
 
-    @Option(names = "--rounds", defaultValue = "3", description = "Windows for each (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--rounds",
+            defaultValue = "3",
+            description = "Measurement windows per client and benchmark (default: ${DEFAULT-VALUE}).")
     int rounds;
 
     @Option(
@@ -32,7 +38,10 @@ public final class WindowOptions {
             description = "Seconds of load on a server before its first window (default: ${DEFAULT-VALUE}).")
     double load;
 
-    @Option(names = "--warmup", defaultValue = "3", description = "Rounds thrown away (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--warmup",
+            defaultValue = "3",
+            description = "Warm-up rounds, which are discarded (default: ${DEFAULT-VALUE}).")
     int warmUp;
 
     @Option(names = "--home", description = "Directory for the servers' files (default: a temporary one).")
@@ -44,7 +53,7 @@ public final class WindowOptions {
         void run(ServerProcess server) throws Exception;
     }
 
-    /** Omits the load before the first window, for measurements that do not depend on the server's speed. */
+    /** Skips the warm-up, for measurements that do not depend on the server's speed. */
     public void skipLoad() {
         load = 0;
     }
@@ -54,7 +63,7 @@ public final class WindowOptions {
         return seconds;
     }
 
-    /** Returns the number of the first round. The results of rounds below 0 are dropped. */
+    /** Returns the index of the first round. Negative rounds are warm-ups, whose results are discarded. */
     public int firstRound() {
         return -warmUp;
     }
@@ -65,9 +74,9 @@ public final class WindowOptions {
     }
 
     /**
-     * Starts each kind of server in turn, loads it, and stops it again.
+     * Starts each kind of server in turn, warms it up, runs the measurements, and stops it.
      *
-     * @return the exit code: 0, or 1 if a server failed; then the method also prints the failure
+     * @return the exit code: 0, or 1 if a server failed, in which case the failure is also printed
      */
     public int onEach(List<String> servers, PrintWriter err, OnServer work) throws Exception {
         Path directory = home == null ? Files.createTempDirectory("baton-bench-") : home;

@@ -1,6 +1,6 @@
 /**
- * Compares the clients of Baton, Apache ZooKeeper and Curator. Each does the same on the same server, in alternation
- * within this process. The CPU time per operation is that of this process, so it includes only the client.
+ * Compares the clients of Baton, Apache ZooKeeper and Curator. They take turns running the same workload in this
+ * process, against the same server. CPU time per operation is measured for this process, so it covers only the client.
  */
 @NullMarked
 package dev.baton.benchmarks.clients;

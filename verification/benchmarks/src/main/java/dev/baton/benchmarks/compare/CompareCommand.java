@@ -25,14 +25,15 @@ import picocli.CommandLine.Spec;
         name = "compare",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Runs the same workloads on Baton's and on Apache's server in alternation and prints the ratios.",
+        description = "Runs the same workloads alternately on Baton's and Apache's server, and prints the ratios.",
         footer = {
             "",
             "Workloads under load: getData-128 getData-1k getData-1k-depth1 setData-1k setData-1k-depth1 ephemeral",
             "mix-90-10 sessions watch-fanout ping. Others: empty-start idle million-znodes. Groups: load (all under",
             "load), all, ensemble (setData-1k setData-1k-depth1 mix-90-10 ephemeral, and the outages).",
+            "Only by name or with the group lists: list-10k list-100k list-10k-changing list-100k-changing.",
             "Outages, with --members 3 or more: leader-kill leader-deaf leader-mute.",
-            "Ends with 0 if everything was measured, 1 if a server failed, 3 if --check is given and a gate is missed."
+            "Exits with 0 if everything was measured, 1 if a server failed, 3 if --check is given and a gate is missed."
         })
 public final class CompareCommand implements Callable<Integer> {
     private static final int FAILED = 1;
@@ -81,13 +82,13 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--members",
             defaultValue = "1",
-            description = "Servers of each kind: one alone or an ensemble (default: ${DEFAULT-VALUE}).")
+            description = "Servers of each kind; 1 means standalone (default: ${DEFAULT-VALUE}).")
     int members;
 
     @Option(
             names = "--outages",
             defaultValue = "10",
-            description = "Of each ensemble, for each kind of outage (default: ${DEFAULT-VALUE}).")
+            description = "Outages of each kind per ensemble (default: ${DEFAULT-VALUE}).")
     int outages;
 
     @Option(names = "--connections", defaultValue = "50", description = "Default: ${DEFAULT-VALUE}.")
@@ -96,22 +97,25 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--depth",
             defaultValue = "16",
-            description = "Requests in flight on each (default: ${DEFAULT-VALUE}).")
+            description = "Requests in flight per connection (default: ${DEFAULT-VALUE}).")
     int depth;
 
     @Option(
             names = "--threads",
             defaultValue = "1",
-            description = "Threads of the generator (default: ${DEFAULT-VALUE}).")
+            description = "Load generator threads (default: ${DEFAULT-VALUE}).")
     int threads;
 
-    @Option(names = "--watchers", defaultValue = "500", description = "Of the fan-out (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--watchers",
+            defaultValue = "500",
+            description = "Watchers in watch-fanout (default: ${DEFAULT-VALUE}).")
     int watchers;
 
     @Option(
             names = "--znodes",
             defaultValue = "1000000",
-            description = "Of million-znodes (default: ${DEFAULT-VALUE}).")
+            description = "Znodes in million-znodes (default: ${DEFAULT-VALUE}).")
     int znodes;
 
     @Option(
@@ -129,7 +133,7 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(names = "--out", defaultValue = "benchmarks.json", description = "JSON file (default: ${DEFAULT-VALUE}).")
     Path out = Path.of("benchmarks.json");
 
-    @Option(names = "--check", description = "End with 3 if a gate is missed.")
+    @Option(names = "--check", description = "Exit with 3 if a gate is missed.")
     boolean check;
 
     @Override
@@ -180,9 +184,10 @@ public final class CompareCommand implements Callable<Integer> {
     private void choose(List<LoadWorkload> loads, List<LifeWorkload> lives, List<OutageWorkload> accidents) {
         boolean ensemble = workloads.contains("ensemble");
         for (LoadWorkload workload : LoadWorkload.values()) {
-            if (wants(workload.label())
-                    || workloads.contains("load")
-                    || ensemble && ENSEMBLE_LOADS.contains(workload)) {
+            boolean inGroup = workload.lists()
+                    ? workloads.contains("lists")
+                    : wants("load") || ensemble && ENSEMBLE_LOADS.contains(workload);
+            if (inGroup || workloads.contains(workload.label())) {
                 loads.add(workload);
             }
         }
@@ -199,14 +204,14 @@ public final class CompareCommand implements Callable<Integer> {
                 lives.add(workload);
             }
         }
-        var known = new ArrayList<>(List.of("load", "all", "ensemble"));
+        var known = new ArrayList<>(List.of("load", "all", "ensemble", "lists"));
         Arrays.stream(OutageWorkload.values()).map(OutageWorkload::label).forEach(known::add);
         Arrays.stream(LoadWorkload.values()).map(LoadWorkload::label).forEach(known::add);
         Arrays.stream(LifeWorkload.values()).map(LifeWorkload::label).forEach(known::add);
         for (String workload : workloads) {
             if (!known.contains(workload)) {
                 throw new ParameterException(
-                        spec.commandLine(), "--workloads: no workload " + workload + "; there are " + known);
+                        spec.commandLine(), "--workloads: unknown workload " + workload + "; expected one of " + known);
             }
         }
     }
@@ -221,6 +226,7 @@ public final class CompareCommand implements Callable<Integer> {
                 return kind;
             }
         }
-        throw new ParameterException(spec.commandLine(), "--servers: no server " + name + "; there are baton, apache");
+        throw new ParameterException(
+                spec.commandLine(), "--servers: unknown server " + name + "; expected baton or apache");
     }
 }

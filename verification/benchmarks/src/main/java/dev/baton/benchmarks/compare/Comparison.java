@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 
-/** Runs workloads on several kinds of servers in alternation. */
+/** Runs workloads on several kinds of server, alternating between them. */
 public final class Comparison {
     private static final int LANES_MIN = 50;
 
@@ -28,7 +28,9 @@ public final class Comparison {
     private final Consumer<String> progress;
     private final Results results = new Results();
 
-    /** The sums over the warm-up and all rounds. One window is too short for snapshots and preallocated files. */
+    /**
+     * Totals over the warm-up and all rounds. One window is too short to account for snapshots and preallocated files.
+     */
     private final Map<Subject, Written> written = new HashMap<>();
 
     private record Subject(LoadWorkload workload, ServerKind kind) {}
@@ -43,7 +45,7 @@ public final class Comparison {
         }
     }
 
-    /** Creates a comparison, which reports its progress in lines while it runs. */
+    /** Creates a comparison, which reports its progress line by line. */
     public Comparison(List<ServerKind> kinds, ServerOptions options, Plan plan, Consumer<String> progress) {
         this.kinds = List.copyOf(kinds);
         this.options = options;
@@ -52,8 +54,7 @@ public final class Comparison {
     }
 
     /**
-     * Measures all workloads, first those under load. These use one server process of each kind, which is warmed up
-     * before.
+     * Measures all workloads, starting with the load workloads, which share one warmed-up server process of each kind.
      *
      * @throws LoadFailedException if a server sends a wrong reply or none; the message names the server and ends with
      *     the last lines of its log
@@ -75,7 +76,7 @@ public final class Comparison {
     }
 
     /**
-     * Measures the outages of ensembles of both kinds, in alternation.
+     * Measures outages, alternating between ensembles of both kinds.
      *
      * @throws LoadFailedException if an ensemble does not recover
      */

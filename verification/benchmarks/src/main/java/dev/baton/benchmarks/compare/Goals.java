@@ -43,6 +43,8 @@ final class Goals {
             Map.entry("setData-1k", Map.of(THROUGHPUT, new Goal(7), CPU, new Goal(0.1))),
             Map.entry("setData-1k-depth1", Map.of(P50, new Goal(0.5))),
             Map.entry("ephemeral", Map.of(DISK, new Goal(1))),
+            Map.entry("list-10k", Map.of(THROUGHPUT, new Goal(1))),
+            Map.entry("list-100k", Map.of(THROUGHPUT, new Goal(1))),
             Map.entry("sessions", Map.of(THROUGHPUT, new Goal(3), CPU, new Goal(0.25))),
             Map.entry("watch-fanout", Map.of(THROUGHPUT, new Goal(8), CPU, new Goal(0.12))),
             Map.entry(

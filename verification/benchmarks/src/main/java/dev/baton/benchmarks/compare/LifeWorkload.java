@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Workloads that start, fill and stop separate servers. */
+/** Workloads that start, fill and stop their own servers. */
 public enum LifeWorkload {
     EMPTY_START("empty-start", "start of a server on an empty directory to its first answer, as operators start it") {
         @Override
@@ -71,7 +71,7 @@ public enum LifeWorkload {
     private static Map<Metric, Double> idle(ServerProcess server, Plan plan) throws Exception {
         var values = new EnumMap<Metric, Double>(Metric.class);
         values.put(Metric.START, millis(server.awaitServing(Frames.getData("/"))));
-        // The compiler and the last steps of the start still work for some seconds.
+        // JIT compilation and the last startup tasks continue for a few seconds.
         TimeUnit.NANOSECONDS.sleep(plan.warmUp().toNanos());
         values.put(Metric.IDLE_CPU, server.cpuPercentDuring(plan.measure()));
         values.put(Metric.RESIDENT, server.residentBytes() / 1e6);

@@ -1,6 +1,7 @@
 package dev.baton.benchmarks.compare;
 
 import dev.baton.benchmarks.load.FanOut;
+import dev.baton.benchmarks.load.ListScript;
 import dev.baton.benchmarks.load.LoadResult;
 import dev.baton.benchmarks.load.LoadRun;
 import dev.baton.benchmarks.load.LoadSpec;
@@ -9,8 +10,8 @@ import dev.baton.benchmarks.load.SessionChurn;
 import dev.baton.benchmarks.server.Deployment;
 
 /**
- * Workloads on servers that are running and warmed up. A saturated workload uses all connections and the depth of the
- * plan.
+ * Workloads for running, warmed-up servers. A saturating workload uses the plan's full number of connections and
+ * pipeline depth.
  */
 public enum LoadWorkload {
     GET_DATA_128("getData-128", "getData of 128 B, saturated") {
@@ -73,6 +74,30 @@ public enum LoadWorkload {
         LoadResult run(Deployment server, Plan plan) throws Exception {
             return LoadRun.measure(server::port, plan.saturated(), lane -> Scripts.pings(), server);
         }
+    },
+    LIST_10K("list-10k", "lists of 10,000 unchanged children") {
+        @Override
+        LoadResult run(Deployment server, Plan plan) throws Exception {
+            return LoadRun.measure(server::port, plan.fewReaders(), lane -> new ListScript(10_000, false), server);
+        }
+    },
+    LIST_100K("list-100k", "lists of 100,000 unchanged children") {
+        @Override
+        LoadResult run(Deployment server, Plan plan) throws Exception {
+            return LoadRun.measure(server::port, plan.fewReaders(), lane -> new ListScript(100_000, false), server);
+        }
+    },
+    LIST_10K_CHANGING("list-10k-changing", "a write and a list of 10,000 children in turn") {
+        @Override
+        LoadResult run(Deployment server, Plan plan) throws Exception {
+            return LoadRun.measure(server::port, plan.single(), lane -> new ListScript(10_000, true), server);
+        }
+    },
+    LIST_100K_CHANGING("list-100k-changing", "a write and a list of 100,000 children in turn") {
+        @Override
+        LoadResult run(Deployment server, Plan plan) throws Exception {
+            return LoadRun.measure(server::port, plan.single(), lane -> new ListScript(100_000, true), server);
+        }
     };
 
     private final String label;
@@ -88,10 +113,15 @@ public enum LoadWorkload {
         return label;
     }
 
+    /** Returns whether the workload lists many children. These stay in the tree, and would affect other workloads. */
+    boolean lists() {
+        return label.startsWith("list-");
+    }
+
     public String description() {
         return description;
     }
 
-    /** Loads the server once. The server must have the znodes of {@link dev.baton.benchmarks.load.BenchNodes}. */
+    /** Runs the workload once. The server must have the znodes of {@link dev.baton.benchmarks.load.BenchNodes}. */
     abstract LoadResult run(Deployment server, Plan plan) throws Exception;
 }

@@ -20,7 +20,7 @@ public enum OutageWorkload {
             return gap;
         }
     },
-    LEADER_DEAF("leader-deaf", "nothing reaches the leader any more, what it says arrives", true) {
+    LEADER_DEAF("leader-deaf", "the leader can send, but receives nothing", true) {
         @Override
         Duration run(EnsembleProcesses ensemble, OutageProbe writers) throws Exception {
             int leader = ensemble.leader();
@@ -30,7 +30,7 @@ public enum OutageWorkload {
             return gap;
         }
     },
-    LEADER_MUTE("leader-mute", "nothing that the leader says arrives any more, what is said to it does", true) {
+    LEADER_MUTE("leader-mute", "the leader can receive, but everything it sends is lost", true) {
         @Override
         Duration run(EnsembleProcesses ensemble, OutageProbe writers) throws Exception {
             int leader = ensemble.leader();
@@ -62,14 +62,14 @@ public enum OutageWorkload {
         return description;
     }
 
-    /** Returns whether the fault needs proxies between the members, which cost time for each message. */
+    /** Returns whether the fault needs proxies between the members, which add latency to every message. */
     boolean isProxied() {
         return proxied;
     }
 
     /**
-     * Causes one outage of an ensemble whose members all serve. It ends the fault, but does not wait until the affected
-     * member serves again.
+     * Causes one outage in a healthy ensemble. Clears the fault afterwards, but does not wait for the affected member
+     * to serve again.
      */
     abstract Duration run(EnsembleProcesses ensemble, OutageProbe writers) throws Exception;
 

@@ -40,6 +40,11 @@ public record Plan(
         return new LoadSpec(connections, depth, threads, settle, measure);
     }
 
+    /** Returns a load for large replies: up to eight connections with one request at a time. */
+    LoadSpec fewReaders() {
+        return new LoadSpec(Math.min(8, connections), 1, threads, settle, measure);
+    }
+
     LoadSpec single() {
         return new LoadSpec(1, 1, 1, settle, measure);
     }

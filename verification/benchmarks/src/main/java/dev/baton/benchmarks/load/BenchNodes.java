@@ -16,12 +16,14 @@ public final class BenchNodes {
         return Scripts.ROOT + "/group-" + znode / GROUP_SIZE;
     }
 
-    /** Returns the path of a znode of a large data tree. Its name has 19 bytes, as members of a group often have. */
+    /**
+     * Returns the path of a znode in a large data tree. Its name is 19 bytes long, which is typical of group members.
+     */
     public static String member(int znode) {
         return group(znode) + "/member-" + (100_000_000_000L + znode);
     }
 
-    /** Creates the root and a znode for each connection. None of them may exist. */
+    /** Creates the root and a znode for each connection. They must not exist yet. */
     public static void create(int port, int connections) throws IOException {
         try (var connection = RawConnection.open(port, ANSWER_WITHIN_MILLIS)) {
             connection.call(Frames.create(Scripts.ROOT, null, 0));

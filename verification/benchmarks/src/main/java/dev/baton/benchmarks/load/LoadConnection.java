@@ -9,7 +9,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
-/** One connection with a session and up to {@code depth} open requests. Only one generator thread uses it. */
+/** One connection with a session and up to {@code depth} requests in flight. Confined to one generator thread. */
 final class LoadConnection {
     private static final int BUFFER_BYTES = 128 * 1024;
 
@@ -17,10 +17,10 @@ final class LoadConnection {
     private final Script script;
     private final ThreadCounters counters;
     private final boolean countsReplies;
-    private final ByteBuffer in = ByteBuffer.allocateDirect(BUFFER_BYTES);
+    private final ByteBuffer in;
     private final ByteBuffer out = ByteBuffer.allocateDirect(BUFFER_BYTES);
 
-    /** Ring buffer of the open requests; the oldest is at {@code answered}. */
+    /** Ring buffer of the requests in flight; the oldest is at {@code answered}. */
     private final int[] xids;
 
     private final int[] kinds;
@@ -39,6 +39,7 @@ final class LoadConnection {
         this.channel = connection.takeChannel();
         this.nextXid = connection.lastXid() + 1;
         this.script = script;
+        this.in = ByteBuffer.allocateDirect(2 * script.replyBytesMax());
         this.depth = depth;
         this.counters = counters;
         this.countsReplies = script.countsReplies();
@@ -77,7 +78,7 @@ final class LoadConnection {
         return closed;
     }
 
-    /** Sends requests until {@code depth} are open. */
+    /** Sends requests until {@code depth} are in flight. */
     void pump(long nowNanos) throws IOException {
         if (stopped || sent - answered >= depth) {
             return;
@@ -105,7 +106,7 @@ final class LoadConnection {
         sent++;
     }
 
-    /** Sends the request to close the session. No other request may be open. */
+    /** Sends the request to close the session. No other request may be in flight. */
     void finish(long nowNanos) throws IOException {
         stopped = true;
         closing = true;
@@ -116,7 +117,7 @@ final class LoadConnection {
         flush();
     }
 
-    /** Writes the pending bytes. If the socket takes only a part, the selector reports when it takes more. */
+    /** Writes the pending bytes. After a partial write, the selector reports when the socket is writable again. */
     void flush() throws IOException {
         out.flip();
         channel.write(out);
@@ -146,7 +147,7 @@ final class LoadConnection {
         int limit = in.position();
         while (limit - at >= FrameLimits.LENGTH_BYTES) {
             int length = in.getInt(at);
-            if (length < Frames.REPLY_BYTES_MIN - FrameLimits.LENGTH_BYTES || length > BUFFER_BYTES / 2) {
+            if (length < Frames.REPLY_BYTES_MIN - FrameLimits.LENGTH_BYTES || length > in.capacity() / 2) {
                 throw new LoadFailedException("reply announces " + length + " bytes");
             }
             int end = at + FrameLimits.LENGTH_BYTES + length;
@@ -156,8 +157,11 @@ final class LoadConnection {
             frame(at, end, nowNanos, measured);
             at = end;
         }
-        in.position(at).limit(limit);
-        in.compact();
+        // While a large reply is still arriving, compacting would copy it again after each read.
+        if (at > 0) {
+            in.position(at).limit(limit);
+            in.compact();
+        }
     }
 
     private void frame(int at, int end, long nowNanos, boolean measured) {
@@ -167,7 +171,7 @@ final class LoadConnection {
             return;
         }
         if (isIdle()) {
-            throw new LoadFailedException("reply with xid " + xid + " to no request");
+            throw new LoadFailedException("reply with xid " + xid + " matches no request");
         }
         int slot = (int) answered & mask;
         if (xid != xids[slot]) {

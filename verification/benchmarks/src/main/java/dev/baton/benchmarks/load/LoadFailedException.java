@@ -2,7 +2,7 @@ package dev.baton.benchmarks.load;
 
 import org.jspecify.annotations.Nullable;
 
-/** The failure of a server under load. The results of the run are then worthless. */
+/** Thrown when a server fails under load, which invalidates the results of the run. */
 public final class LoadFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -12,7 +12,7 @@ import java.util.concurrent.Future;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 
-/** Runs connections under load, from their start to their end. */
+/** Opens connections, drives load through them, and closes them. */
 public final class LoadRun {
     private static final int ANSWER_WITHIN_MILLIS = 60_000;
     private static final Duration FILL_WITHIN = Duration.ofHours(1);
@@ -64,7 +64,7 @@ public final class LoadRun {
         }
     }
 
-    /** Sends until no script has anything left to send. The window is the whole time. Uses one generator thread. */
+    /** Sends until all scripts are exhausted, and measures the whole run. Uses one generator thread. */
     public static LoadResult fill(int port, int lanes, int depth, IntFunction<Script> scripts, ProcessProbe probe)
             throws Exception {
         var connections = new ArrayList<RawConnection>();
@@ -204,7 +204,7 @@ public final class LoadRun {
                 connection.flush();
             }
         } catch (IOException e) {
-            throw new LoadFailedException("a connection broke: " + e.getMessage(), e);
+            throw new LoadFailedException("a connection failed: " + e.getMessage(), e);
         }
     }
 }

@@ -9,9 +9,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Measures how long no write succeeds after a fault. One writer sends one write at a time to each member of an
- * ensemble. It connects to the same member again whenever the connection ends. So the result is the time for a client
- * that finds another member and opens a new session.
+ * Measures how long writes are unavailable after a fault. Each member of the ensemble has one writer, which sends one
+ * write at a time and reconnects to the same member whenever its connection closes. The result is therefore the outage
+ * seen by a client that finds another member and opens a new session.
  */
 public final class OutageProbe implements AutoCloseable {
     private static final int ANSWER_WITHIN_MILLIS = 10_000;
@@ -69,7 +69,7 @@ public final class OutageProbe implements AutoCloseable {
         long begin = System.nanoTime();
         while (acknowledged.get() < goal) {
             if (System.nanoTime() - begin > GAP_NANOS_MAX) {
-                throw new LoadFailedException("no writes before the mishap");
+                throw new LoadFailedException("too few writes were acknowledged before the outage");
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
@@ -97,7 +97,7 @@ public final class OutageProbe implements AutoCloseable {
         }
     }
 
-    /** Ends the writers. */
+    /** Stops the writers. */
     @Override
     public void close() throws InterruptedException {
         closed = true;

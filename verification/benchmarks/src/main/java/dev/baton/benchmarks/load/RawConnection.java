@@ -14,7 +14,9 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 
-/** A session with one request at a time and a time limit for each reply. It prepares znodes and probes servers. */
+/**
+ * A session that sends one request at a time, with a timeout for each reply. Used to prepare znodes and probe servers.
+ */
 public final class RawConnection implements AutoCloseable {
     private static final int SESSION_TIMEOUT_MILLIS = 30_000;
 
@@ -29,7 +31,7 @@ public final class RawConnection implements AutoCloseable {
         channel.write(ByteBuffer.wrap(connectRequest));
         session = ConnectResponse.read(new WireReader(readFrame()));
         if (session.isExpired()) {
-            throw new LoadFailedException("the server answered that the session has expired");
+            throw new LoadFailedException("the server reported that the session has expired");
         }
     }
 
@@ -38,7 +40,7 @@ public final class RawConnection implements AutoCloseable {
         return connect(port, answerWithinMillis, Frames.connect(SESSION_TIMEOUT_MILLIS));
     }
 
-    /** Resumes this session on a new connection, also after {@link #drop()}. */
+    /** Resumes this session on a new connection, even after {@link #drop()}. */
     public RawConnection resume(int port, int answerWithinMillis) throws IOException {
         byte[] request = Frames.connect(SESSION_TIMEOUT_MILLIS, session.sessionId(), session.password());
         return connect(port, answerWithinMillis, request);
@@ -100,7 +102,7 @@ public final class RawConnection implements AutoCloseable {
         }
     }
 
-    /** Returns when a watch event has arrived. No request may be open. */
+    /** Waits for a watch event. No request may be in flight. */
     public void awaitEvent() throws IOException {
         ReplyHeader header = ReplyHeader.read(new WireReader(readFrame()));
         if (header.xid() != ReservedXids.NOTIFICATION) {
@@ -129,7 +131,7 @@ public final class RawConnection implements AutoCloseable {
         return lastXid;
     }
 
-    /** Closes the connection without a request. The session stays until it expires. */
+    /** Closes the connection but not the session, which stays until it expires. */
     public void drop() throws IOException {
         channel.close();
     }

@@ -21,9 +21,14 @@ public interface Script {
     /** Makes requests on the connection before the load starts. */
     default void prepare(RawConnection connection) throws IOException {}
 
-    /** Returns whether replies count as operations of this connection. Otherwise events do, see {@link #onEvent}. */
+    /** Returns whether replies count as this connection's operations. If not, events do; see {@link #onEvent}. */
     default boolean countsReplies() {
         return true;
+    }
+
+    /** Returns the size of the largest reply that the script expects. */
+    default int replyBytesMax() {
+        return 64 * 1024;
     }
 
     /** Appends one request frame and returns its kind. The connection sets the xid. */

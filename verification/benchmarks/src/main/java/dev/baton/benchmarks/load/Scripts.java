@@ -24,7 +24,9 @@ public final class Scripts {
         return ROOT + "/channel-" + connection;
     }
 
-    /** Returns a script that reads the connection's znode, which first receives {@code bytes} of data. */
+    /**
+     * Returns a script that first writes {@code bytes} of data to the connection's znode, and then keeps reading it.
+     */
     public static Script reads(int connection, int bytes) {
         return new Repeated(
                 Script.READ, Frames.getData(laneNode(connection)), Frames.setData(laneNode(connection), data(bytes)));
@@ -122,7 +124,7 @@ public final class Scripts {
         return data;
     }
 
-    /** Sends the same request again and again. */
+    /** Sends the same request repeatedly. */
     private record Repeated(int kind, byte[] frame, byte @Nullable [] preparation) implements Script {
         @Override
         public void prepare(RawConnection connection) throws IOException {

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Opens and closes sessions again and again, on several connections at the same time. An operation is one session. */
+/** Repeatedly opens and closes sessions on several connections concurrently. Each session counts as one operation. */
 public final class SessionChurn {
     private static final int SESSION_TIMEOUT_MILLIS = 30_000;
     private static final int BUFFER_BYTES = 256;
@@ -77,7 +77,8 @@ public final class SessionChurn {
         SocketChannel channel = SocketChannel.open();
         channel.configureBlocking(false);
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-        // On the loopback interface, most connections are established at once. This saves two calls to the selector.
+        // On the loopback interface, most connections are established immediately, which saves two calls to the
+        // selector.
         if (channel.connect(server)) {
             channel.write(connect.rewind());
             channel.register(selector, SelectionKey.OP_READ, life);
@@ -98,7 +99,7 @@ public final class SessionChurn {
                 readable(key, channel, (Life) key.attachment());
             }
         } catch (IOException e) {
-            throw new LoadFailedException("a connection broke: " + e.getMessage(), e);
+            throw new LoadFailedException("a connection failed: " + e.getMessage(), e);
         }
     }
 
@@ -112,7 +113,7 @@ public final class SessionChurn {
         }
         if (!life.connected) {
             if (life.in.getInt(FrameLimits.LENGTH_BYTES + 4) <= 0) {
-                throw new LoadFailedException("a new session was answered as expired");
+                throw new LoadFailedException("the server reported a new session as expired");
             }
             life.connected = true;
             life.in.clear();
@@ -120,7 +121,7 @@ public final class SessionChurn {
             return;
         }
         if (life.in.getInt(Frames.XID_AT) != CLOSE_XID || life.in.getInt(Frames.REPLY_BYTES_MIN - 4) != 0) {
-            throw new LoadFailedException("the end of a session was answered wrongly");
+            throw new LoadFailedException("unexpected reply to closeSession");
         }
         channel.close();
         open--;
@@ -140,7 +141,7 @@ public final class SessionChurn {
         }
     }
 
-    /** One session after the other on one connection. */
+    /** A connection slot that runs one session after another. */
     private static final class Life {
         private final ByteBuffer in = ByteBuffer.allocateDirect(BUFFER_BYTES);
         private long startNanos;

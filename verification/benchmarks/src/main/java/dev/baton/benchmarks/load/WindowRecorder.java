@@ -14,8 +14,7 @@ import org.HdrHistogram.Histogram;
 /** Reads the counters of the server at both ends of the window, and adds up the counters of the generator threads. */
 final class WindowRecorder {
     /**
-     * The time within which generator threads must end after the window. A server that does not reply for longer has
-     * failed.
+     * How long generator threads may take to finish after the window. A server that is silent for longer has failed.
      */
     private static final long END_WITHIN_SECONDS = 60;
 
@@ -35,7 +34,9 @@ final class WindowRecorder {
         return new ThreadCounters(fromNanos, untilNanos);
     }
 
-    /** Waits until the window is over and all threads have ended. Calls {@code abort} first if they do not end. */
+    /**
+     * Waits until the window is over and all threads have finished. Calls {@code abort} if they do not finish in time.
+     */
     LoadResult measure(List<ThreadCounters> counterss, List<Future<Void>> threads, Callable<Void> abort)
             throws Exception {
         try {
@@ -57,7 +58,7 @@ final class WindowRecorder {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof LoadFailedException failure
                     ? failure
-                    : new LoadFailedException("the load broke off: " + e.getCause(), e.getCause());
+                    : new LoadFailedException("the load failed: " + e.getCause(), e.getCause());
         } finally {
             abort.call();
         }
@@ -103,7 +104,7 @@ final class WindowRecorder {
         long operationsOfRun =
                 counterss.stream().mapToLong(ThreadCounters::operationsOfRun).sum();
         if (operations == 0) {
-            throw new LoadFailedException("not one operation was answered in the window");
+            throw new LoadFailedException("no operation completed during the measurement window");
         }
         return new LoadResult(operations, operationsOfRun, seconds, reads, writes, cpu, own);
     }

@@ -28,7 +28,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Measures the data tree with 100,000 znodes of 100 B under 100 parents. The times are for one znode. */
+/** Measures a data tree with 100,000 znodes of 100 B under 100 parents. Times are per znode. */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @State(Scope.Thread)
@@ -79,8 +79,7 @@ public class TreeBenchmark {
     }
 
     private String nextPath() {
-        // The stride and the count have no common divisor, so this visits all znodes in an order that no cache can
-        // predict.
+        // The stride and the count are coprime, so this visits all znodes in an order that no cache can predict.
         next = (next + 7_919) % ZNODES;
         return paths[next];
     }

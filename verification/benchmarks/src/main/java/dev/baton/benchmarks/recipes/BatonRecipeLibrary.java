@@ -17,11 +17,14 @@ import dev.baton.recipes.leader.Leadership;
 import dev.baton.recipes.lock.CohortLock;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.queue.SimpleQueue;
+import dev.baton.recipes.queue.WorkQueue;
+import dev.baton.recipes.queue.WorkQueueConsumer;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -91,7 +94,7 @@ final class BatonRecipeLibrary implements RecipeLibrary {
         SimpleQueue<byte[]> queue = SimpleQueue.on(client, path, DataCodec.bytes());
         return new Queue() {
             @Override
-            public void put(byte[] item) throws InterruptedException {
+            public void put(byte[] item) {
                 queue.put(item);
             }
 
@@ -118,6 +121,16 @@ final class BatonRecipeLibrary implements RecipeLibrary {
                     take.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
                 }
             }
+        };
+    }
+
+    @Override
+    public AutoCloseable consumer(String path, Runnable handler) {
+        WorkQueue<byte[]> queue = WorkQueue.on(client, path, DataCodec.bytes());
+        WorkQueueConsumer consumer = queue.consume(item -> handler.run());
+        return () -> {
+            consumer.close();
+            queue.close();
         };
     }
 

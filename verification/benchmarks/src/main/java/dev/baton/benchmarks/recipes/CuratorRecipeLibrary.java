@@ -11,7 +11,12 @@ import org.apache.curator.framework.recipes.atomic.DistributedAtomicLong;
 import org.apache.curator.framework.recipes.barriers.DistributedDoubleBarrier;
 import org.apache.curator.framework.recipes.leader.LeaderLatch;
 import org.apache.curator.framework.recipes.leader.LeaderLatchListener;
+import org.apache.curator.framework.recipes.queue.DistributedQueue;
+import org.apache.curator.framework.recipes.queue.QueueBuilder;
+import org.apache.curator.framework.recipes.queue.QueueConsumer;
+import org.apache.curator.framework.recipes.queue.QueueSerializer;
 import org.apache.curator.framework.recipes.queue.SimpleDistributedQueue;
+import org.apache.curator.framework.state.ConnectionState;
 import org.apache.curator.retry.RetryNTimes;
 import org.apache.curator.x.discovery.ServiceDiscovery;
 import org.apache.curator.x.discovery.ServiceDiscoveryBuilder;
@@ -38,8 +43,8 @@ final class CuratorRecipeLibrary implements RecipeLibrary {
 
     @Override
     public List<BenchClient.Lock> cohort(String path, int threads) {
-        // One object for all threads would work. But its threads would wake each other at every event, and acquire the
-        // lock far less often.
+        // Sharing one object would work, but the threads would wake each other on every event and acquire the lock far
+        // less often.
         return Stream.generate(() -> lock(path)).limit(threads).toList();
     }
 
@@ -91,12 +96,44 @@ final class CuratorRecipeLibrary implements RecipeLibrary {
         };
     }
 
+    /** Uses a lock path, without which Curator removes an item before it is processed. */
+    @Override
+    public AutoCloseable consumer(String path, Runnable handler) throws Exception {
+        QueueConsumer<byte[]> consumer = new QueueConsumer<>() {
+            @Override
+            public void consumeMessage(byte[] item) {
+                handler.run();
+            }
+
+            @Override
+            public void stateChanged(CuratorFramework changed, ConnectionState state) {
+                // A lost connection shows as a timeout of the run.
+            }
+        };
+        QueueSerializer<byte[]> unchanged = new QueueSerializer<>() {
+            @Override
+            public byte[] serialize(byte[] item) {
+                return item;
+            }
+
+            @Override
+            public byte[] deserialize(byte[] bytes) {
+                return bytes;
+            }
+        };
+        DistributedQueue<byte[]> queue = QueueBuilder.builder(client, consumer, unchanged, path)
+                .lockPath(path + "-claims")
+                .buildQueue();
+        queue.start();
+        return queue;
+    }
+
     @Override
     public Call increment(String path) {
         DistributedAtomicLong counter = new DistributedAtomicLong(client, path, new RetryNTimes(COUNTER_TRIES, 0));
         return () -> {
             if (!counter.increment().succeeded()) {
-                throw new IllegalStateException("not counted");
+                throw new IllegalStateException("failed to increment the counter");
             }
         };
     }
@@ -108,8 +145,8 @@ final class CuratorRecipeLibrary implements RecipeLibrary {
 
             @Override
             public void enter() throws Exception {
-                // each round needs a new object: after a late event of the last round, a used one would let a member
-                // enter alone
+                // Each round needs a new object: a late event from the previous round could make a reused one let a
+                // member enter alone.
                 barrier = new DistributedDoubleBarrier(client, path, members);
                 barrier.enter();
             }
@@ -151,7 +188,7 @@ final class CuratorRecipeLibrary implements RecipeLibrary {
             try {
                 each.close();
             } catch (Exception e) {
-                throw new IllegalStateException("not closed", e);
+                throw new IllegalStateException("failed to close a recipe", e);
             }
         }
         bench.close();

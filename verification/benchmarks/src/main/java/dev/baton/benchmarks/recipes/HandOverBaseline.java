@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * Measures the part of a hand-over that the server and the disk take. One bare connection sends the deletion of a
- * leader's znode, and another receives the event. One thread does both, so no client can be faster.
+ * Measures the share of a handover that is spent in the server and its disk. One raw connection deletes the leader's
+ * znode, and another receives the event. A single thread drives both, so no client can be faster.
  */
 final class HandOverBaseline {
     private static final String NODE = "/bare-leader";

@@ -4,6 +4,6 @@ package dev.baton.benchmarks.recipes;
  * The result of a window.
  *
  * @param value value in the unit of the benchmark
- * @param operations number of all operations, with those before and after the window
+ * @param operations total number of operations, including those before and after the window
  */
 record Measurement(double value, long operations) {}

@@ -13,6 +13,12 @@ enum RecipeBench {
             return rate(RecipeBenchmarks.locks(kind, port, path, seconds, 1));
         }
     },
+    LOCK_KEYED("lock, a new name each time: acquire and release", Unit.PER_SECOND, 3) {
+        @Override
+        Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
+            return rate(RecipeBenchmarks.keyedLocks(kind, port, path, seconds));
+        }
+    },
     LOCK_8("lock, 8 contenders: hand-over p50", Unit.MICROS, 0.75) {
         @Override
         Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
@@ -50,8 +56,8 @@ enum RecipeBench {
         }
     },
     /**
-     * This benchmark has no gate. The gate of the benchmark above assumes that deletion and event take 300 us. After a
-     * pause they take two to four times as long.
+     * Has no gate. The gate of the benchmark above assumes that the delete and its event take 300 us, but after an idle
+     * period they take two to four times as long.
      */
     LATCH_RESTED("leader latch: hand-over p50 after 5 ms without requests", Unit.MICROS) {
         @Override
@@ -82,6 +88,42 @@ enum RecipeBench {
             return RecipeBenchmarks.queueThrough(kind, port, path, seconds);
         }
     },
+    WORK_QUEUE_1("work queue: 1 consumer", Unit.PER_SECOND) {
+        @Override
+        Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
+            return WorkQueueRun.run(kind, port, path, seconds, 1).throughput();
+        }
+    },
+    WORK_QUEUE_1_COST("work queue: cost with 1 consumer", Unit.TRANSACTIONS) {
+        @Override
+        Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
+            return WorkQueueRun.run(kind, port, path, seconds, 1).cost();
+        }
+    },
+    WORK_QUEUE_8("work queue: 8 consumers", Unit.PER_SECOND) {
+        @Override
+        Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
+            return WorkQueueRun.run(kind, port, path, seconds, 8).throughput();
+        }
+    },
+    WORK_QUEUE_8_COST("work queue: cost with 8 consumers", Unit.TRANSACTIONS) {
+        @Override
+        Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
+            return WorkQueueRun.run(kind, port, path, seconds, 8).cost();
+        }
+    },
+    WORK_QUEUE_32("work queue: 32 consumers", Unit.PER_SECOND) {
+        @Override
+        Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
+            return WorkQueueRun.run(kind, port, path, seconds, 32).throughput();
+        }
+    },
+    WORK_QUEUE_32_COST("work queue: cost with 32 consumers", Unit.TRANSACTIONS) {
+        @Override
+        Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
+            return WorkQueueRun.run(kind, port, path, seconds, 32).cost();
+        }
+    },
     COUNTER_4("counter, 4 clients", Unit.PER_SECOND, 1.3) {
         @Override
         Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
@@ -104,6 +146,7 @@ enum RecipeBench {
     /** The unit of a value. */
     enum Unit {
         PER_SECOND("1/s", true),
+        TRANSACTIONS("transactions per item", false),
         MICROS("us", false);
 
         private final String label;
@@ -149,7 +192,7 @@ enum RecipeBench {
         return gate == NO_GATE ? "" : (unit.moreIsBetter ? ">= " : "<= ") + gate;
     }
 
-    /** Returns the verdict on a ratio, or an empty text if there is no gate. */
+    /** Returns the verdict on a ratio, or an empty string if there is no gate. */
     String verdict(double ratio) {
         boolean met = unit.moreIsBetter ? ratio >= gate : ratio <= gate;
         return gate == NO_GATE ? "" : met ? "holds" : "missed";
@@ -158,10 +201,7 @@ enum RecipeBench {
     /** Runs the settling time and one window. Returns a value in the unit of the benchmark. The path must be new. */
     abstract Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception;
 
-    /**
-     * Measures the time that the server and its disk take alone, with bare connections. Most benchmarks do not measure
-     * it.
-     */
+    /** Measures the time spent in the server and its disk alone, using raw connections. Empty for most benchmarks. */
     Optional<Measurement> floor(int port, double seconds) throws Exception {
         return Optional.empty();
     }

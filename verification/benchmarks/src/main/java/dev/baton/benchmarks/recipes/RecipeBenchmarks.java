@@ -41,6 +41,35 @@ final class RecipeBenchmarks {
         return locks(kind, port, seconds, contenders, library -> List.of(library.lock(path)));
     }
 
+    /** Measures one thread that uses each name once. */
+    static LockRun keyedLocks(ClientKind kind, int port, String path, double seconds) throws Exception {
+        return locks(kind, port, seconds, 1, library -> List.of(new KeyedLock(library, path)));
+    }
+
+    private static final class KeyedLock implements BenchClient.Lock {
+        private final RecipeLibrary library;
+        private final String root;
+        private long keys;
+        private BenchClient.@Nullable Lock held;
+
+        KeyedLock(RecipeLibrary library, String root) {
+            this.library = library;
+            // One level below the root, as in /locks/orders:7. Curator checks each ancestor of a new name.
+            this.root = "/" + root.substring(1).replace('/', '-');
+        }
+
+        @Override
+        public void acquire() throws Exception {
+            held = library.lock(root + "/orders:" + keys++);
+            held.acquire();
+        }
+
+        @Override
+        public void release() throws Exception {
+            Objects.requireNonNull(held).release();
+        }
+    }
+
     /** Measures a lock whose participants share one session, each with a separate lock object. */
     static LockRun locksOfOneClient(ClientKind kind, int port, String path, double seconds, int contenders)
             throws Exception {
@@ -119,7 +148,7 @@ final class RecipeBenchmarks {
                 }
             }
             while (!line.isEmpty()) {
-                // from the end, so that no other participant is elected
+                // close from the back, so that no other participant is elected
                 line.removeLast().latch().close();
             }
         } finally {
@@ -130,7 +159,7 @@ final class RecipeBenchmarks {
 
     /** A participant of the election, and the time of its election by {@link System#nanoTime()}. */
     private record Candidate(RecipeLibrary library, RecipeLibrary.Latch latch, CompletableFuture<Long> elected) {
-        /** Adds a participant, and returns when {@code inLine} participants have joined, this one as the last. */
+        /** Adds a participant, and waits until it is the last of {@code inLine} participants. */
         static Candidate start(RecipeLibrary library, String path, int inLine) throws Exception {
             RecipeLibrary.Latch latch = library.latch(path);
             CompletableFuture<Long> elected = new CompletableFuture<>();
@@ -138,7 +167,7 @@ final class RecipeBenchmarks {
             long start = System.nanoTime();
             while (inLine > 0 && latch.candidates() < inLine) {
                 if (System.nanoTime() - start > RecipeLibrary.LIMIT.toNanos()) {
-                    throw new IllegalStateException("a candidate does not stand in line");
+                    throw new IllegalStateException("timed out waiting for a candidate to join the election");
                 }
             }
             return new Candidate(library, latch, elected);
@@ -146,9 +175,9 @@ final class RecipeBenchmarks {
     }
 
     /**
-     * Measures how fast a queue returns a backlog. The backlog is filled again until the window is over.
+     * Measures how fast a queue drains a backlog. The backlog is refilled until the window is over.
      *
-     * @param atATime number of open takes, if the library supports more than one
+     * @param atATime number of concurrent takes, if the library supports more than one
      */
     static Measurement queueTake(ClientKind kind, int port, String path, double seconds, int atATime) throws Exception {
         long takenNanos = 0;
@@ -263,8 +292,8 @@ final class RecipeBenchmarks {
     }
 
     /**
-     * Runs one round: all members enter at once, and leave when all are inside. Curator's members count the znodes to
-     * find out whether all have come. If others had left by then, a slow member would wait for ever.
+     * Runs one round: all members enter concurrently, and leave only when all are inside. Curator's members count
+     * znodes to find out whether everyone has arrived, so a slow member would wait forever if others had already left.
      */
     private static List<Long> barrierRound(ExecutorService threads, List<RecipeLibrary.Barrier> barriers, int round)
             throws Exception {
@@ -297,7 +326,7 @@ final class RecipeBenchmarks {
                 times.add(member.get(RecipeLibrary.LIMIT.toSeconds(), TimeUnit.SECONDS));
             }
         } catch (ExecutionException | TimeoutException e) {
-            String state = "of " + barriers.size() + " members " + in + " got in and " + out + " out";
+            String state = "of " + barriers.size() + " members, " + in + " entered and " + out + " left";
             throw new IllegalStateException(
                     "round " + round + ": " + state, Objects.requireNonNullElse(firstFailure.get(), e));
         }
@@ -332,7 +361,7 @@ final class RecipeBenchmarks {
             for (int i = 0; i < calls.size(); i++) {
                 Future<?> ended = running.poll(RecipeLibrary.LIMIT.toSeconds(), TimeUnit.SECONDS);
                 if (ended == null) {
-                    throw new IllegalStateException("a call takes longer than " + RecipeLibrary.LIMIT);
+                    throw new IllegalStateException("a call took longer than " + RecipeLibrary.LIMIT);
                 }
                 ended.get();
             }
@@ -343,11 +372,11 @@ final class RecipeBenchmarks {
         }
     }
 
-    /** Throws the failure of a call that has ended early. */
+    /** Rethrows the failure of a call that has terminated early. */
     private static void failIfEnded(@Nullable Future<?> ended) throws Exception {
         if (ended != null) {
             ended.get();
-            throw new IllegalStateException("a call ended too early");
+            throw new IllegalStateException("a call returned too early");
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.List;
  * The recipes of one library, on one session. Each method waits for its result. Only one thread at a time may use it.
  */
 interface RecipeLibrary extends AutoCloseable {
-    /** The time limit of each operation. */
+    /** The timeout of each operation. */
     Duration LIMIT = Duration.ofSeconds(60);
 
     /** A participant in an election. */
@@ -39,7 +39,7 @@ interface RecipeLibrary extends AutoCloseable {
             }
         }
 
-        /** Takes this number of items, with several open takes if the library supports this. */
+        /** Takes this many items, with several concurrent takes if the library supports that. */
         default void take(int items, int atATime) throws Exception {
             for (int i = 0; i < items; i++) {
                 take();
@@ -83,6 +83,9 @@ interface RecipeLibrary extends AutoCloseable {
     Latch latch(String path);
 
     Queue queue(String path);
+
+    /** Starts a consumer that claims each item of a work queue, runs the handler, and removes the item. */
+    AutoCloseable consumer(String path, Runnable handler) throws Exception;
 
     Call increment(String path);
 

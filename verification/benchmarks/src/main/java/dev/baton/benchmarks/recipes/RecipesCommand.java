@@ -21,12 +21,14 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The command {@code recipes}: compares the recipes of Baton and Curator, in alternation on the same server. */
+/**
+ * The {@code recipes} command: compares the recipes of Baton and Curator, alternating between them on the same server.
+ */
 @Command(
         name = "recipes",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Runs Baton's recipes and Curator's in alternation on the same server.")
+        description = "Runs Baton's recipes and Curator's alternately on the same server.")
 public final class RecipesCommand implements Callable<Integer> {
     private static final List<ClientKind> SIDES = List.of(ClientKind.BATON, ClientKind.CURATOR);
     private static final int TRIES_MAX = 20;
@@ -41,21 +43,24 @@ public final class RecipesCommand implements Callable<Integer> {
     @Option(names = "--servers", split = ",", defaultValue = "apache", description = "Default: ${DEFAULT-VALUE}.")
     List<String> servers = List.of();
 
-    @Option(names = "--benches", split = ",", description = "Of ${COMPLETION-CANDIDATES} (default: all).")
+    @Option(
+            names = "--benches",
+            split = ",",
+            description = "Benchmarks to run, from ${COMPLETION-CANDIDATES} (default: all).")
     List<RecipeBench> benches = List.of();
 
     @Option(
             names = "--count",
-            description =
-                    "Count requests instead, with a recorder between client and server; the times mean nothing then.")
+            description = "Count requests instead, with a recorder between client"
+                    + " and server; the timings are then meaningless.")
     boolean count;
 
     @Option(
             names = "--stolen-max",
             defaultValue = "0.02",
             description = "Repeat a window, up to " + TRIES_MAX
-                    + " times, in which a hypervisor has given a larger share of the"
-                    + " processors' time to others (default: ${DEFAULT-VALUE}; 1 for never).")
+                    + " times, if the share of CPU time stolen by the hypervisor exceeds"
+                    + " this value (default: ${DEFAULT-VALUE}; 1 disables repeats).")
     double stolenMax;
 
     @Mixin
@@ -82,8 +87,7 @@ public final class RecipesCommand implements Callable<Integer> {
         if (failed == 0) {
             terminal.println();
             terminal.println(table);
-            terminal.printf(
-                    "%d windows repeated, %d counted although others had the processors%n", repeated, disturbed);
+            terminal.printf("%d windows repeated, %d counted despite CPU steal%n", repeated, disturbed);
         }
         return failed;
     }

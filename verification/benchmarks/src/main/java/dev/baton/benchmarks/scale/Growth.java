@@ -44,10 +44,10 @@ record Growth(ServerOptions options, Duration warmUp, Duration window, PrintWrit
     private static final byte[] DATA = new byte[100];
     private static final byte[] READ_ROOT = Frames.getData("/");
 
-    /** The observers start with little compilation, because they share the cores with the leader. */
+    /** Limits JIT compilation in the observers, because they share cores with the leader. */
     private static final List<String> OBSERVER_JVM = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
-    /** Keeps at most {@code connectionsMax} sessions connected. A row with more sessions names that number. */
+    /** Keeps at most {@code connectionsMax} sessions connected. Rows with more sessions show that limit. */
     void sessions(List<Integer> sizes, int connectionsMax) throws Exception {
         try (ServerProcess server = ServerProcess.start(ServerKind.BATON, options);
                 var sessions = new IdleSessions(server.port(), connectionsMax)) {
@@ -62,7 +62,7 @@ record Growth(ServerOptions options, Duration warmUp, Duration window, PrintWrit
                 // A probe of awaitServing that timed out leaves a session, so the server may have more.
                 int open = Integer.parseInt(server.monitored("zk_global_sessions"));
                 if (open < size) {
-                    throw new LoadFailedException("the server has " + open + " sessions, and not " + size);
+                    throw new LoadFailedException("the server has " + open + " sessions, expected " + size);
                 }
                 String connected = size > connectionsMax ? format(", %,d connected", connectionsMax) : "";
                 printMemory(server, size, "idle sessions" + connected, emptyHeap, time);
@@ -96,7 +96,7 @@ record Growth(ServerOptions options, Duration warmUp, Duration window, PrintWrit
         }
     }
 
-    /** Kills and starts the server at each size. The memory is that of the started server. */
+    /** Kills and restarts the server at each size. Memory is measured after the restart. */
     void znodes(List<Integer> sizes) throws Exception {
         try (ServerProcess server = ServerProcess.start(ServerKind.BATON, options)) {
             server.awaitServing(READ_ROOT);
@@ -153,7 +153,7 @@ record Growth(ServerOptions options, Duration warmUp, Duration window, PrintWrit
         return new LoadSpec(WARM_UP_CONNECTIONS, 1, 1, Duration.ZERO, warmUp);
     }
 
-    /** Sends one write at a time, at most 250 each second. Returns their number. */
+    /** Sends one write at a time, at most 250 per second, and returns the number sent. */
     private static int writeFor(ServerProcess server, Duration time) throws IOException {
         byte[] write = Frames.setData(Scripts.ROOT, DATA);
         try (RawConnection connection = RawConnection.open(server.port(), ANSWER_WITHIN_MILLIS)) {
@@ -184,7 +184,7 @@ record Growth(ServerOptions options, Duration warmUp, Duration window, PrintWrit
     private static void expect(ServerProcess server, String name, int expected) {
         String reported = server.monitored(name);
         if (!reported.equals(Integer.toString(expected))) {
-            throw new LoadFailedException(name + " is '" + reported + "', and not " + expected + server.logTail());
+            throw new LoadFailedException(name + " is '" + reported + "', expected " + expected + server.logTail());
         }
     }
 

@@ -14,8 +14,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sessions that send a ping every five seconds, as Baton's client does. A session beyond the limit of connections
- * connects for each ping. One thread sends all requests. Not thread-safe.
+ * Sessions that ping every five seconds, as Baton's client does. Sessions beyond the connection limit reconnect for
+ * each ping. One thread sends all requests. Not thread-safe.
  */
 final class IdleSessions implements AutoCloseable {
     private static final int ANSWER_WITHIN_MILLIS = 60_000;

@@ -26,11 +26,11 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         showDefaultValues = true,
         description = "Grows Baton's server through several sizes, and prints its costs at each size.",
-        footer = "Ends with 1 if a server failed.")
+        footer = "Exits with 1 if a server failed.")
 public final class ScaleCommand implements Callable<Integer> {
     private static final int FAILED = 1;
 
-    /** The server and this process each need fewer descriptors than this for their files and event loops. */
+    /** An upper bound on the file descriptors that the server and this process each need for files and event loops. */
     private static final int RESERVED_DESCRIPTORS = 100;
 
     enum Part {
@@ -43,7 +43,7 @@ public final class ScaleCommand implements Callable<Integer> {
     @Spec
     CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--parts", split = ",", description = "What grows.")
+    @Option(names = "--parts", split = ",", description = "The dimensions to scale.")
     List<Part> parts = List.of(Part.values());
 
     @Option(names = "--sessions", split = ",", description = "Numbers of idle sessions.")
@@ -51,7 +51,7 @@ public final class ScaleCommand implements Callable<Integer> {
 
     @Option(
             names = "--connections",
-            description = "Most idle sessions that stay connected. Each further session connects for each ping."
+            description = "Maximum number of idle sessions that stay connected. The others reconnect for each ping."
                     + " The default is a little below the limit of file descriptors (ulimit -Hn).")
     int connections = descriptorsMax() - RESERVED_DESCRIPTORS;
 
@@ -81,7 +81,7 @@ public final class ScaleCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         if (Stream.concat(watches.stream(), znodes.stream())
                 .anyMatch(size -> size <= 0 || size % BenchNodes.GROUP_SIZE != 0)) {
-            throw new ParameterException(spec.commandLine(), "--watches and --znodes take whole thousands");
+            throw new ParameterException(spec.commandLine(), "--watches and --znodes must be multiples of 1000");
         }
         PrintWriter terminal = spec.commandLine().getOut();
         Path directory = home == null ? Files.createTempDirectory("baton-bench-") : home;

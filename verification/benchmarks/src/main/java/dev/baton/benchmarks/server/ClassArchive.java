@@ -8,13 +8,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The archive of classes that Baton's scripts write at the first start of a server. */
+/** The class data sharing (CDS) archive that Baton's scripts create when a server first starts. */
 final class ClassArchive {
     private static final Map<String, Path> BY_CLASS_PATH = new HashMap<>();
 
     private ClassArchive() {}
 
-    /** Returns the archive for a class path. The first call writes it, and the end of this process deletes it. */
+    /** Returns the archive for a class path. It is created by the first call, and deleted when this process exits. */
     static synchronized Path of(String classPath, Path home) throws IOException {
         Path written = BY_CLASS_PATH.get(classPath);
         if (written == null) {
@@ -38,7 +38,7 @@ final class ClassArchive {
                     .exitValue();
             ProcessFiles.deleteTree(directory);
             if (code != 0 || !Files.exists(archive)) {
-                throw new LoadFailedException("Java wrote no archive of Baton's classes, exit code " + code);
+                throw new LoadFailedException("Java failed to write Baton's class archive, exit code " + code);
             }
             written = archive;
             BY_CLASS_PATH.put(classPath, archive);

@@ -13,7 +13,10 @@ public interface Deployment extends ProcessProbe, AutoCloseable {
     /** Returns the bytes that the processes have written to the disk so far. */
     long writtenBytes();
 
-    /** Waits up to a minute until the processes stop writing, so that a running snapshot counts. Returns the bytes. */
+    /**
+     * Waits up to a minute for the processes to stop writing, so that a snapshot in progress is included, and returns
+     * the bytes written.
+     */
     default long writtenBytesWhenQuiet() throws InterruptedException {
         long written = writtenBytes();
         long before = -1;
@@ -28,7 +31,7 @@ public interface Deployment extends ProcessProbe, AutoCloseable {
     /** Returns the last lines of the servers' logs, for an error message. */
     String logTail();
 
-    /** Ends the processes and deletes their files. */
+    /** Stops the processes and deletes their files. */
     @Override
     void close();
 }

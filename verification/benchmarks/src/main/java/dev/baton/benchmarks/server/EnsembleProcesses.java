@@ -12,9 +12,9 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An ensemble of server processes of one kind. Both kinds have the same settings: ticks of 500 ms, an initLimit of 20
- * and a syncLimit of 4. Baton's members also have a silenceLimit of 2, and share a secret. The secret shows them that
- * no member is a server of another kind. Not thread-safe.
+ * An ensemble of server processes of one kind. Both kinds use the same settings: 500 ms ticks, an initLimit of 20 and a
+ * syncLimit of 4. Baton's members also have a silenceLimit of 2, and share a secret, which tells them that all members
+ * are Baton servers. Not thread-safe.
  */
 public final class EnsembleProcesses implements Deployment {
     /** The number of voters in an ensemble with observers. */
@@ -44,6 +44,13 @@ public final class EnsembleProcesses implements Deployment {
      */
     public static EnsembleProcesses start(ServerKind kind, ServerOptions options, int size, boolean proxied)
             throws IOException {
+        return start(kind, options, size, proxied, List.of());
+    }
+
+    /** Starts the members with additional lines in each zoo.cfg. */
+    public static EnsembleProcesses start(
+            ServerKind kind, ServerOptions options, int size, boolean proxied, List<String> settings)
+            throws IOException {
         var ports = new ArrayList<MemberPorts>();
         for (int i = 0; i < size; i++) {
             ports.add(new MemberPorts(Ports.free(), Ports.free()));
@@ -51,7 +58,9 @@ public final class EnsembleProcesses implements Deployment {
         PeerFaultProxies links = proxied ? PeerFaultProxies.between(ports) : null;
         var configurations = new ArrayList<List<String>>();
         for (int id = 1; id <= size; id++) {
-            configurations.add(configuration(kind, id, ports, links));
+            var lines = new ArrayList<>(configuration(kind, id, ports, links));
+            lines.addAll(settings);
+            configurations.add(lines);
         }
         var ensemble = new EnsembleProcesses(kind, id -> configurations.get(id - 1), links);
         ensemble.growTo(size, options);
@@ -102,12 +111,12 @@ public final class EnsembleProcesses implements Deployment {
             int election = direct.election();
             if (links != null && id != other) {
                 quorum = links.quorumPort(id, other);
-                // Apache's servers ask for a connection in the other direction, past the proxies. This request must not
-                // arrive.
+                // Apache's servers ask the peer to connect back, which would bypass the proxies, so this request must
+                // not arrive.
                 boolean arrives = id > other || kind != ServerKind.APACHE;
                 election = arrives ? links.electionPort(id, other) : Ports.free();
             }
-            // A member of Baton tells the others the host in its own entry, which would be a way around the proxies.
+            // A Baton member advertises the host in its own entry, which would let the others bypass the proxies.
             boolean hidden = links != null && id == other && kind != ServerKind.APACHE;
             lines.add("server." + other + "=" + (hidden ? "0.0.0.0:" : "127.0.0.1:") + quorum + ":" + election);
         }
@@ -156,7 +165,7 @@ public final class EnsembleProcesses implements Deployment {
     /** Returns the proxies between the members. The ensemble must have been started with them. */
     public PeerFaultProxies links() {
         if (links == null) {
-            throw new IllegalStateException("started without proxies");
+            throw new IllegalStateException("the ensemble was started without proxies");
         }
         return links;
     }

@@ -1,12 +1,13 @@
 package dev.baton.benchmarks.server;
 
 import java.io.IOException;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Chooses ports for servers that stop and start again. The ports are below the range that the system uses for outgoing
- * connections. Otherwise the system might use the port while the server is stopped.
+ * Chooses ports for servers that are restarted. The ports are below the ephemeral range, so that the system cannot
+ * assign one to an outgoing connection while its server is down.
  */
 final class Ports {
     private static final int FIRST = 12_000;
@@ -27,9 +28,12 @@ final class Ports {
         throw new IOException("no free port between " + FIRST + " and " + (FIRST + COUNT));
     }
 
+    /** Binds a socket that never listens. A child process could inherit a listening one and block the port. */
     private static boolean isFree(int port) {
-        try (var probe = new ServerSocket(port)) {
-            return probe.isBound();
+        try (var probe = new Socket()) {
+            probe.setReuseAddress(true);
+            probe.bind(new InetSocketAddress(port));
+            return true;
         } catch (IOException inUse) {
             return false;
         }

@@ -33,7 +33,7 @@ final class ProcessFiles {
                     String stat = Files.readString(thread.resolve("stat"));
                     sum += stat.contains(" CompilerThre") ? cpuNanos(stat) : 0;
                 } catch (IOException ended) {
-                    // The thread has ended since the listing.
+                    // The thread has exited since the listing.
                 }
             }
         }
@@ -41,14 +41,14 @@ final class ProcessFiles {
     }
 
     private static long cpuNanos(String stat) {
-        // The second field is the name, which may contain spaces and brackets. So the fields count from its end.
+        // The second field is the name, which may contain spaces and parentheses, so count the fields from its end.
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
         return (Long.parseLong(fields[USER_TIME_FIELD]) + Long.parseLong(fields[SYSTEM_TIME_FIELD])) * NANOS_PER_TICK;
     }
 
     /**
-     * Returns the bytes of files that a process has changed. Linux counts a whole unit of its page cache each time the
-     * unit becomes dirty. The journal of the file system does not count.
+     * Returns the bytes that a process has written to files. Linux counts a whole page cache unit each time it becomes
+     * dirty, and does not count the file system journal.
      */
     static long writtenBytes(long pid) {
         return read(pid, "io")
@@ -74,7 +74,7 @@ final class ProcessFiles {
         try {
             return Files.readString(Path.of("/proc", Long.toString(pid), file));
         } catch (IOException e) {
-            throw new LoadFailedException("the server process has ended", e);
+            throw new LoadFailedException("the server process has exited", e);
         }
     }
 
@@ -87,7 +87,7 @@ final class ProcessFiles {
                 .filter(line -> line.startsWith("Total"))
                 .mapToLong(line -> Long.parseLong(line.strip().split("\\s+")[2]))
                 .findFirst()
-                .orElseThrow(() -> new LoadFailedException("jcmd gave no class histogram: " + output));
+                .orElseThrow(() -> new LoadFailedException("jcmd did not print a class histogram: " + output));
     }
 
     static void deleteTree(Path directory) throws IOException {

@@ -29,8 +29,8 @@ public enum ServerKind {
     }
 
     /**
-     * Returns the options that the script {@code zkServer.sh} of this server gives to Java, if they change the time of
-     * a start. Apache's script opens JMX for programs on the same machine.
+     * Returns the JVM options from this server's {@code zkServer.sh} that affect startup time. Apache's script enables
+     * local JMX.
      */
     List<String> scriptOptions(ServerOptions options) throws IOException {
         return this != APACHE

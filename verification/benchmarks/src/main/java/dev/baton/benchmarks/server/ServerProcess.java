@@ -149,10 +149,11 @@ public final class ServerProcess implements Deployment {
         long askedNanos = System.nanoTime();
         while (System.nanoTime() - askedNanos < START_WITHIN.toNanos()) {
             if (!process.isAlive()) {
-                throw new LoadFailedException(kind.label() + " server ended with " + process.exitValue() + logTail());
+                throw new LoadFailedException(
+                        kind.label() + " server exited with code " + process.exitValue() + logTail());
             }
-            // A starting server may accept a connection and never reply, so the time limit is short at first. A server
-            // on a busy machine may need longer, so the limit grows.
+            // A starting server may accept a connection and never reply, so the timeout starts short. It then grows,
+            // since a server on a busy machine may need longer.
             try (var connection = RawConnection.open(port, answerWithinMillis)) {
                 connection.call(firstRequest);
                 return Duration.ofNanos(System.nanoTime() - startNanos);
@@ -162,7 +163,7 @@ public final class ServerProcess implements Deployment {
                 LockSupport.parkNanos(PROBE_PAUSE_NANOS);
             }
         }
-        throw new LoadFailedException(kind.label() + " server does not serve after " + START_WITHIN + logTail());
+        throw new LoadFailedException(kind.label() + " server is not serving after " + START_WITHIN + logTail());
     }
 
     @Override
@@ -186,7 +187,7 @@ public final class ServerProcess implements Deployment {
         return ProcessFiles.writtenBytes(pid());
     }
 
-    /** Returns the CPU time without that of the JIT compiler, which dominates a short time of light load. */
+    /** Returns the CPU time excluding the JIT compiler, which dominates short periods of light load. */
     public long cpuNanosWithoutCompiler() throws IOException {
         return cpuNanos() - ProcessFiles.compilerCpuNanos(pid());
     }
@@ -204,7 +205,7 @@ public final class ServerProcess implements Deployment {
         return ProcessFiles.status(pid(), "VmRSS") * 1024;
     }
 
-    /** Returns the number of threads of the process, with those of the JVM. */
+    /** Returns the number of threads in the process, including the JVM's own. */
     public long threads() {
         return ProcessFiles.status(pid(), "Threads");
     }
@@ -215,19 +216,19 @@ public final class ServerProcess implements Deployment {
     }
 
     /**
-     * Returns the reported mode: {@code leader}, {@code follower} or {@code standalone}. The text is empty while the
-     * server does not serve.
+     * Returns the reported mode: {@code leader}, {@code follower} or {@code standalone}, or an empty string while the
+     * server is not serving.
      */
     String mode() {
         return reported("srvr", "Mode:");
     }
 
-    /** Returns a value of {@code mntr}, such as {@code zk_watch_count}. The text is empty if there is none. */
+    /** Returns a value from {@code mntr}, such as {@code zk_watch_count}, or an empty string if there is none. */
     public String monitored(String name) {
         return reported("mntr", name + "\t");
     }
 
-    /** Returns the rest of the line with a prefix in the answer to a four-letter word. */
+    /** Sends a four-letter word, and returns the rest of the reply line that starts with the prefix. */
     private String reported(String word, String prefix) {
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), PROBE_MILLIS_MAX);
@@ -244,11 +245,11 @@ public final class ServerProcess implements Deployment {
         }
     }
 
-    /** Ends the server as an operator does. */
+    /** Shuts the server down gracefully. */
     public void stop() throws InterruptedException {
         process.destroy();
         if (!process.waitFor(120, TimeUnit.SECONDS)) {
-            throw new LoadFailedException(kind.label() + " server does not stop when asked to" + logTail());
+            throw new LoadFailedException(kind.label() + " server did not shut down gracefully" + logTail());
         }
     }
 

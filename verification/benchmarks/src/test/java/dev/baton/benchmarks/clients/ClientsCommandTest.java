@@ -6,11 +6,13 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Runs each benchmark briefly with each client. The results must exist, whatever their values are. */
+@Tag("extended")
 class ClientsCommandTest {
     @TempDir
     private Path home;

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the whole comparison on real servers. The test checks that the results are plausible, but not that they are
  * good.
  */
+@Tag("extended")
 class ComparisonTest {
     private static final List<ServerKind> KINDS = List.of(ServerKind.BATON, ServerKind.APACHE);
     private static final Plan SMALL =
@@ -29,7 +31,7 @@ class ComparisonTest {
     /** Each build runs one workload of each kind. {@code -Dbaton.full=true} runs all. */
     private static final List<LoadWorkload> WORKLOADS = Boolean.getBoolean("baton.full")
             ? List.of(LoadWorkload.values())
-            : List.of(LoadWorkload.MIX_90_10, LoadWorkload.SESSIONS, LoadWorkload.WATCH_FANOUT);
+            : List.of(LoadWorkload.MIX_90_10, LoadWorkload.SESSIONS, LoadWorkload.WATCH_FANOUT, LoadWorkload.LIST_10K);
 
     @TempDir
     private Path home;
@@ -99,7 +101,7 @@ class ComparisonTest {
         assertThatThrownBy(() ->
                         new Comparison(KINDS, broken, SMALL, line -> {}).run(List.of(LoadWorkload.PING), List.of()))
                 .isInstanceOf(LoadFailedException.class)
-                .hasMessageContaining("server ended with 1")
+                .hasMessageContaining("server exited with code 1")
                 .hasMessageContaining("BatonServerMain");
     }
 

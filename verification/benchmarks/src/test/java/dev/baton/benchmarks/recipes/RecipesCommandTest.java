@@ -8,15 +8,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Runs the benchmarks of both libraries briefly. The results must exist, whatever their values are. */
+@Tag("extended")
 class RecipesCommandTest {
     /** The benchmarks that need no backlog and not too many sessions. */
     private static final List<RecipeBench> BENCHES = List.of(
             RecipeBench.LOCK_1,
+            RecipeBench.LOCK_KEYED,
             RecipeBench.LOCK_32_COHORT,
             RecipeBench.LATCH,
             RecipeBench.COUNTER_4,

@@ -13,12 +13,14 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Runs the command with small sizes on real servers. */
+@Tag("extended")
 class ScaleCommandTest {
     @TempDir
     private Path home;
@@ -57,7 +59,7 @@ class ScaleCommandTest {
         }
     }
 
-    /** The command itself fails if the leader serves another number of observers than it should. */
+    /** The command itself fails if the leader serves an unexpected number of observers. */
     @Test
     @EnabledIfSystemProperty(named = "baton.full", matches = "true")
     void observersFollowTheLeaderOrAFollower() {

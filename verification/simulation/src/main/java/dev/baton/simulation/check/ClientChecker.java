@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * not be in the history. A write with an unknown outcome may be there once, or not at all.
  */
 public final class ClientChecker {
-    /** One write of a number that no other write uses. */
+    /** A write of a unique number. */
     public static final class Write {
         private final String path;
         private final long value;
@@ -38,12 +38,26 @@ public final class ClientChecker {
     private final List<Write> refused = new ArrayList<>();
     private final List<Write> unknown = new ArrayList<>();
     private final List<Write> acknowledged = new ArrayList<>();
+    private final List<SessionOrderChecker> orders = new ArrayList<>();
+    private boolean checksOrderAcrossReconnections = true;
     private long latestAcknowledged;
     private long values;
 
     public ClientChecker(SimContext context, HistoryChecker historyChecker) {
         this.context = context;
         this.historyChecker = historyChecker;
+    }
+
+    /** Stops checking session ordering across reconnections, for servers that do not guarantee it. */
+    public void allowReadsToOvertakeAfterReconnection() {
+        checksOrderAcrossReconnections = false;
+    }
+
+    /** Returns a checker for the order of one client's requests, which {@link #finish} runs. */
+    public SessionOrderChecker newOrderChecker() {
+        SessionOrderChecker order = new SessionOrderChecker();
+        orders.add(order);
+        return order;
     }
 
     /** Registers a write that a client is about to send. */
@@ -122,10 +136,13 @@ public final class ClientChecker {
     }
 
     /**
-     * Checks the end of the run: no refused write is in the history, every acknowledged write is, and no outcome is
-     * unknown any more.
+     * Runs the final checks: the history contains every acknowledged write and no refused one, and all unknown outcomes
+     * are resolved.
      */
     public void finish() {
+        if (checksOrderAcrossReconnections) {
+            orders.forEach(order -> order.finish(historyChecker.paths()));
+        }
         for (Write write : refused) {
             Long where = historyChecker.paths().whereAppeared(write.value);
             ViolationError.unless(

@@ -4,6 +4,7 @@ import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.statemachine.ServerView.ZxidDigest;
 import dev.baton.server.tree.ApplyResult;
 import dev.baton.server.tree.DataTree;
+import dev.baton.server.txn.CloseSessionTxn;
 import dev.baton.server.txn.MultiTxn;
 import dev.baton.server.txn.TxnEntry;
 import dev.baton.server.txn.TxnHeader;
@@ -34,15 +35,21 @@ import java.util.function.LongFunction;
  * <p>Each write must belong to a session of the tree. {@link #allowLocalSessions} adds sessions that the tree never had.
  */
 public final class HistoryChecker {
-    /** Receives the ends of sessions, in the order of the history. */
+    /** Is notified of closed and expired sessions, in history order. */
     public interface SessionListener {
-        /** @param expired whether the ensemble ended the session, and not its client. */
+        /** @param expired whether the session expired, as opposed to being closed by its client */
         void closed(long sessionId, boolean expired, long zxid);
     }
 
-    /** An entry, with the zxid and the chain number of the history before it. */
+    /**
+     * A log entry, with the last zxid and the chain number (see {@link ChainedLog}) of the history that precedes it.
+     */
     private record Link(LogEntry entry, long zxidBefore, long chainBefore) {}
 
+    /** The transactions before a restore, and the zxid of the restored state. */
+    private record Restored(List<LogEntry> entries, long zxid) {}
+
+    private final List<Restored> restores = new ArrayList<>();
     private final SimContext context;
     private final ListInForce listInForce;
     private final ChainedLog decided = new ChainedLog();
@@ -58,7 +65,7 @@ public final class HistoryChecker {
     private long newestEpoch;
     private boolean stopped;
 
-    /** The sessions that a transaction has ended. */
+    /** The sessions that a transaction has closed. */
     private final Set<Long> ended = new HashSet<>();
 
     private boolean localSessions;
@@ -69,8 +76,8 @@ public final class HistoryChecker {
     }
 
     /**
-     * @param free prefix of the paths to which clients may write any data; on other paths, a value that is written
-     *     twice is a fault
+     * @param free prefix of the paths to which clients may write any data; on other paths, writing the same value twice
+     *     is a violation
      */
     public HistoryChecker(SimContext context, QuorumVerifier quorum, LongFunction<StorageChecker> disks, String free) {
         this.paths = new ZnodeHistory(tree, free);
@@ -79,12 +86,52 @@ public final class HistoryChecker {
         digests.put(0L, tree.digest());
     }
 
-    /** Accepts writes of sessions that the history has never had, because only their member knows them. */
+    /**
+     * Returns a checker that continues from the current history, for an ensemble that is later restored to this point.
+     *
+     * @param empty a new checker for the same ensemble
+     */
+    public HistoryChecker copyInto(HistoryChecker empty) {
+        empty.localSessions = localSessions;
+        for (Restored restored : restores) {
+            restored.entries().forEach(empty::decide);
+            empty.restoreAt(restored.zxid());
+        }
+        decided.between(0, lastZxid()).forEach(empty::decide);
+        empty.links.putAll(links);
+        empty.leaderOfEpoch.putAll(leaderOfEpoch);
+        empty.newestEpoch = newestEpoch;
+        return empty;
+    }
+
+    /**
+     * Continues the history as the restore tool must: at a new zxid, with the same persistent znodes and without any
+     * session.
+     *
+     * @return the log that the restored disks have
+     */
+    public ChainedLog restoreAt(long zxid) {
+        restores.add(new Restored(decided.between(0, lastZxid()), zxid));
+        List<Long> open = new ArrayList<>();
+        tree.sessions().forEach((id, timeoutMillis) -> open.add(id));
+        for (long id : open) {
+            tree.apply(new TxnHeader(id, 0, zxid, 0, TxnType.CLOSE_SESSION), new CloseSessionTxn(null), paths);
+            ended.add(id);
+        }
+        decided.reset(zxid, decided.lastChain());
+        lastOfEpoch.clear();
+        digests.put(zxid, tree.digest());
+        ChainedLog log = new ChainedLog();
+        log.copyFrom(decided);
+        return log;
+    }
+
+    /** Accepts writes from local sessions, which are known only to their member and never appear in the history. */
     public void allowLocalSessions() {
         localSessions = true;
     }
 
-    /** Ends all checks. ZAB promises no common history if the leader or a quorum is hostile. */
+    /** Disables all checks. ZAB does not guarantee a common history if the leader or a quorum is hostile. */
     public void stop() {
         stopped = true;
     }
@@ -113,17 +160,17 @@ public final class HistoryChecker {
         return paths;
     }
 
-    /** Returns the quorum of the list of members in force. */
+    /** Returns the quorum of the active membership. */
     public QuorumVerifier quorum() {
         return listInForce.quorum();
     }
 
-    /** Records that an operator makes an ensemble with this quorum of the server that has served alone. */
+    /** Records that an operator turns a standalone server into an ensemble with this quorum. */
     public void beginEnsemble(QuorumVerifier first) {
         listInForce.begin(first);
     }
 
-    /** Returns whether the ensemble must survive it if a member returns with this older content of its disk. */
+    /** Returns whether the ensemble is guaranteed to survive a member restarting from this older disk image. */
     public boolean survives(long member, DiskCopy content) {
         return listInForce.survives(member, content);
     }
@@ -137,9 +184,9 @@ public final class HistoryChecker {
     }
 
     /**
-     * Checks I4: a member that has an epoch has every transaction that was committed before it, even after a crash. An
-     * epoch whose leader no quorum has followed proves nothing. Older transactions may be committed without the members
-     * that took part in it.
+     * Checks I4: a member that has an epoch has every transaction committed before that epoch, even after a crash.
+     * Epochs whose leader never gained a quorum are exempt, because older transactions can still be committed without
+     * the members that took part in them.
      */
     public void onRecovered(int member, StorageChecker disk) {
         if (stopped) {
@@ -298,7 +345,9 @@ public final class HistoryChecker {
         }
     }
 
-    /** Checks G8: a write belongs to a session of the tree, or to a local session. No transaction has ended it. */
+    /**
+     * Checks G8: a write belongs to a session in the tree or to a local session, and that session has not been closed.
+     */
     private void checkSession(TxnHeader header) {
         long id = header.clientId();
         if (!tree.sessions().contains(id)) {
@@ -334,6 +383,11 @@ public final class HistoryChecker {
                 shown.digest(),
                 shown.zxid(),
                 digest);
+    }
+
+    /** Returns whether the committed history results in this digest at this zxid. */
+    public boolean hasDigest(long zxid, long digest) {
+        return Long.valueOf(digest).equals(digests.get(zxid));
     }
 
     /** Returns whether the history up to this zxid, with this chain number, is part of the committed one. */

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Checks whether the history of one register is linearizable, without a look at any zxid. It uses the search of Wing
- * and Gong with the memory of Lowe. A write with an unknown outcome may take effect at any time after its call, or
+ * Checks whether the history of one register is linearizable, without relying on zxids. Uses Wing and Gong's search
+ * algorithm with Lowe's memoization. A write with an unknown outcome may take effect at any time after its call, or
  * never.
  */
 public final class Linearizability {
@@ -101,7 +101,8 @@ public final class Linearizability {
                 if (next.action() == Action.WRITE || next.action() == Action.SWAP) {
                     open.add(new State(done, next.value(), state.version() + 1));
                 } else {
-                    // An operation without an effect that fits now can always come first. No other order is needed.
+                    // An operation that changes nothing and is valid in this state can always go first, so no other
+                    // order needs trying.
                     open.subList(firstWrite, open.size()).clear();
                     open.add(new State(done, state.value(), state.version()));
                     return;

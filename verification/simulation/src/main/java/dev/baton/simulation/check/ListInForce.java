@@ -10,13 +10,16 @@ import dev.baton.simulation.disk.DiskCopy;
 import java.util.function.LongFunction;
 
 /**
- * The list of members in force, as it follows from the committed history alone. The list changes in two ways. A leader
- * activates the list of its file when it is established. Or a transaction contains a new list. In both cases, a quorum
- * of the old list and a quorum of the new one must have the history up to there on disk.
+ * Derives the active membership from the committed history alone. Membership changes in two ways: a newly established
+ * leader activates the member list in its configuration file, or a transaction contains a new list. In both cases, a
+ * quorum of the old list and a quorum of the new one must have the history up to that point on disk.
  */
 final class ListInForce {
     private final LongFunction<StorageChecker> disks;
     private QuorumVerifier quorum;
+
+    /** The zxid of the last committed transaction that contained a list. */
+    private long lastReconfigZxid;
 
     /** @param disks returns the disk of a member for its number */
     ListInForce(QuorumVerifier first, LongFunction<StorageChecker> disks) {
@@ -39,36 +42,41 @@ final class ListInForce {
                 quorum.voters());
     }
 
-    /** Takes the first list of an ensemble that an operator has made of a standalone server. */
+    /** Sets the initial membership when an operator turns a standalone server into an ensemble. */
     void begin(QuorumVerifier first) {
         quorum = first;
     }
 
-    /** Takes the list with which a leader begins its epoch, if the members' files contain the lists. */
+    /** Adopts the membership with which a leader begins its epoch, if membership comes from configuration files. */
     void onEstablished(int leader, long epoch, StorageChecker disk) {
         EnsembleRecord stored = disk.ensemble();
         EnsembleConfig last = stored.pending() == null ? stored.active() : stored.pending();
-        QuorumVerifier next = last == null ? quorum : QuorumVerifier.of(last);
+        // A leader that crashed right after it committed a reconfiguration has stored only the previous list.
+        QuorumVerifier next = last == null || last.version() < lastReconfigZxid ? quorum : QuorumVerifier.of(last);
         if (!next.equals(quorum)) {
             change(leader, next, disk.ordered().lastZxid(), disk.ordered().lastChain());
         }
     }
 
-    /** Takes the list in a committed transaction, if it contains one. */
+    /** Adopts the membership in a committed transaction, if it contains one. */
     void onDecided(int leader, LogEntry entry, long chain) {
         EnsembleConfig next = entry.ensembleConfig();
         if (next != null) {
+            lastReconfigZxid = entry.zxid();
             change(leader, QuorumVerifier.of(next), entry.zxid(), chain);
         }
     }
 
     /**
-     * Returns whether the ensemble must survive it if a member returns with this older content of its disk. Every other
-     * voter must know that the member has had more, and must have everything itself. The only voter has no such witness.
+     * Returns whether the ensemble is guaranteed to survive a member restarting from this older disk image. Every other
+     * voter must know that the member once had a longer history, and must not have lost data itself. A sole voter has
+     * no such witness. One of the others must also know that the current membership is active; until then they still
+     * need a quorum of the previous one, whose other members the operator may already have stopped.
      */
     boolean survives(long member, DiskCopy content) {
         return quorum.isVoter(member)
                 && quorum.voters().size() > 1
+                && quorum.voters().stream().anyMatch(voter -> voter != member && knowsCurrentList(voter))
                 && quorum.voters().stream()
                         .filter(voter -> voter != member)
                         .allMatch(voter -> reportedOn(voter, member).compareTo(content.end()) > 0
@@ -76,9 +84,14 @@ final class ListInForce {
                                 && hasWhatOthersHeard(voter));
     }
 
+    private boolean knowsCurrentList(long voter) {
+        EnsembleConfig stored = disks.apply(voter).ensemble().active();
+        return stored == null || stored.voters().equals(quorum.voters());
+    }
+
     /**
-     * Returns whether the disk of a member has everything that voters have heard of it. A new member among members that
-     * report nothing assumes that it had data, and reports that.
+     * Returns whether a member's disk has at least the history that the voters have recorded for it. This can fail
+     * without data loss: a new member whose peers report nothing assumes that it once had data, and tells them so.
      */
     boolean hasWhatOthersHeard(long member) {
         HistoryEnd end = disks.apply(member).durableEnd();

@@ -17,10 +17,10 @@ import java.util.function.Supplier;
 
 /**
  * Records what one member has submitted to its storage, and what the storage has reported as durable. The other checks
- * rely on these reports. So this class checks that each recovery returns everything that was reported.
+ * rely on these reports, so this class verifies that each recovery returns everything that was reported.
  */
 public final class StorageChecker {
-    /** An operation with a token. @param chain the chain number of the history after it */
+    /** A submitted storage operation, and the chain number (see {@link ChainedLog}) of the history after it. */
     private record Pending(StorageOp op, long chain) {}
 
     private final int member;
@@ -103,7 +103,12 @@ public final class StorageChecker {
         return ensemble.get();
     }
 
-    /** Returns whether the storage works on an operation with several steps, which is any but an append. */
+    /** Returns whether the storage has reported every operation, so that a {@link #copy} of the disk is exact. */
+    public boolean isIdle() {
+        return pending.isEmpty();
+    }
+
+    /** Returns whether a multi-step operation, meaning anything other than an append, is in progress. */
     public boolean awaitsSeveralSteps() {
         return pending.stream().anyMatch(next -> next.op().kind() != StorageOp.Kind.APPEND);
     }
@@ -146,7 +151,7 @@ public final class StorageChecker {
         }
     }
 
-    /** Records that the storage reports a token. */
+    /** Records that the storage has reported all operations up to this token as durable. */
     public void onPersisted(long token) {
         while (!pending.isEmpty() && pending.element().op().token() <= token) {
             completeNext();
@@ -193,7 +198,7 @@ public final class StorageChecker {
         ordered.copyFrom(durable);
     }
 
-    /** Completes the operations before the one that has written a recovered epoch. */
+    /** Marks as complete the operations that precede the one that wrote the recovered epoch. */
     private void takeEpoch(long recovered, boolean isAccepted) {
         long reported = isAccepted ? accepted : current;
         int before = 0;
@@ -208,7 +213,7 @@ public final class StorageChecker {
             }
             before++;
         }
-        // Without a file, the epoch of the log counts. It can be higher.
+        // If there is no epoch file, recovery uses the log's epoch, which can be higher.
         holds(recovered >= reported, "the epoch %s instead of %s", recovered, reported);
     }
 

@@ -3,7 +3,7 @@ package dev.baton.simulation.check;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Converts numbers to the data of znodes and back. */
+/** Converts between numbers and znode data. */
 public final class Values {
     private static final int LARGE_BYTES = 30_000;
 
@@ -13,12 +13,12 @@ public final class Values {
         return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
     }
 
-    /** Returns long data that contains the number. A few such writes fill a queue with a small limit. */
+    /** Returns a large payload that contains the number. A few such writes fill a queue with a small limit. */
     public static byte[] largeBytes(long value) {
         return ByteBuffer.allocate(LARGE_BYTES).putLong(value).array();
     }
 
-    /** Returns the number in the data, or 0 if the data is no number. */
+    /** Returns the number in the data, or 0 if the data is not a number. */
     public static long of(byte @Nullable [] data) {
         return data != null && (data.length == Long.BYTES || data.length == LARGE_BYTES)
                 ? ByteBuffer.wrap(data).getLong()

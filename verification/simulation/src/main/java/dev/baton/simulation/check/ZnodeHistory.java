@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Records the state of each path at each zxid. Data of eight bytes is a number that a client uses once. */
+/** Records the state of each path at each zxid. Eight-byte data is treated as a unique number written by a client. */
 public final class ZnodeHistory implements TreeListener {
     /**
      * The state of a path from a zxid on.
@@ -130,7 +130,7 @@ public final class ZnodeHistory implements TreeListener {
         versions.computeIfAbsent(path, key -> new ArrayList<>()).add(version);
     }
 
-    /** Checks G11: the numbers of sequential znodes grow with the zxid while their parent exists. */
+    /** Checks G11: sequence numbers increase with the zxid for as long as the parent exists. */
     private void checkSequence(String path, long zxid) {
         int digits = path.length() - SEQUENCE_DIGITS;
         if (digits <= 0 || !path.startsWith("/seq/") || !Character.isDigit(path.charAt(digits))) {

@@ -5,11 +5,13 @@ import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.context.ViolationError;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
- * Checks G16 and G8: which client may believe that it holds the lock. It also stands for the resource that the lock
- * guards, which refuses a fencing token that is older than the newest one it has seen.
+ * Checks G16 and G8: which client may believe that it holds the lock. Also acts as the resource that the lock guards,
+ * rejecting any fencing token older than the newest one it has seen.
  */
 public final class LockChecker implements HistoryChecker.SessionListener {
     private final SimContext context;
@@ -17,6 +19,8 @@ public final class LockChecker implements HistoryChecker.SessionListener {
     private final boolean strict;
     private final List<SimClient> clients = new ArrayList<>();
     private final List<LockProgram> programs = new ArrayList<>();
+    private final Set<Long> expiredBehindMaster = new HashSet<>();
+    private boolean apache;
     private long newestAdmitted;
     private long newestUsed;
 
@@ -26,9 +30,19 @@ public final class LockChecker implements HistoryChecker.SessionListener {
         this.strict = strict;
     }
 
-    /** Registers a client, whose session must not end before its lease. */
+    /** Registers a client, whose session must not expire before its lease does. */
     public void know(SimClient client) {
         clients.add(client);
+    }
+
+    /** Allows for the one documented exception: an Apache leader can expire a session behind an observer master early. */
+    void expectApache() {
+        apache = true;
+    }
+
+    /** Returns whether this client's lease is guaranteed to be accurate. */
+    public boolean isLeasePromised(SimClient client) {
+        return strict && !expiredBehindMaster.contains(client.sessionId());
     }
 
     void enter(LockProgram program) {
@@ -43,8 +57,11 @@ public final class LockChecker implements HistoryChecker.SessionListener {
         }
         for (SimClient client : clients) {
             if (client.isUp() && client.sessionId() == sessionId) {
+                if (apache && client.wasBehindObserverMaster()) {
+                    expiredBehindMaster.add(sessionId);
+                }
                 ViolationError.unless(
-                        !strict || client.safeUntilNanos() <= context.now(),
+                        !isLeasePromised(client) || client.safeUntilNanos() <= context.now(),
                         "G8",
                         "session %x is expired at %x, %s ns before the end of its lease",
                         sessionId,
@@ -55,8 +72,8 @@ public final class LockChecker implements HistoryChecker.SessionListener {
     }
 
     /**
-     * Records that a participant has received the lock. Its znode may be deleted already. If it is not, no later
-     * participant can have received the lock.
+     * Records that a participant has acquired the lock. Its znode may already be deleted; if not, no later participant
+     * can have acquired the lock.
      */
     void admitted(LockProgram program, String path, long token) {
         context.reached(CoveragePoint.LOCK_ADMITTED);
@@ -72,11 +89,11 @@ public final class LockChecker implements HistoryChecker.SessionListener {
         checkAlone(program);
     }
 
-    /** Records that a holder uses the resource, just after it has proved by its clock that it holds the lock. */
+    /** Records that a holder uses the resource, right after verifying by its own clock that it holds the lock. */
     void use(LockProgram program, long token) {
         checkAlone(program);
         ViolationError.unless(
-                !strict || token >= newestUsed,
+                !isLeasePromised(program.client()) || token >= newestUsed,
                 "G16",
                 "%s uses the resource with %x after %x",
                 program,
@@ -86,12 +103,16 @@ public final class LockChecker implements HistoryChecker.SessionListener {
     }
 
     private void checkAlone(LockProgram program) {
-        if (!strict || !program.isProven()) {
+        if (!isLeasePromised(program.client()) || !program.isProven()) {
             return;
         }
         for (LockProgram other : programs) {
             ViolationError.unless(
-                    other == program || !other.isProven(), "G16", "%s and %s both hold the lock", program, other);
+                    other == program || !other.isProven() || !isLeasePromised(other.client()),
+                    "G16",
+                    "%s and %s both hold the lock",
+                    program,
+                    other);
         }
     }
 

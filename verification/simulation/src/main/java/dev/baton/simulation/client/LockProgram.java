@@ -11,16 +11,15 @@ import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.context.ViolationError;
-import dev.baton.wire.op.Sync;
 import java.util.ArrayDeque;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A program that takes a lock, uses the resource that it guards, and releases it, again and again. It runs the
- * production state machine. The simulated driver does the work that the production driver does with threads. It proves
- * the lease, reports in time that the lease is in doubt, and hands over only a lock that is proven.
+ * A program that repeatedly acquires a lock, uses the resource that it guards, and releases it. It runs the production
+ * state machine, with a simulated driver in place of the threaded one. That driver renews the lease, reports in time
+ * when the lease is in doubt, and hands over the lock only while the lease is valid.
  */
 public final class LockProgram implements Program {
     /** The state of a hold. */
@@ -47,7 +46,6 @@ public final class LockProgram implements Program {
     private Hold hold = Hold.NONE;
     private boolean handedOver;
     private boolean stepping;
-    private boolean renewing;
     private boolean creationAsked;
     private long token;
     private long owner;
@@ -139,7 +137,7 @@ public final class LockProgram implements Program {
         }
     }
 
-    /** Follows the reports of the machine, and the requests that show what a run has reached. */
+    /** Observes the state machine's reports and requests, and records coverage. */
     private final class Commands extends SimContentionRequestSender {
         Commands() {
             super(client, PARENT, LockProgram.this::tell);
@@ -170,7 +168,7 @@ public final class LockProgram implements Program {
             int mine = attempts;
             client.after(PAUSE_MIN_NANOS << Math.min(attempt - 1, PAUSE_DOUBLINGS_MAX), () -> {
                 if (attempts == mine) {
-                    tell(participant -> participant.pauseOver(ticket));
+                    tell(participant -> participant.backoffElapsed(ticket));
                 }
             });
         }
@@ -209,7 +207,7 @@ public final class LockProgram implements Program {
 
         @Override
         public void gaveUp(NotAdmittedReason reason) {
-            // The participant that gives up expects no result.
+            // Nothing to do, since no caller waits for the result. The next attempt starts in finished().
         }
 
         @Override
@@ -224,7 +222,7 @@ public final class LockProgram implements Program {
 
     // ---- holding ----
 
-    /** Hands the lock to the user: now if the session is proven for some time to come, otherwise after it is proven. */
+    /** Hands the lock to the user: immediately if enough of the session lease remains, otherwise once it is renewed. */
     private void handOver() {
         if (handedOver || hold != Hold.HELD) {
             return;
@@ -257,7 +255,7 @@ public final class LockProgram implements Program {
         client.after(1 + random.exponential(workload.paceNanos() / 2), () -> use(attempt));
     }
 
-    /** Sends a request to the resource that arrives late. */
+    /** Sends a delayed request to the resource. */
     private void useLate() {
         long late = token;
         workload.context.events().after(random.exponential(workload.paceNanos() * 6), () -> {
@@ -277,18 +275,10 @@ public final class LockProgram implements Program {
 
     // ---- the lease ----
 
-    private void sync(Runnable then) {
-        client.submit(new Sync.Request(PARENT), PARENT, (response, zxid, error) -> then.run());
-    }
-
     private void tick() {
         long period = Math.max(SimContext.MILLI, client.timeoutNanos() / TICKS);
         if (machine != null) {
-            boolean proven = client.safeUntilNanos() - workload.context.now() > period * (TICKS - TICKS / 3);
-            if (!proven && !renewing && client.isConnected()) {
-                renewing = true;
-                sync(() -> sync(() -> renewing = false));
-            }
+            client.renewLease();
         }
         long wait = period;
         if (hold == Hold.HELD) {

@@ -10,7 +10,7 @@ public interface Program {
     /** Receives each change of the connection state. */
     void onState(ConnectionStateChange change);
 
-    /** Returns whether the program has no request under way, and will start nothing once there is no more work. */
+    /** Returns whether the program has no request in flight and will start none once the workload is closed. */
     default boolean isSettled() {
         return true;
     }

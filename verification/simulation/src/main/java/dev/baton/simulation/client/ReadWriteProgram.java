@@ -6,10 +6,12 @@ import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateChange;
+import dev.baton.client.session.QuorumCheck;
 import dev.baton.data.Acl;
 import dev.baton.data.CreateMode;
 import dev.baton.simulation.check.ClientChecker;
 import dev.baton.simulation.check.Linearizability.Action;
+import dev.baton.simulation.check.SessionOrderChecker;
 import dev.baton.simulation.check.Values;
 import dev.baton.simulation.client.Registers.Register;
 import dev.baton.simulation.context.SeededRandom;
@@ -20,15 +22,14 @@ import dev.baton.wire.op.Delete;
 import dev.baton.wire.op.GetData;
 import dev.baton.wire.op.Multi;
 import dev.baton.wire.op.MultiResult;
+import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.op.OpResponse;
 import dev.baton.wire.op.SetData;
 import dev.baton.wire.op.Sync;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A program that reads and writes: registers that it shares with other clients, separate znodes, and watches on both.
- */
+/** A program that reads, writes and watches both registers shared with other clients and znodes of its own. */
 public final class ReadWriteProgram implements Program {
     private static final int ANY_VERSION = -1;
     private static final int BURST = 12;
@@ -37,6 +38,7 @@ public final class ReadWriteProgram implements Program {
     private final SimClient client;
     private final SeededRandom random;
     private final WatchChecker watches;
+    private final SessionOrderChecker order;
     private final String home;
     private boolean over;
     private int count;
@@ -50,6 +52,7 @@ public final class ReadWriteProgram implements Program {
         this.client = client;
         this.random = random;
         this.watches = new WatchChecker(workload.context, workload.historyChecker, client);
+        this.order = workload.clientChecker.newOrderChecker();
         this.home = "/w" + client.address();
     }
 
@@ -76,7 +79,7 @@ public final class ReadWriteProgram implements Program {
                 if (random.oneIn(20)) {
                     burst();
                     if (random.oneIn(2)) {
-                        // The session continues at another server, while the requests are still under way.
+                        // Moves the session to another server while the requests are still in flight.
                         client.disconnect();
                         burst();
                     }
@@ -106,7 +109,7 @@ public final class ReadWriteProgram implements Program {
             case 15 -> multi(random.oneIn(3));
             case 16 -> delete();
             case 17 -> watches.watch(anyPath(), random.oneIn(3));
-            case 18 -> watches.watchAlways(anyPath());
+            case 18 -> watches.watchPersistent(anyPath());
             default -> {
                 if (random.oneIn(12)) {
                     client.close();
@@ -134,7 +137,8 @@ public final class ReadWriteProgram implements Program {
     private void write(Register register) {
         ClientChecker.Write write = workload.clientChecker.begin(register.path);
         int index = register.begin(workload.context.now(), Action.WRITE, write.value(), 0);
-        client.submit(
+        submitWrite(
+                write,
                 new SetData.Request(register.path, data(write), ANY_VERSION),
                 register.path,
                 (response, zxid, error) -> {
@@ -157,8 +161,11 @@ public final class ReadWriteProgram implements Program {
         ClientChecker.Write write = workload.clientChecker.begin(register.path);
         long called = workload.context.now();
         int index = register.begin(called, Action.SWAP, write.value(), version);
-        client.submit(
-                new SetData.Request(register.path, data(write), version), register.path, (response, zxid, error) -> {
+        submitWrite(
+                write,
+                new SetData.Request(register.path, data(write), version),
+                register.path,
+                (response, zxid, error) -> {
                     settle(write, null, response, zxid, error);
                     settle(register, index, error);
                     if (error instanceof BadVersionException) {
@@ -167,9 +174,7 @@ public final class ReadWriteProgram implements Program {
                 });
     }
 
-    /**
-     * Ends an operation on a register. One with an unknown outcome stays in the history as begun and never answered.
-     */
+    /** Completes an operation on a register. If its outcome is unknown, it stays in the history as never answered. */
     private void settle(Register register, int index, @Nullable BatonException error) {
         if (error == null || error.applied() == Applied.NO) {
             register.end(index, workload.context.now(), error == null);
@@ -180,9 +185,11 @@ public final class ReadWriteProgram implements Program {
         long called = workload.context.now();
         long atLeast = workload.clientChecker.latestAcknowledged();
         boolean[] synced = {false};
-        client.submit(
-                new Sync.Request(register.path), register.path, (response, zxid, error) -> synced[0] = error == null);
-        client.submit(new GetData.Request(register.path, false), register.path, (response, zxid, error) -> {
+        // A plain sync is unreliable while a deposed Apache leader may answer it. Send a quorum check in that case,
+        // which must have the effect of a sync on any server.
+        OpRequest sync = workload.isSyncReliable() ? new Sync.Request(register.path) : QuorumCheck.REQUEST;
+        client.submit(sync, register.path, (response, zxid, error) -> synced[0] = error == null);
+        submitRead(register.path, (response, zxid, error) -> {
             if (error == null && response instanceof GetData.Response found) {
                 long value = Values.of(found.data());
                 workload.clientChecker.read(register.path, zxid, true, value, synced[0] ? atLeast : 0);
@@ -206,7 +213,7 @@ public final class ReadWriteProgram implements Program {
 
     private void readAnything() {
         String path = anyPath();
-        client.submit(new GetData.Request(path, false), path, (response, zxid, error) -> {
+        submitRead(path, (response, zxid, error) -> {
             if (error == null && response instanceof GetData.Response found) {
                 workload.clientChecker.read(path, zxid, true, Values.of(found.data()), 0);
             } else if (isMissing(error) && zxid > 0) {
@@ -221,7 +228,7 @@ public final class ReadWriteProgram implements Program {
         boolean register = path.startsWith("/r/");
         ClientChecker.Write write = register ? null : workload.clientChecker.begin(path);
         byte[] data = write == null ? null : data(write);
-        client.submit(new Create2.Request(path, data, Acl.OPEN, mode.flag()), path, (response, zxid, error) -> {
+        submitWrite(write, new Create2.Request(path, data, Acl.OPEN, mode.flag()), path, (response, zxid, error) -> {
             if (write != null) {
                 String made = response instanceof Create2.Response there ? there.path() : null;
                 settle(write, made, response, zxid, error);
@@ -238,12 +245,13 @@ public final class ReadWriteProgram implements Program {
         });
     }
 
-    /** Creates two znodes, or none. A transaction that must fail contains a check that cannot succeed. */
+    /** Creates two znodes atomically. If the transaction is meant to fail, it includes a check that cannot succeed. */
     private void multi(boolean fails) {
         String path = home + "/m" + created++;
         ClientChecker.Write first = workload.clientChecker.begin(path);
         ClientChecker.Write second = workload.clientChecker.begin(path + "/c");
-        client.submit(
+        submitWrite(
+                first,
                 new Multi.Request(List.of(
                         new Create2.Request(path, data(first), Acl.OPEN, 0),
                         new Create2.Request(path + "/c", data(second), Acl.OPEN, 0),
@@ -264,6 +272,28 @@ public final class ReadWriteProgram implements Program {
     }
 
     // ---- outcomes ----
+
+    private void submitWrite(
+            ClientChecker.@Nullable Write write, OpRequest request, String path, ReplyCallback callback) {
+        SessionOrderChecker.Request position = order.begin(client.sessionId());
+        client.submit(request, path, (response, zxid, error) -> {
+            if (write != null && error != null && error.applied() == Applied.UNKNOWN) {
+                order.unknown(position, client.sessionId(), write);
+            }
+            callback.take(response, zxid, error);
+        });
+    }
+
+    private void submitRead(String path, ReplyCallback callback) {
+        SessionOrderChecker.Request position = order.begin(client.sessionId());
+        client.submit(new GetData.Request(path, false), path, (response, zxid, error) -> {
+            // A member without a leader cannot know about writes in flight, so read-only mode promises no order.
+            if ((error == null || isMissing(error) && zxid > 0) && client.state() != ConnectionState.READ_ONLY) {
+                order.read(position, client.sessionId(), zxid);
+            }
+            callback.take(response, zxid, error);
+        });
+    }
 
     /** Reports the outcome to the client checker. */
     private void settle(

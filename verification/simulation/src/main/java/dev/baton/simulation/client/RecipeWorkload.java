@@ -13,15 +13,18 @@ public interface RecipeWorkload {
     /** Checks the rules that must hold at any time. The simulation calls this after each action of a program. */
     void check();
 
+    /** Stops the programs from causing disruptions, such as deleting znodes by hand or cancelling calls. */
+    void calmDown();
+
     /**
-     * Returns whether each program has what the recipe promises to a client that waits long enough. The simulation asks
-     * while there is still work and all faults are healed.
+     * Returns whether the recipe's liveness guarantee has been met for every program. Called after all faults are
+     * healed, while the workload is still running.
      */
     boolean isCalm();
 
     /** Returns whether an ephemeral znode may stay after all programs have released everything. */
     boolean canStay(String path);
 
-    /** Checks the result after all requests have ended. */
+    /** Checks the result after all requests have completed. */
     void finish();
 }

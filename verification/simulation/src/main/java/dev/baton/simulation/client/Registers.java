@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Registers that several clients use, each for a while, with the history of their operations. */
+/**
+ * Registers shared by several clients, with the history of their operations. Each register is used only for a while.
+ */
 final class Registers {
     private static final int COUNT = 3;
 
@@ -58,7 +60,7 @@ final class Registers {
                             : null);
         }
 
-        /** Records an operation without an effect, after its end. */
+        /** Records a completed operation that did not change the register. */
         void record(long called, long answered, Action action, long value, int version) {
             operations.add(new Operation(called, answered, action, value, version));
         }

@@ -3,6 +3,7 @@ package dev.baton.simulation.client;
 import dev.baton.simulation.check.ClientChecker;
 import dev.baton.simulation.check.HistoryChecker;
 import dev.baton.simulation.context.SimContext;
+import java.util.function.BooleanSupplier;
 
 /** The state that all programs of a run share. */
 public final class SharedWorkload {
@@ -13,7 +14,7 @@ public final class SharedWorkload {
     final LockChecker locks;
 
     private long paceNanos;
-    private final boolean strictLeases;
+    private BooleanSupplier hasDeposedLeader = () -> false;
     private boolean open = true;
 
     /**
@@ -27,7 +28,6 @@ public final class SharedWorkload {
         this.registers = new Registers();
         this.locks = new LockChecker(context, historyChecker, strictLeases);
         this.paceNanos = paceNanos;
-        this.strictLeases = strictLeases;
     }
 
     public SimContext context() {
@@ -48,17 +48,29 @@ public final class SharedWorkload {
         paceNanos = Math.multiplyExact(paceNanos, factor);
     }
 
-    /** Returns whether leases can be relied on, because no clock runs too fast. */
-    public boolean isStrict() {
-        return strictLeases;
+    /**
+     * Allows for the weaker guarantees of Apache mode: leases behind an observer master, plain reads after a sync that
+     * a deposed leader has answered, and the order of a session across reconnections.
+     */
+    public void expectApache(BooleanSupplier hasDeposedApacheLeader) {
+        hasDeposedLeader = hasDeposedApacheLeader;
+        locks.expectApache();
+        // Keeping a session's order across reconnections requires a sync that waits for outstanding proposals. In
+        // Apache mode, the leader deliberately does not wait.
+        clientChecker.allowReadsToOvertakeAfterReconnection();
     }
 
-    /** Returns whether there is still work. */
+    /** Returns whether a sync that is sent now makes its server apply everything that has been committed. */
+    public boolean isSyncReliable() {
+        return !hasDeposedLeader.getAsBoolean();
+    }
+
+    /** Returns whether the workload is still running. */
     public boolean isOpen() {
         return open;
     }
 
-    /** Ends the work: no program starts anything new from now on. */
+    /** Stops the workload: no program starts anything new from now on. */
     public void close() {
         open = false;
     }

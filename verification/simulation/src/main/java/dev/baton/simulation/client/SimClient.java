@@ -13,7 +13,6 @@ import dev.baton.client.session.SessionInput;
 import dev.baton.client.session.SessionMachine;
 import dev.baton.client.session.SessionOutbox;
 import dev.baton.client.session.SessionOutput;
-import dev.baton.client.session.SessionTicket;
 import dev.baton.client.session.WatchUpdate;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SimContext;
@@ -42,7 +41,7 @@ public final class SimClient implements Host, Receiver {
         void onAnswer(long zxid);
     }
 
-    /** Runs the callbacks: at once, unless the process has a callback thread for them. */
+    /** Runs callbacks: immediately, unless the process has a callback thread. */
     public interface CallbackExecutor {
         /** Takes the next callback. The executor runs callbacks in this order. */
         void offer(Runnable callback);
@@ -77,15 +76,15 @@ public final class SimClient implements Host, Receiver {
     private boolean stepping;
     private boolean up;
     private boolean leaving;
-    private boolean ticketTaken;
     private int outstanding;
     private int incarnation;
     private long deadlineArmed;
     private long answerZxid;
     private long viewSession;
     private long viewZxid;
+    private long behindMasterUntilNanos;
 
-    /** Whether this connection only ends the session. Such a connection restores no watches. */
+    /** Whether this connection exists only to close the session. Such a connection does not restore watches. */
     private boolean closing;
 
     /**
@@ -152,6 +151,11 @@ public final class SimClient implements Host, Receiver {
         return machine == null ? 0 : machine.leaseExpiryNanos();
     }
 
+    /** Returns whether the lease may be based on replies from an observer behind an observer master. */
+    boolean wasBehindObserverMaster() {
+        return context.now() < behindMasterUntilNanos;
+    }
+
     public long timeoutNanos() {
         return running().timeoutNanos();
     }
@@ -170,7 +174,7 @@ public final class SimClient implements Host, Receiver {
         return context;
     }
 
-    /** Returns whether the program has ended, or there is none. */
+    /** Returns whether the program has finished, or there is none. */
     public boolean isSettled() {
         Program now = program;
         return now == null || now.isSettled();
@@ -184,15 +188,10 @@ public final class SimClient implements Host, Receiver {
         return now;
     }
 
-    // ---- start and end of the process ----
+    // ---- process lifecycle ----
 
     /** Starts the process with a new session and a new program. */
     public void start() {
-        start(null);
-    }
-
-    /** Starts the process with a new program. It continues the session of another client if there is a ticket. */
-    public void start(@Nullable SessionTicket ticket) {
         if (leaving) {
             return;
         }
@@ -200,7 +199,7 @@ public final class SimClient implements Host, Receiver {
         up = true;
         outstanding = 0;
         connection = null;
-        machine = new SessionMachine(configs.apply(this), ticket);
+        machine = new SessionMachine(configs.apply(this));
         deadlineArmed = Long.MAX_VALUE;
         viewSession = 0;
         closing = false;
@@ -213,7 +212,7 @@ public final class SimClient implements Host, Receiver {
         begun.begin();
     }
 
-    /** Ends the process. Its session lives on until it expires. */
+    /** Kills the process. Its session lives on until it expires. */
     public void crash(boolean silently) {
         if (!up) {
             return;
@@ -227,7 +226,7 @@ public final class SimClient implements Host, Receiver {
         network.dropAll(this, silently);
     }
 
-    /** Closes the session and opens no other. */
+    /** Closes the session without opening a new one. */
     public void leave() {
         leaving = true;
         close();
@@ -246,35 +245,20 @@ public final class SimClient implements Host, Receiver {
         }
     }
 
-    /** Detaches the process from its session. The session lives on for the client that takes the ticket. */
-    public void handOver() {
-        if (up) {
-            closing = true;
-            step(new SessionInput.HandOver());
-        }
-    }
-
-    /** Returns the ticket that {@link #handOver()} has left for the next client, once only. */
-    public @Nullable SessionTicket takeTicket() {
-        SessionTicket left = ticketTaken || machine == null ? null : machine.handedOver();
-        ticketTaken = true;
-        return left;
-    }
-
     /** Returns whether the session was closed, or there is no process. */
     public boolean isClosed() {
         return machine == null || machine.state().isFinal();
     }
 
     /**
-     * Returns whether the client is connected and has no open request. Then a broken connection leaves no outcome
-     * unknown.
+     * Returns whether the client is connected and has no outstanding request, so that breaking the connection would
+     * leave no outcome unknown.
      */
     public boolean isIdle() {
         return isConnected() && running().inFlightCount() == 0 && !running().hasUnsent();
     }
 
-    /** Breaks the connection. The client notices it at once, and the server later. */
+    /** Breaks the connection. The client notices immediately, the server later. */
     public void disconnect() {
         Connection standing = connection;
         if (up && standing != null) {
@@ -299,7 +283,7 @@ public final class SimClient implements Host, Receiver {
         }
     }
 
-    /** Runs an action after this time, if the process still lives then. */
+    /** Runs an action after a delay, if the process is still alive. */
     public void after(long nanos, Runnable action) {
         int mine = incarnation;
         context.events().after(nanos, () -> {
@@ -316,7 +300,7 @@ public final class SimClient implements Host, Receiver {
     /**
      * Sets the executor for callbacks and the listener for state changes, for the lifetime of this process.
      *
-     * @param newLoop runs at once the callbacks that are made for the event loop
+     * @param newLoop immediately runs the callbacks that belong on the event loop
      * @param loopListener receives state changes on the event loop
      */
     public void attach(
@@ -337,11 +321,18 @@ public final class SimClient implements Host, Receiver {
         submit(request, path, null, replyCallback);
     }
 
-    /** Sends a request that leaves a watch. */
+    /** Sends a request that sets a watch. */
     public void submit(OpRequest request, String path, @Nullable WatchUpdate watch, ReplyCallback replyCallback) {
         Operation operation =
                 Operation.of(request, path, path, context.now() + operationNanos, completion(replyCallback));
         step(new SessionInput.Submit(watch == null ? operation : operation.withWatch(watch)));
+    }
+
+    /** Keeps the session lease from running out during the next third of the session timeout. */
+    public void renewLease() {
+        if (up) {
+            step(new SessionInput.RenewLease());
+        }
     }
 
     /** Sends a request whose completion runs on the callback thread. */
@@ -389,7 +380,7 @@ public final class SimClient implements Host, Receiver {
     }
 
     /**
-     * Returns the next input. Requests that were submitted during one step come together, as from the driver's queue.
+     * Returns the next input. Requests submitted during one step are batched, as they are by the real driver's queue.
      */
     private @Nullable SessionInput nextInput() {
         SessionInput next = inbox.poll();
@@ -565,6 +556,9 @@ public final class SimClient implements Host, Receiver {
 
     @Override
     public void onPacket(Connection from, Object what) {
+        if (from.listener().isBehindObserverMaster()) {
+            behindMasterUntilNanos = context.now() + timeoutNanos();
+        }
         WireReader in = new WireReader((byte[]) what);
         while (in.remaining() > 0 && from == connection) {
             byte[] frame = in.readBytes(in.readInt());

@@ -7,6 +7,7 @@ import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
 import dev.baton.client.event.WatchedEvent;
+import dev.baton.client.session.QuorumCheck;
 import dev.baton.client.session.WatchUpdate;
 import dev.baton.data.Acl;
 import dev.baton.data.CreateMode;
@@ -19,7 +20,6 @@ import dev.baton.wire.op.Delete;
 import dev.baton.wire.op.GetChildren;
 import dev.baton.wire.op.GetData;
 import dev.baton.wire.op.OpResponse;
-import dev.baton.wire.op.Sync;
 import dev.baton.wire.path.ZnodePath;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -131,13 +131,13 @@ abstract class SimContentionRequestSender implements ContentionCommands {
     }
 
     /**
-     * Sends a sync if required. The following read goes out directly behind it. Its reply counts only together with the
-     * reply to the sync, which comes first.
+     * Sends a sync if required. The read that follows is pipelined behind it, and its reply is valid only if the sync
+     * succeeded.
      */
     private BatonException[] syncIf(boolean confirmed) {
         BatonException[] failed = new BatonException[1];
         if (confirmed) {
-            client.submit(new Sync.Request(parent), parent, (response, zxid, error) -> failed[0] = error);
+            client.submit(QuorumCheck.REQUEST, parent, (response, zxid, error) -> failed[0] = error);
         }
         return failed;
     }

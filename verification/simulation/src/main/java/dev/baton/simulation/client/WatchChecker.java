@@ -86,7 +86,7 @@ final class WatchChecker {
     }
 
     /** Sets a persistent watch. */
-    void watchAlways(String path) {
+    void watchPersistent(String path) {
         if (!lasting.isEmpty()) {
             return;
         }
@@ -136,9 +136,9 @@ final class WatchChecker {
     }
 
     /**
-     * Settles a one-shot watch after a reconnect. The client registers a watch that waits for a znode in the same way
-     * again. If the znode was created and deleted while the client was disconnected, the client cannot detect this. The
-     * server has nothing left to compare with the zxid of the registration.
+     * Resolves a one-shot watch after a reconnect. A watch on a missing znode is simply registered again. If the znode
+     * was created and deleted while the client was disconnected, the client cannot detect this, because the server has
+     * nothing left to compare with the zxid of the registration.
      */
     private void settle(OneShot watch, long zxid) {
         if (watch.away && reconnected) {

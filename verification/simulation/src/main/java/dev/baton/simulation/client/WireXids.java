@@ -3,8 +3,8 @@ package dev.baton.simulation.client;
 import java.nio.ByteBuffer;
 
 /**
- * The xids that a client sends. The session machine numbers all requests of a session. Some clients begin with 1 again
- * on each connection. For these, this class changes the xids in the frames.
+ * Rewrites the xids in a client's frames, to imitate clients that restart from 1 on each connection. The session
+ * machine itself numbers requests across the whole session.
  */
 final class WireXids {
     private final boolean restarting;
@@ -21,7 +21,7 @@ final class WireXids {
         difference = restarting ? -1 : 0;
     }
 
-    /** Changes the xids in frames to the server. Handshakes, pings and other special frames have no positive xid. */
+    /** Rewrites the xids in outgoing frames. Handshakes, pings and other special frames have no positive xid. */
     byte[] toServer(byte[] frames) {
         ByteBuffer buffer = ByteBuffer.wrap(frames);
         while (buffer.hasRemaining()) {
@@ -37,7 +37,7 @@ final class WireXids {
         return frames;
     }
 
-    /** Changes the xid in a frame from the server back. */
+    /** Restores the original xid in a frame from the server. */
     void toClient(byte[] frame) {
         ByteBuffer buffer = ByteBuffer.wrap(frame);
         int xid = buffer.getInt(0);

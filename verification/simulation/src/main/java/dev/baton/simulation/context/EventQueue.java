@@ -3,8 +3,8 @@ package dev.baton.simulation.context;
 import java.util.PriorityQueue;
 
 /**
- * The virtual time of a run. The queue runs events in order of time, and events of the same time in the order in which
- * they were scheduled.
+ * The virtual time of a run. Events run in time order, and simultaneous events in the order in which they were
+ * scheduled.
  */
 public final class EventQueue {
     private record Event(long at, long sequence, Runnable action) implements Comparable<Event> {
@@ -14,7 +14,7 @@ public final class EventQueue {
         }
     }
 
-    /** The number of events at one time from which a run counts as endless. */
+    /** The number of events at a single instant that is treated as an infinite loop. */
     private static final int STEPS_AT_ONE_TIME_MAX = 100_000;
 
     private final PriorityQueue<Event> events = new PriorityQueue<>(256);
@@ -38,7 +38,7 @@ public final class EventQueue {
         at(now + delayNanos, action);
     }
 
-    /** Schedules an action at a time. An action for a past time is due at once. */
+    /** Schedules an action at the given time. If that time has passed, the action is due immediately. */
     public void at(long time, Runnable action) {
         events.add(new Event(Math.max(time, now), sequence++, action));
     }

@@ -47,12 +47,12 @@ public final class SeededRandom {
         return (nextLong() >>> 11) * 0x1.0p-53;
     }
 
-    /** Returns true once in {@code n} times on average. */
+    /** Returns true with probability {@code 1/n}. */
     public boolean oneIn(int n) {
         return nextInt(n) == 0;
     }
 
-    /** Returns a random time with this mean, at most ten times as long. */
+    /** Returns an exponentially distributed duration with this mean, capped at ten times the mean. */
     public long exponential(long meanNanos) {
         return (long) (Math.min(10, -Math.log(1 - nextDouble())) * meanNanos);
     }

@@ -37,7 +37,7 @@ public final class SimContext {
     }
 
     /**
-     * Returns a separate stream of random numbers for each purpose. One fault more or less then changes no other draw.
+     * Returns a separate random stream for each purpose, so that adding or removing a fault affects no other stream.
      */
     public SeededRandom chance(String purpose) {
         return new SeededRandom(SeededRandom.mix(seed * 31 + purpose.hashCode()));
@@ -57,7 +57,7 @@ public final class SimContext {
         return hash;
     }
 
-    /** Returns whether {@link #print} prints anything. Callers check this before they build an expensive text. */
+    /** Returns whether {@link #print} prints anything. Callers check this before building an expensive message. */
     public boolean isPrinting() {
         return printing;
     }

@@ -2,7 +2,7 @@ package dev.baton.simulation.context;
 
 import org.jspecify.annotations.Nullable;
 
-/** The error of a run that breaks a rule of the simulation. */
+/** Thrown when a run violates one of the simulation's rules. */
 public final class ViolationError extends AssertionError {
     private static final long serialVersionUID = 1L;
 
@@ -13,7 +13,7 @@ public final class ViolationError extends AssertionError {
         this.rule = rule;
     }
 
-    /** Returns the broken rule, for example {@code I2}. The page about the simulation lists the rules. */
+    /** Returns the violated rule, for example {@code I2}. The simulator's documentation lists the rules. */
     public String rule() {
         return rule;
     }

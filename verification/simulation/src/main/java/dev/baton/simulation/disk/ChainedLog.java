@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A log of entries after a base. Each entry has a chain number, which is a hash of the whole history up to it. Two
- * histories are the same up to a zxid exactly if their chain numbers there are equal.
+ * The log entries that follow a base zxid. Each entry has a chain number, which is a hash of the whole history up to
+ * it. Two histories are the same up to a zxid if and only if their chain numbers at that zxid are equal.
  */
 public final class ChainedLog {
     /** The chain number of a zxid that is not in this log. */

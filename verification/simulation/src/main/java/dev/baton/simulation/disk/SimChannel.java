@@ -92,7 +92,7 @@ final class SimChannel extends FileChannel {
 
     @Override
     protected void implCloseChannel() {
-        // A close syncs nothing.
+        // Closing does not sync.
     }
 
     // ---- The storage does not use these methods. ----

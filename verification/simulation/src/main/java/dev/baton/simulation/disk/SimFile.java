@@ -4,7 +4,7 @@ import dev.baton.simulation.context.SeededRandom;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** The bytes of one file, in the page cache and on the device. Both arrays have zeros after their size. */
+/** The bytes of one file, in the page cache and on the device. Both arrays are zero-filled beyond the file size. */
 final class SimFile {
     private static final int SECTOR_BYTES = 512;
 
@@ -38,7 +38,7 @@ final class SimFile {
         return Arrays.copyOf(cached, size);
     }
 
-    /** Returns whether a write lacks its sync. */
+    /** Returns whether there are unsynced writes. */
     boolean isDirty() {
         return writtenTo > 0;
     }
@@ -84,14 +84,14 @@ final class SimFile {
         writtenTo = 0;
     }
 
-    /** Returns whether this content after a power cut has a part of the writes without a sync. */
+    /** Returns whether this content, left by a power cut, contains only part of the unsynced writes. */
     boolean isTorn(byte[] left) {
         return !Arrays.equals(left, 0, left.length, durable, 0, left.length);
     }
 
     /**
-     * Returns the content after a power cut. The device has any subset of the written sectors, and the old size, the
-     * new size, or that of a part of the writes.
+     * Returns the content after a power cut. Any subset of the written sectors survives, and the file size is the old
+     * one, the new one, or the size after only some of the writes.
      */
     byte[] afterPowerCut(SeededRandom random) {
         int length = random.oneIn(2) ? size : durableSize;

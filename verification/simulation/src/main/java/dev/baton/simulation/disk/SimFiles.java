@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <table>
  * <caption>Faults</caption>
- * <tr><td>power cut</td><td>Any subset of the sectors without a sync survives. So does any subset of the new, changed
- * and deleted names whose directory had no sync. A rename is atomic.</td></tr>
+ * <tr><td>power cut</td><td>Any subset of the unsynced sectors survives, as does any subset of the creations, renames
+ * and deletions in unsynced directories. A rename is atomic.</td></tr>
  * <tr><td>slow, stalled</td><td>The disk completes nothing for a long time.</td></tr>
- * <tr><td>full, write error</td><td>The disk takes a part of a write, and then fails.</td></tr>
- * <tr><td>sync error</td><td>The sync fails. When the process ends, the disk loses data as in a power cut.</td></tr>
+ * <tr><td>full, write error</td><td>The disk accepts part of a write, and then fails.</td></tr>
+ * <tr><td>sync error</td><td>The sync fails. When the process exits, the disk loses data as in a power cut.</td></tr>
  * </table>
  *
- * A new directory is durable at once, and the disk never damages synced bytes.
+ * A new directory is durable immediately, and synced bytes are never corrupted.
  */
 public final class SimFiles implements FileOpener {
     private static final long LATENCY_MIN = 50_000;
@@ -70,10 +70,10 @@ public final class SimFiles implements FileOpener {
     private boolean writeFails;
     private boolean syncFails;
 
-    /** Whether the faults above have no effect now. */
+    /** Whether the injected faults (full disk, write errors and sync errors) are suspended. */
     private boolean healthy;
 
-    /** Whether the process has met one of these faults, and whether it was a failed sync. */
+    /** Whether the process has hit an injected fault, and whether that fault was a failed sync. */
     private boolean failed;
 
     private boolean syncFailed;
@@ -181,7 +181,7 @@ public final class SimFiles implements FileOpener {
 
     @Override
     public void restrict(Path file) {
-        // The machine has one user.
+        // File permissions are not simulated.
     }
 
     @Override
@@ -199,7 +199,7 @@ public final class SimFiles implements FileOpener {
         return 0;
     }
 
-    // ---- each change of the disk passes one of these methods ----
+    // ---- every change to the disk goes through one of these methods ----
 
     /** Sets an action that runs before each change. */
     public void observe(Runnable action) {
@@ -214,7 +214,7 @@ public final class SimFiles implements FileOpener {
         observer.run();
     }
 
-    /** Returns how many of these bytes the disk takes. */
+    /** Returns how many of these bytes the disk accepts. */
     int beforeWrite(int bytes) throws IOException {
         beforeChange();
         if (healthy || !full && !writeFails) {
@@ -238,7 +238,7 @@ public final class SimFiles implements FileOpener {
 
     // ---- state ----
 
-    /** Returns one of the chosen files whose bytes or name lack a sync, or null if there is none. */
+    /** Returns a matching file whose content or directory entry is unsynced, or null if there is none. */
     public @Nullable Path unsynced(Predicate<Path> chosen) {
         for (NameChange change : unsyncedNames) {
             if (change.to() != null && chosen.test(change.to())) {
@@ -265,7 +265,7 @@ public final class SimFiles implements FileOpener {
         return contents;
     }
 
-    /** Replaces the disk of a stopped process by one with these files. */
+    /** Replaces the disk of a stopped process with one that has these files. */
     public void replace(Map<Path, byte[]> contents) {
         names.clear();
         contents.forEach((path, bytes) -> {
@@ -290,12 +290,12 @@ public final class SimFiles implements FileOpener {
         });
     }
 
-    /** Sets the longest latency of an operation from now on. */
+    /** Sets the maximum latency of subsequent operations. */
     public void slow(long latencyMaxNanos) {
         latencyMax = latencyMaxNanos;
     }
 
-    /** Completes no operation before this time. */
+    /** Stalls all operations until this time. */
     public void stallUntil(long nanos) {
         stalledUntil = nanos;
         context.events().at(nanos, this::resume);
@@ -315,17 +315,17 @@ public final class SimFiles implements FileOpener {
         full = isFull;
     }
 
-    /** Lets all writes fail, until a process that has noticed it ends. */
+    /** Makes all writes fail, until a process that has seen the failure exits. */
     public void failWrite() {
         writeFails = true;
     }
 
-    /** Lets all syncs fail, until a process that has noticed it ends. */
+    /** Makes all syncs fail, until a process that has seen the failure exits. */
     public void failSync() {
         syncFails = true;
     }
 
-    /** Ends all faults of the disk. */
+    /** Clears all faults of the disk. */
     public void repair(long latencyMaxNanos) {
         latencyMax = latencyMaxNanos;
         stalledUntil = 0;
@@ -335,19 +335,19 @@ public final class SimFiles implements FileOpener {
         syncFails = false;
     }
 
-    /** Lets writes and syncs succeed in spite of the faults, or ends that. */
+    /** Suspends or resumes the faults. While they are suspended, writes and syncs succeed. */
     public void suspendFaults(boolean suspended) {
         healthy = suspended;
     }
 
-    /** Runs code whose process dies after a random number of changes of the disk. All later changes fail. */
+    /** Runs code, and simulates its process dying after a random number of disk changes. All later changes fail. */
     public void interrupt(Runnable code) {
         changesLeft = random.nextInt(2 << random.nextInt(5));
         code.run();
         changesLeft = Integer.MAX_VALUE;
     }
 
-    /** Records the end of a process. Without a power cut, the page cache keeps what lacks a sync. */
+    /** Records that the process has exited. Unless the power was cut, unsynced data stays in the page cache. */
     public void endProcess(boolean powerCut) {
         if (powerCut || syncFailed) {
             replace(contentsAfterPowerCut());
@@ -360,7 +360,7 @@ public final class SimFiles implements FileOpener {
         syncFailed = false;
     }
 
-    /** Returns another disk with what a power cut could leave of this one now. */
+    /** Returns a copy of this disk as a power cut could leave it now. */
     public SimFiles afterPowerCut() {
         SimFiles other = new SimFiles(context, 0, 0);
         other.replace(contentsAfterPowerCut());

@@ -13,10 +13,11 @@ import dev.baton.wire.op.SetData;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Sequences of faults that do harm only together, and that random schedules would seldom combine. Each of them has led
- * an ensemble to a wrong state, or could have done so.
+ * Sequences of faults that are harmful only in combination, and that random schedules would rarely produce. Each of
+ * them has driven an ensemble into an invalid state, or could have.
  */
 final class CompoundFaults {
     private static final int LOOKS_PER_TICK = 200;
@@ -95,8 +96,8 @@ final class CompoundFaults {
     }
 
     /**
-     * Stops a member while the ensemble commits transactions, and starts it again when a new epoch begins. The member
-     * loses its power while the missing transactions and the epoch are on their way to its disk.
+     * Stops a member while the ensemble commits transactions, and restarts it when a new epoch begins. The member loses
+     * power while it is writing the missing transactions and the epoch to disk.
      */
     void laggard(SimServer server, long awayNanos, long behindNanos) {
         context.reached(CoveragePoint.FAULT_LAGGARD);
@@ -124,9 +125,8 @@ final class CompoundFaults {
     }
 
     /**
-     * Lets each new leader write an epoch to its disk and lose its power before another member has received the epoch.
-     * This happens {@code rounds} times. Then the others choose an epoch without it, and it comes back with a later
-     * one.
+     * Makes each new leader write an epoch to disk and lose power before any other member has received it,
+     * {@code rounds} times. The others then choose an epoch without it, and it comes back with a later one.
      */
     void falseStarts(SimServer leader, int rounds) {
         context.reached(CoveragePoint.FAULT_FALSE_STARTS);
@@ -172,7 +172,10 @@ final class CompoundFaults {
         }
     }
 
-    /** Stops all members that took part in the election, so that they forget it too. */
+    /**
+     * Cuts the power of all members that took part in the election, so that they forget its result. Then restarts all
+     * members but one.
+     */
     private void fall(SimServer away, SimServer chosen, int rounds) {
         boolean again = rounds > 1;
         for (SimServer server : servers) {
@@ -190,7 +193,7 @@ final class CompoundFaults {
         }
     }
 
-    /** Takes several snapshots, and then deletes the older files. Members that were away need a snapshot afterwards. */
+    /** Takes several snapshots, and then purges the older files, so that members that were offline need a snapshot. */
     void purge(SimServer server) {
         int count = StorageOp.Purge.SNAPSHOTS_KEPT_MIN + 1;
         for (int i = 0; i < count; i++) {
@@ -205,17 +208,20 @@ final class CompoundFaults {
     }
 
     /**
-     * Stops some members, so that they miss transactions. Then all processes end, and the target returns with another
-     * disk. Together with the stopped members it is a quorum, but the ensemble must wait for the rest.
+     * Stops some members, so that they miss transactions. Then all processes stop, and the target comes back with a
+     * different disk. It forms a quorum with the members that were stopped first, but the ensemble must wait for the
+     * rest.
      *
-     * @param old whether the target returns with a copy from an earlier epoch, and not with a new disk
+     * @param source the member whose disk image from an earlier epoch the target gets, possibly the target itself; null
+     *     for an empty disk
      */
-    void replaceDisk(SimServer target, long awayNanos, boolean old) {
+    void replaceDisk(SimServer target, long awayNanos, @Nullable SimServer source) {
         DiskCopy content = DiskCopy.empty();
-        if (old) {
+        boolean old = source != null;
+        if (source != null) {
             servers.forEach(SimServer::crash);
             servers.forEach(CompoundFaults::start);
-            content = target.stored().copy(target.disk());
+            content = source.stored().copy(source.disk());
         }
         DiskCopy next = content;
         List<SimServer> first = smallestQuorumWith(target);
@@ -225,7 +231,8 @@ final class CompoundFaults {
         unlessHealed(awayNanos + tickNanos * 8, () -> {
             servers.forEach(SimServer::crash);
             if (target.historyChecker().survives(target.address(), next)) {
-                context.reached(old ? CoveragePoint.FAULT_OLD_DISK : CoveragePoint.FAULT_NEW_DISK);
+                CoveragePoint copy = source == target ? CoveragePoint.FAULT_OLD_DISK : CoveragePoint.FAULT_COPIED_DISK;
+                context.reached(old ? copy : CoveragePoint.FAULT_NEW_DISK);
                 target.replaceDisk(next);
             }
             first.forEach(CompoundFaults::start);
@@ -270,8 +277,9 @@ final class CompoundFaults {
     }
 
     /**
-     * Holds back the write of a paused client, first before its member and then before the leader. The leader receives
-     * no ACK meanwhile. So the write arrives between the proposal that closes the expired session and its commit.
+     * Delays the write of a paused client on its way to its member, and again on its way to the leader. The leader
+     * receives no ACK in the meantime, so the write arrives after the close of the expired session is proposed but
+     * before it is committed.
      */
     void late(SimClient client, SimServer leader) {
         context.reached(CoveragePoint.FAULT_CLIENT_LATE);
@@ -298,8 +306,8 @@ final class CompoundFaults {
     }
 
     /**
-     * Breaks the connections between the leader and the others, but only the others notice it. They elect another
-     * leader at once. The old leader does not notice this until the client can reach the others again.
+     * Breaks the connections between the leader and the others so that only the others notice. They immediately elect a
+     * new leader, and the old one does not find out until the client can reach them again.
      */
     private void desert(SimClient client, SimServer leader, long nanos) {
         if (!leader.isLeader()) {
@@ -314,7 +322,7 @@ final class CompoundFaults {
         context.events().after(tickNanos * 2, () -> network.resetAll(client));
     }
 
-    /** Runs an action after a delay, unless all faults are healed before. */
+    /** Runs an action after a delay, unless all faults have been healed by then. */
     void unlessHealed(long nanos, Runnable action) {
         int healing = network.healings();
         context.events().after(nanos, () -> {

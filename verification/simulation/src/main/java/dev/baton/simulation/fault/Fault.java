@@ -4,16 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One fault as data. A schedule of faults can be printed, shortened and replayed.
+ * One fault as data. A schedule of faults can be printed, shrunk and replayed.
  *
  * @param atMillis when the fault begins
- * @param target number of the member or client, {@link #LEADER} for the leader at that time, 0 for a fault of all
+ * @param target id of the member or client, {@link #LEADER} for the leader at that time, or 0 if it affects everyone
  * @param other the other end of a link, or 0
  * @param millis how long the fault lasts, or how long a stopped process stays down
  * @param amount the strength of the fault; its meaning depends on the kind
  */
 public record Fault(long atMillis, FaultKind kind, int target, int other, long millis, int amount) {
-    /** Targets the leader of the time at which the fault begins. Without a leader, the fault has no effect. */
+    /** Targets whichever member leads when the fault begins. If there is no leader, the fault has no effect. */
     public static final int LEADER = -1;
 
     private static final int FIELDS = 6;
@@ -24,7 +24,7 @@ public record Fault(long atMillis, FaultKind kind, int target, int other, long m
         return atMillis + ":" + kind + ":" + target + ":" + other + ":" + millis + ":" + amount;
     }
 
-    /** Returns a schedule as one word. */
+    /** Formats a schedule as a string without spaces. */
     public static String format(List<Fault> faults) {
         return faults.isEmpty()
                 ? "none"

@@ -11,7 +11,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Causes the faults of a schedule, and heals all of them at the end. */
+/** Injects the faults of a schedule, and heals all of them at the end. */
 public final class FaultInjector {
     private static final int NORMAL_RATE = 1_000;
 
@@ -85,7 +85,7 @@ public final class FaultInjector {
         }
     }
 
-    /** Causes a fault now. */
+    /** Injects a fault now. */
     public void strike(Fault fault) {
         context.print("!", fault);
         if (fault.kind().isOfClient()) {
@@ -161,7 +161,7 @@ public final class FaultInjector {
             }
             case DISK_REPLACED -> {
                 if (servers.size() > 2) {
-                    compoundFaults.replaceDisk(server, nanos, fault.amount() == 1);
+                    compoundFaults.replaceDisk(server, nanos, sourceOfDisk(fault, server));
                 }
             }
             case MOVE_LEADER -> server.step(machine -> machine.moveLeader(fault.other()));
@@ -248,6 +248,14 @@ public final class FaultInjector {
     }
 
     // ---- disks ----
+
+    private @Nullable SimServer sourceOfDisk(Fault fault, SimServer target) {
+        if (fault.amount() == 0) {
+            return null;
+        }
+        SimServer other = memberOf(fault.other());
+        return fault.amount() == 2 && other != null && target.canUseDiskOf(other) ? other : target;
+    }
 
     private void disk(Fault fault, SimServer server, long nanos) {
         switch (fault.kind()) {
@@ -354,7 +362,13 @@ public final class FaultInjector {
         }
         reached(CoveragePoint.FAULT_SLOW_LINK);
         network.slowLink(server, other, network.calmDelayMax() * fault.amount());
-        context.events().after(nanos, () -> network.slowLink(server, other, 0));
+        if (fault.amount() % 2 == 1) {
+            network.limitBandwidth(server, other, new Network.Bandwidth(250 * fault.amount(), restartNanos / 12));
+        }
+        context.events().after(nanos, () -> {
+            network.slowLink(server, other, 0);
+            network.limitBandwidth(server, other, null);
+        });
     }
 
     // ---- clients ----

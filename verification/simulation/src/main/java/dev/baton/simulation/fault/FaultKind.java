@@ -4,20 +4,20 @@ package dev.baton.simulation.fault;
 public enum FaultKind {
     /** A process dies and is started again. */
     CRASH(10),
-    /** A process dies after this number of outputs of its next steps. */
+    /** A process dies after this many further outputs. */
     CRASH_AT_STEP(10),
     /** A process dies, is started again, and dies again before it serves. */
     CRASH_TWICE(4),
-    /** A machine loses its power. Its peers receive no notice. */
+    /** A machine loses power. Its peers are not notified. */
     POWER_LOSS(5),
     CRASH_ALL(3),
-    /** The smallest majority dies at once. */
+    /** A bare majority dies simultaneously. */
     CRASH_MAJORITY(3),
     /** All processes restart, one after the other. */
     ROLLING_RESTART(1),
     /** A process pauses. */
     PAUSE(6),
-    /** A machine pauses and is isolated. It continues a little before its network does. */
+    /** A machine pauses and is isolated. It resumes shortly before its network does. */
     FREEZE(5),
     CUT(4),
     CUT_ONE_WAY(4),
@@ -27,7 +27,7 @@ public enum FaultKind {
     ISOLATE_IN(4),
     /** The others receive nothing from a member. */
     ISOLATE_OUT(4),
-    /** The network splits into two groups, which the bits of the amount define. */
+    /** The network splits into two groups, given by the bits of the amount. */
     SPLIT(4),
     /** Each member reaches only its two neighbours. */
     RING(2),
@@ -35,12 +35,13 @@ public enum FaultKind {
     BRIDGE(2),
     /** A link breaks and heals again, this number of times. */
     FLAP(2),
-    /** One of the target's connections breaks. If the amount is 1, neither side receives a notice. */
+    /** One of the target's connections breaks. If the amount is 1, neither side is notified. */
     RESET(6),
     /** This percentage of the votes is lost. */
     VOTES_LOST(3),
     /** Packets take this many times as long. */
     SLOW_NETWORK(3),
+    /** One link has longer delays. If the amount is odd, it also has little bandwidth. */
     SLOW_LINK(3),
     SLOW_DISK(4),
     DISK_STALL(3),
@@ -55,12 +56,12 @@ public enum FaultKind {
     CLOCK_SLOW(2),
     /** The monotonic clock runs faster by this many thousandths. */
     CLOCK_FAST(2),
-    /** A client and a member do not reach each other. If the amount is not 0, only one direction is cut. */
+    /** A client and a member cannot reach each other. If the amount is not 0, only one direction is cut. */
     CLIENT_CUT(5),
     CLIENT_CRASH(3),
     CLIENT_PAUSE(4),
     CLIENT_RESET(5),
-    /** The write of a client arrives when the leader has expired its session, but has not committed that yet. */
+    /** A client's write arrives after the leader has expired its session, but before the expiry is committed. */
     CLIENT_LATE(4),
     /** All disks except the target's stall, and the target's connection breaks; see {@link CompoundFaults}. */
     STALLED_OTHERS(2),
@@ -73,9 +74,7 @@ public enum FaultKind {
      * of ticks. If the number is small, the others leave the old leader instead, and it does not notice.
      */
     CLIENT_LONELY(4),
-    /**
-     * A member comes back into a new epoch without the last commits, and dies while they are on their way to its disk.
-     */
+    /** A member that missed the last commits joins a new epoch, and dies while writing them to disk. */
     LAGGARD(4),
     /**
      * Each new leader writes an epoch to its disk, and dies before another member has received it. This happens the
@@ -83,8 +82,9 @@ public enum FaultKind {
      */
     FALSE_STARTS(2),
     /**
-     * Some members miss the last transactions. Then all processes end, and one of the others returns with another disk: a
-     * new one, or an old copy. Together with those that missed the transactions, it is a quorum. The rest returns later.
+     * Some members miss the last transactions. Then all processes stop, and one of the others comes back with a
+     * different disk: an empty one (amount 0), an old copy of its own (1), or an old copy of the second member's (2).
+     * It forms a quorum with those that missed the transactions. The rest come back later.
      */
     DISK_REPLACED(4),
     /** An operator moves the leadership to the second member. {@link FaultPlan} adds this to some of the runs. */

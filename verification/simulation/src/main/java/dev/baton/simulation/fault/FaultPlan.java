@@ -4,14 +4,12 @@ import dev.baton.simulation.context.SeededRandom;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Draws schedules of faults. Some runs have few faults, others have many. In many runs, a few kinds make up most of
- * them.
- */
+/** Generates random fault schedules. Some runs have few faults and others many; in many runs, a few kinds dominate. */
 public final class FaultPlan {
     private static final int LAST_ONE_IN = 8;
     private static final int MOVES_ONE_IN = 3;
     private static final int MOVES_MAX = 30;
+    private static final int DEPOSED_MAX = 4;
 
     private final SeededRandom random;
     private final int members;
@@ -46,13 +44,25 @@ public final class FaultPlan {
             at += 1 + (burst ? random.nanos(tickMillis) : random.exponential(gap));
         }
         if (random.oneIn(LAST_ONE_IN)) {
-            // The effect is visible only if no later fault makes an election necessary.
+            // Schedule FALSE_STARTS near the end of the run, because a later fault that forces an election would hide
+            // its effect.
             faults.add(one(millis - tickMillis * random.between(11, 16), FaultKind.FALSE_STARTS));
         }
         if (random.oneIn(MOVES_ONE_IN)) {
             for (int moves = random.between(1, MOVES_MAX); moves > 0; moves--) {
                 faults.add(one(tickMillis * 6 + random.nanos(millis), FaultKind.MOVE_LEADER));
             }
+        }
+        return faults;
+    }
+
+    /** Draws additional faults in which the followers leave a leader that does not notice and still has a client. */
+    public List<Fault> drawDeposedLeaders(long millis) {
+        List<Fault> faults = new ArrayList<>();
+        for (int count = random.between(1, DEPOSED_MAX); count > 0; count--) {
+            long at = tickMillis * 6 + random.nanos(millis - tickMillis * 6);
+            FaultKind kind = FaultKind.CLIENT_LONELY;
+            faults.add(new Fault(at, kind, clientBase + random.nextInt(clients), 1, duration(kind), 0));
         }
         return faults;
     }
@@ -90,7 +100,7 @@ public final class FaultPlan {
         return new Fault(at, kind, target, other, duration(kind), amount(kind));
     }
 
-    /** Returns a random target. The leader is more frequent than the others, since most problems arise around it. */
+    /** Returns a random target, biased towards the leader because most problems involve it. */
     private int member() {
         return random.oneIn(3) ? Fault.LEADER : 1 + random.nextInt(members);
     }
@@ -126,8 +136,8 @@ public final class FaultPlan {
             case SLOW_NETWORK, SLOW_LINK, SLOW_DISK -> random.between(2, 40);
             case WALL_JUMP -> random.between(-3_600, 3_600);
             case CLOCK_SLOW, CLOCK_FAST -> random.between(5, 50);
-            case CLIENT_CUT -> random.nextInt(3);
-            case CLIENT_CRASH, CRASH_ALL, CRASH_MAJORITY, DISK_REPLACED, RESET, CLIENT_RESET -> random.nextInt(2);
+            case CLIENT_CUT, DISK_REPLACED -> random.nextInt(3);
+            case CLIENT_CRASH, CRASH_ALL, CRASH_MAJORITY, RESET, CLIENT_RESET -> random.nextInt(2);
             default -> 0;
         };
     }

@@ -1,6 +1,6 @@
 /**
- * Faults as data: the kinds, the random schedules, and the code that causes them. A schedule is separate from the seed.
- * It can be shortened without a change of anything else that the seed determines.
+ * Faults as data: their kinds, random schedules, and the code that injects them. A schedule is separate from the seed,
+ * so it can be shrunk without changing anything else that the seed determines.
  */
 @NullMarked
 package dev.baton.simulation.fault;

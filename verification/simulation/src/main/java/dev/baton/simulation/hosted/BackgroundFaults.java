@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Causes faults around a test that does not expect them. No fault lasts longer than the shortest session timeout
- * allows. A connection never breaks while a request is open, since only the test could handle an unknown outcome.
+ * Injects faults into a test that does not expect them. No fault lasts long enough to expire even the shortest session.
+ * A connection never breaks while a request is outstanding, since only the test could handle an unknown outcome.
  */
 final class BackgroundFaults {
     private static final long GAP_NANOS_MIN = 20 * SimContext.MILLI;
@@ -27,8 +27,8 @@ final class BackgroundFaults {
     private static final long PATIENT_NANOS = 4 * SimContext.SECOND;
 
     /**
-     * The time after which no leader dies any more. Each new leader grants all sessions their whole timeout again, and
-     * some tests wait for the end of a session.
+     * The time after which leaders are no longer killed. Each new leader resets all session timeouts, and some tests
+     * wait for a session to expire.
      */
     private static final long ELECTIONS_NANOS = 10 * SimContext.SECOND;
 
@@ -52,7 +52,7 @@ final class BackgroundFaults {
                 context, network, servers, List.of(), diskLatencyNanos, LONG_MILLIS * SimContext.MILLI);
     }
 
-    /** Starts to cause faults at random times. */
+    /** Starts injecting faults at random times. */
     void begin() {
         injector.schedule(List.of());
         next(0);
@@ -95,7 +95,7 @@ final class BackgroundFaults {
         return millis;
     }
 
-    /** Stops a member and breaks all connections of clients, so that no late request has an unknown outcome. */
+    /** Stops a member and breaks all client connections, so that no later request ends up with an unknown outcome. */
     private long crash() {
         SimServer server = random.of(servers);
         boolean mayBeMissed = servers.stream().allMatch(SimServer::isServing)

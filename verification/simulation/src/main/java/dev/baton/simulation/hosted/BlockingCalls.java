@@ -135,7 +135,7 @@ public final class BlockingCalls {
         return new SimulatedExecutor(size);
     }
 
-    /** Replaces the method of {@link Executors}, as the two methods above do. */
+    /** Replaces the method of the same name in {@link Executors}. */
     public static ExecutorService newSingleThreadExecutor() {
         return new SimulatedExecutor(1);
     }

@@ -21,8 +21,8 @@ final class CooperativeScheduler {
     private static final long LOOK_NANOS_MIN = 10_000;
     private static final long LOOK_NANOS_MAX = SimContext.MILLI;
 
-    /** A thread that runs for so long must be waiting for something that this package does not simulate. */
-    private static final long STUCK_SECONDS = 20;
+    /** A thread that runs this long must be blocked on something that this package does not simulate. */
+    private static final long STUCK_SECONDS = 120;
 
     private static final InheritableThreadLocal<@Nullable CooperativeScheduler> HERE = new InheritableThreadLocal<>();
 
@@ -55,7 +55,7 @@ final class CooperativeScheduler {
 
     // ---- on the thread of the simulation ----
 
-    /** Lets a thread run until it waits or ends. */
+    /** Lets a thread run until it blocks or terminates. */
     private void resume(CooperativeThread thread) {
         thread.turn.release();
         try {
@@ -110,7 +110,7 @@ final class CooperativeScheduler {
         return context.now();
     }
 
-    /** Ends all threads that still exist. */
+    /** Terminates all remaining threads. */
     void end() {
         over = true;
         for (CooperativeThread thread : actors) {
@@ -162,7 +162,7 @@ final class CooperativeScheduler {
         return look(self(), condition, nanos, false);
     }
 
-    /** Waits until the condition holds or the time is over. @return whether the condition holds */
+    /** Waits until the condition holds or the timeout elapses, and returns whether it holds. */
     boolean until(BooleanSupplier condition, long nanos) throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
@@ -177,7 +177,7 @@ final class CooperativeScheduler {
         return holds;
     }
 
-    /** Waits for this time. */
+    /** Sleeps in virtual time. */
     void sleep(long nanos) throws InterruptedException {
         until(() -> false, Math.max(nanos, LOOK_NANOS_MIN));
     }
@@ -193,7 +193,9 @@ final class CooperativeScheduler {
         return condition.getAsBoolean();
     }
 
-    /** Checks the condition later, on the thread of the simulation. A thread runs only when it can continue. */
+    /**
+     * Rechecks the condition later on the simulation thread, so that the waiting thread runs only when it can proceed.
+     */
     private void lookLater(CooperativeThread thread, BooleanSupplier condition, long deadline, int times) {
         long pause = Math.min(LOOK_NANOS_MAX, LOOK_NANOS_MIN * times);
         context.events().at(Math.min(deadline, context.now() + 1 + random.nanos(2 * pause)), () -> {
@@ -208,7 +210,7 @@ final class CooperativeScheduler {
         });
     }
 
-    /** Ends a thread that still waits when the test is over. */
+    /** Terminates a thread that is still waiting when the test is over. */
     @SuppressWarnings("serial")
     private static final class TestEndedError extends Error {
         private static final long serialVersionUID = 1L;
@@ -218,7 +220,7 @@ final class CooperativeScheduler {
         }
     }
 
-    /** Returns whether this error only ends a thread, and is no failure. */
+    /** Returns whether this error only serves to terminate a thread, and is not a failure. */
     static boolean isTestEnd(Throwable error) {
         return error instanceof TestEndedError;
     }

@@ -13,7 +13,7 @@ public class CooperativeThread extends Thread {
      */
     volatile boolean interruptedNow;
 
-    /** A number that is the same in every run of the same seed. The thread id of the JDK is not. */
+    /** An id that, unlike the JDK's thread id, is the same in every run of the same seed. */
     final long number;
 
     private final CooperativeScheduler scheduler = CooperativeScheduler.here();
@@ -45,7 +45,7 @@ public class CooperativeThread extends Thread {
         super.interrupt();
     }
 
-    /** Starts a thread whose first turn comes at once. */
+    /** Starts the thread and gives it its first turn immediately. */
     final void startNow() {
         super.start();
     }

@@ -2,7 +2,6 @@ package dev.baton.simulation.hosted;
 
 import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.client.session.SessionConfig;
-import dev.baton.client.session.SessionTicket;
 import dev.baton.simulation.client.Program;
 import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.SeededRandom;
@@ -22,7 +21,7 @@ final class HostedClientRuntime implements HostEnvironment {
     private static final Program NONE = new Program() {
         @Override
         public void begin() {
-            // The test does all the work.
+            // There is nothing to start, since the test itself sends all requests.
         }
 
         @Override
@@ -31,7 +30,7 @@ final class HostedClientRuntime implements HostEnvironment {
         }
     };
 
-    /** Runs the callbacks of one client, one after the other, on any idle thread. */
+    /** Runs the callbacks of one client sequentially, on any idle thread. */
     private final class CallbackQueue {
         final Deque<Runnable> waiting = new ArrayDeque<>();
 
@@ -58,7 +57,7 @@ final class HostedClientRuntime implements HostEnvironment {
         }
     }
 
-    /** Keeps the order of the actions for a client's event loop. */
+    /** Holds the time of the last action scheduled on a client's event loop, so that no later action overtakes it. */
     private static final class Hop {
         long until;
     }
@@ -76,7 +75,7 @@ final class HostedClientRuntime implements HostEnvironment {
     }
 
     @Override
-    public SimClient connect(SessionConfig config, @Nullable SessionTicket ticket) {
+    public SimClient connect(SessionConfig config) {
         SimClient client = new SimClient(
                 stage.context(),
                 stage.network(),
@@ -89,7 +88,7 @@ final class HostedClientRuntime implements HostEnvironment {
         callbackss.put(client, new CallbackQueue());
         hops.put(client, new Hop());
         stage.backgroundFaults().add(client);
-        client.start(ticket);
+        client.start();
         return client;
     }
 

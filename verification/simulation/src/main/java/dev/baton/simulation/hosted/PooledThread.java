@@ -3,7 +3,7 @@ package dev.baton.simulation.hosted;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** A thread that runs one task after the other, like a thread of a pool. */
+/** A pool thread, which runs tasks one at a time. */
 final class PooledThread extends CooperativeThread {
     private final CooperativeScheduler scheduler;
     private final Deque<PooledThread> idle;
@@ -27,7 +27,7 @@ final class PooledThread extends CooperativeThread {
             if (now != null) {
                 now.run();
             }
-            // An interrupt was meant for the task.
+            // Clear any interrupt that was meant for the finished task.
             Thread.interrupted();
             idle.push(this);
             scheduler.rest(this);

@@ -38,7 +38,7 @@ public final class SimulatedAwaitility {
         return this;
     }
 
-    /** Requires that the assertion holds for this time without a break. */
+    /** Requires the assertion to hold continuously for this long. */
     public SimulatedAwaitility during(Duration time) {
         duringNanos = time.toNanos();
         return this;
@@ -49,7 +49,7 @@ public final class SimulatedAwaitility {
         return this;
     }
 
-    /** Does nothing, since the simulation always checks in this way. */
+    /** Does nothing, since the simulation always polls in the same thread. */
     public SimulatedAwaitility pollInSameThread() {
         return this;
     }

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /** An executor for tests that create no threads themselves. */
 final class SimulatedExecutor extends AbstractExecutorService {
-    /** The executor for all callers that name none. */
+    /** The default executor, for callers that do not specify one. */
     static final Executor SHARED = task -> CooperativeScheduler.here().runSoon(task);
 
     private final int size;
@@ -34,7 +34,7 @@ final class SimulatedExecutor extends AbstractExecutorService {
         }
         if (running < size) {
             running++;
-            // Each task begins when its thread does, so the order can differ from the order of the calls.
+            // Each thread starts after its own delay, so tasks may start in a different order than they were submitted.
             CooperativeScheduler.here().runSoon(() -> work(task), idle);
         } else {
             waiting.add(task);

@@ -17,8 +17,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A proxy between clients and one member, which disturbs connections. It replaces {@code testing.FaultProxy} and does
- * the same.
+ * A proxy that injects faults between clients and one member. The simulated equivalent of {@code testing.FaultProxy}.
  */
 public final class SimulatedProxy implements Host, AutoCloseable {
     /** The direction of the data. */
@@ -131,7 +130,7 @@ public final class SimulatedProxy implements Host, AutoCloseable {
         cut();
     }
 
-    /** Runs the arrival of a packet after the delay of its direction. */
+    /** Delivers a packet after the delay configured for its direction. */
     private void late(Direction direction, Runnable arrival) {
         Way way = way(direction);
         long now = events.now();
@@ -244,7 +243,7 @@ public final class SimulatedProxy implements Host, AutoCloseable {
             });
         }
 
-        /** Delivers the data that may pass. The end of a connection is held back or dropped like the data before it. */
+        /** Delivers the data that may pass. A close is held back or dropped just like the data before it. */
         void deliver() {
             Connection behind = target;
             if (over || behind == null) {
@@ -295,7 +294,7 @@ public final class SimulatedProxy implements Host, AutoCloseable {
         }
     }
 
-    /** Returns the beginning of a packet without an incomplete frame, which no receiver could read. */
+    /** Returns the complete frames at the start of a packet. No receiver could read a partial frame. */
     private static byte[] wholeFrames(byte[] packet, long bytesMax) {
         WireReader in = new WireReader(packet);
         int end = 0;

@@ -1,9 +1,6 @@
 package dev.baton.simulation.hosted;
 
-import dev.baton.client.session.Chroot;
 import dev.baton.client.session.HostPort;
-import dev.baton.client.session.SessionConfig;
-import dev.baton.client.session.SessionTicket;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.session.SessionPasswords;
@@ -12,7 +9,6 @@ import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.SessionPolicy;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.simulation.check.HistoryChecker;
-import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.instrument.SimulatedJdk;
 import dev.baton.simulation.net.Host;
@@ -40,13 +36,11 @@ public final class TestHost implements SimCluster {
     private static final int SESSION_MILLIS_MAX = 60_000;
 
     /**
-     * The members delete containers and nodes with a time to live early. Tests may wait for this, and other tests
-     * should meet it.
+     * Reaps container and TTL nodes quickly, because some tests wait for that and the others should be exposed to it.
      */
     private static final ReaperPolicy REAPER =
             new ReaperPolicy(300, ReaperPolicy.DEFAULTS.perMinuteMax(), ReaperPolicy.DEFAULTS.neverUsedMillis());
 
-    private static final int FRAME_BYTES_MAX = 0xFFFFF;
     private static final long LATENCY_NANOS = SimContext.MILLI;
     private static final long PLAY_NANOS_MAX = 3_600 * SimContext.SECOND;
 
@@ -108,10 +102,10 @@ public final class TestHost implements SimCluster {
     }
 
     /**
-     * Runs a test. It throws what the test throws, or a violation of a rule of the simulation.
+     * Runs a test. Throws whatever the test throws, or a violation of one of the simulation's rules.
      *
      * @param seed determines everything that is random
-     * @param calm whether the only faults are those that the test causes
+     * @param calm whether to inject no faults other than the test's own
      * @return a hash that is the same whenever the same run is repeated
      */
     public static long run(long seed, boolean calm, boolean printing, Callable<?> test) throws Exception {
@@ -167,32 +161,12 @@ public final class TestHost implements SimCluster {
         }
     }
 
-    /** Ends a session as its client would, whatever the client does meanwhile. Returns when the session has ended. */
+    /** Closes a session on behalf of its client, whatever that client is doing, and waits until the session is gone. */
     public static void endSession(long id) {
         TestHost host = here();
-        SessionTicket ticket =
-                new SessionTicket(id, SessionPasswords.apacheCompatible().passwordOf(id), 0);
-        SimClient client = host.runtime.connect(
-                new SessionConfig(
-                        LongStream.rangeClosed(1, MEMBERS)
-                                .mapToObj(TestHost::host)
-                                .toList(),
-                        SESSION_MILLIS_MIN,
-                        SimContext.SECOND,
-                        SimContext.MILLI,
-                        SimContext.SECOND,
-                        SimContext.SECOND,
-                        FRAME_BYTES_MAX,
-                        false,
-                        Chroot.NONE,
-                        List.of(),
-                        false,
-                        Long.MAX_VALUE,
-                        id),
-                ticket);
-        host.scheduler.untilWithoutInterrupt(client::isConnected, CooperativeScheduler.FOREVER);
-        client.close();
-        host.scheduler.untilWithoutInterrupt(client::isClosed, CooperativeScheduler.FOREVER);
+        SessionCloser closer = new SessionCloser(host.context, host.network, host.servers, host.newAddress(), id);
+        closer.tryNextServer();
+        host.scheduler.untilWithoutInterrupt(closer::isDone, CooperativeScheduler.FOREVER);
     }
 
     /** Returns the paths that the members watch for a session. */

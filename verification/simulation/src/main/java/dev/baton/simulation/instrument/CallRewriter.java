@@ -13,13 +13,12 @@ import org.objectweb.asm.commons.ClassRemapper;
 import org.objectweb.asm.commons.SimpleRemapper;
 
 /**
- * Rewrites a compiled class so that it calls other methods and creates other objects. All names have the form of class
- * files, with slashes.
+ * Rewrites a compiled class to redirect method calls and instantiations. All names are in internal form, with slashes.
  *
- * @param calls methods ({@code owner.name}), and the class that has a static replacement of the same name. The
+ * @param calls maps a method ({@code owner.name}) to the class that has a static replacement of the same name. The
  *     replacement of an instance method takes the instance as its first argument.
- * @param made classes, and the subclasses that are instantiated instead of them
- * @param renamed classes that other classes replace completely
+ * @param made maps a class to the subclass to instantiate instead
+ * @param renamed maps a class to the class that replaces it everywhere
  */
 record CallRewriter(Map<String, String> calls, Map<String, String> made, Map<String, String> renamed) {
     private static final int API = Opcodes.ASM9;

@@ -1,15 +1,13 @@
 package dev.baton.simulation.instrument;
 
 import dev.baton.client.session.SessionConfig;
-import dev.baton.client.session.SessionTicket;
 import dev.baton.simulation.client.SimClient;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The environment in which recipes run: their client process, and the threads for their work. */
 public interface HostEnvironment {
-    /** Starts the process of a client. @param ticket for the session of another client, or null for a new session */
-    SimClient connect(SessionConfig config, @Nullable SessionTicket ticket);
+    /** Starts the process of a client. */
+    SimClient connect(SessionConfig config);
 
     /** Runs an action after a delay. The action may block. */
     void after(long nanos, Runnable action);

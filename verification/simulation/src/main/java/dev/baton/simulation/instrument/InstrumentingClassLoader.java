@@ -2,7 +2,9 @@ package dev.baton.simulation.instrument;
 
 import dev.baton.simulation.client.Recipe;
 import dev.baton.simulation.client.RecipeWorkload;
+import dev.baton.simulation.client.RestoreWorkload;
 import dev.baton.simulation.client.SharedWorkload;
+import dev.baton.simulation.context.SimContext;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -12,13 +14,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Loads the recipes, the API of the client, and the programs that use them, with replaced calls; see the package. */
+/**
+ * Loads the recipes, the client API and the programs that use them, redirecting calls as the package documentation
+ * describes.
+ */
 public final class InstrumentingClassLoader extends ClassLoader {
     private static final String HOME = "dev/baton/simulation/instrument/";
     private static final String CAST = "dev.baton.simulation.recipe.RecipeWorkloads";
     private static final String RECIPES = "dev.baton.recipes.";
 
-    /** These packages alone, without their subpackages. */
+    /** The client packages that this class loader instruments. Their subpackages are not included. */
     private static final Set<String> CLIENT = Set.of(
             "dev.baton.client",
             "dev.baton.client.cache",
@@ -34,9 +39,8 @@ public final class InstrumentingClassLoader extends ClassLoader {
                     "java/time/InstantSource.system",
                     "java/util/UUID.randomUUID",
                     "java/util/concurrent/CompletableFuture.delayedExecutor",
-                    "dev/baton/recipes/internal/node/RecipeTimer.afterNanos",
-                    "dev/baton/recipes/internal/node/RecipeTimer.background",
-                    "dev/baton/recipes/internal/node/RecipeTimer.runOnNewThread",
+                    "dev/baton/client/transport/BackgroundThreads.afterNanos",
+                    "dev/baton/client/transport/BackgroundThreads.background",
                     "dev/baton/recipes/lock/LockOwner.hostName")
             .stream()
             .collect(Collectors.toUnmodifiableMap(call -> call, call -> HOME + "SimulatedJdk"));
@@ -49,7 +53,7 @@ public final class InstrumentingClassLoader extends ClassLoader {
             "dev/baton/client/transport/SessionDriver",
             HOME + "SimDriver");
 
-    /** The classes whose threads are replaced by simulated threads that never wait. */
+    /** The classes whose threads are replaced by simulated threads. */
     private static final Set<String> WITH_THREADS = Set.of(
             "dev.baton.recipes.scheduler.ScheduledJob",
             "dev.baton.recipes.scheduler.ScheduledJob$Commands",
@@ -108,7 +112,22 @@ public final class InstrumentingClassLoader extends ClassLoader {
         }
     }
 
-    /** Creates a class loader for tests. @param parent loads the unchanged classes of the tests and of the recipes */
+    /** Creates the programs that keep local copies of data while the ensemble is restored. */
+    public static RestoreWorkload restoreWorkload(SimContext context, long paceNanos) {
+        try {
+            return (RestoreWorkload) PROGRAMS.loadClass("dev.baton.simulation.recipe.LocalCopyWorkload")
+                    .getConstructor(SimContext.class, long.class)
+                    .newInstance(context, paceNanos);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot create the programs for a restore", e);
+        }
+    }
+
+    /**
+     * Creates a class loader for tests.
+     *
+     * @param parent loads the unchanged classes of the tests and of the recipes
+     */
     public static InstrumentingClassLoader of(ClassLoader parent, TestSetup setup) {
         return new InstrumentingClassLoader(parent, setup);
     }

@@ -5,9 +5,9 @@ import dev.baton.client.event.ConnectionStateChange;
 import dev.baton.client.event.ConnectionStateListener;
 import dev.baton.client.event.ConnectionStateReason;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.LoopTasks;
 import dev.baton.client.session.HostPort;
 import dev.baton.client.session.Operation;
-import dev.baton.client.session.SessionTicket;
 import dev.baton.client.transport.DriverConfig;
 import dev.baton.client.transport.Timeline;
 import dev.baton.simulation.client.SimClient;
@@ -34,6 +34,7 @@ public final class SimDriver {
     private final Timeline timeline = new Timeline();
     private ConnectionStateChange last = new ConnectionStateChange(
             ConnectionState.CONNECTING, ConnectionState.CONNECTING, ConnectionStateReason.NEW_SESSION_SOUGHT, "", 0, 0);
+    private final LoopTasks tasks = new LoopTasks();
     private long laneFreeAt;
 
     /** A registered listener for state changes. */
@@ -52,15 +53,11 @@ public final class SimDriver {
         this.incarnation = client.incarnation();
         this.random = new SeededRandom(SimulatedJdk.random().nextLong());
         this.lagNanos = random.of(SimulatedJdk.host().callbackDelays(client));
-        client.attach(this::later, this::told, this::atOnce, change -> tell(change, loopListeners));
+        client.attach(this::later, this::told, this::atOnce, change -> atOnce(() -> tell(change, loopListeners)));
     }
 
     public static SimDriver start(DriverConfig config) {
-        return start(config, null);
-    }
-
-    public static SimDriver start(DriverConfig config, @Nullable SessionTicket ticket) {
-        return new SimDriver(SimulatedJdk.host().connect(config.session(), ticket), config.listener());
+        return new SimDriver(SimulatedJdk.host().connect(config.session()), config.listener());
     }
 
     /** Runs a callback on the simulated callback thread, after all earlier callbacks. */
@@ -72,19 +69,41 @@ public final class SimDriver {
 
     /** Runs a callback on the event loop. */
     private void atOnce(Runnable callback) {
-        SimulatedJdk.as(client, callback);
+        SimulatedJdk.as(
+                client,
+                () -> tasks.run(() -> {
+                    try {
+                        callback.run();
+                    } catch (RuntimeException | Error e) {
+                        // LoopTasks would only log the exception, but it must fail the run.
+                        client.context().events().after(0, () -> {
+                            throw new IllegalStateException("a task failed on the event loop", e);
+                        });
+                    }
+                }));
     }
 
     public void runCallback(Runnable callback) {
         later(callback);
     }
 
-    public void runOnEventLoop(Runnable task) {
-        client.after(0, () -> atOnce(task));
+    public void execute(Runnable task) {
+        toLoop(() -> atOnce(task));
     }
 
-    public void runOnEventLoop(Runnable task, Duration delay) {
-        client.after(delay.toNanos(), () -> atOnce(task));
+    public boolean isOnLoop() {
+        return tasks.isCurrent();
+    }
+
+    /**
+     * Same ordering as the real driver: tasks submitted by the loop itself do not queue behind other threads' tasks.
+     */
+    private void toLoop(Runnable action) {
+        if (tasks.isCurrent()) {
+            action.run();
+        } else {
+            SimulatedJdk.host().toLoop(client, action);
+        }
     }
 
     public CompletableFuture<@Nullable Void> eventsDelivered() {
@@ -95,7 +114,7 @@ public final class SimDriver {
 
     /** Does nothing, since a simulated client has no threads. */
     public void awaitThreads(Duration timeout) {
-        // no thread has to end
+        // there are no threads to wait for
     }
 
     private void told(ConnectionStateChange change) {
@@ -130,17 +149,16 @@ public final class SimDriver {
         if (observer != null) {
             observer.onEnd(operation.request().op().spec().userName(), operation.clientPath(), 0, null);
         }
-        SimulatedJdk.host().toLoop(client, () -> client.submit(operation));
+        toLoop(() -> client.submit(operation));
+    }
+
+    public void renewLease() {
+        SimulatedJdk.host().toLoop(client, client::renewLease);
     }
 
     public CompletableFuture<Void> closeAsync() {
         SimulatedJdk.host().toLoop(client, client::close);
         return closed;
-    }
-
-    public CompletableFuture<@Nullable SessionTicket> handOverAsync() {
-        SimulatedJdk.host().toLoop(client, client::handOver);
-        return closed.thenApply(done -> client.takeTicket());
     }
 
     public ListenerRegistration addListener(ConnectionStateListener listener) {

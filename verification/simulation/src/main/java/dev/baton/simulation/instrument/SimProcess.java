@@ -1,8 +1,8 @@
 package dev.baton.simulation.instrument;
 
-/** A simulated process, as the operating system shows it. */
+/** A simulated process, as the operating system sees it. */
 public interface SimProcess {
-    /** Returns a process, which is the same object for all callers. */
+    /** Returns the singleton instance. */
     static SimProcess current() {
         return () -> 1;
     }

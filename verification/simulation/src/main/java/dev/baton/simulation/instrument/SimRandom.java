@@ -2,7 +2,7 @@ package dev.baton.simulation.instrument;
 
 import java.util.Random;
 
-/** The random numbers of a simulated process. They come from the run. */
+/** The random number generator of a simulated process, backed by the run's seed. */
 public final class SimRandom extends Random {
     private static final long serialVersionUID = 1L;
     private static final SimRandom CURRENT = new SimRandom();
@@ -12,7 +12,7 @@ public final class SimRandom extends Random {
         super(0);
     }
 
-    /** Returns a generator, which is the same object for all callers. The calling thread determines the run. */
+    /** Returns the singleton instance. It draws from the run to which the calling thread is bound. */
     public static SimRandom current() {
         return CURRENT;
     }

@@ -1,25 +1,95 @@
 package dev.baton.simulation.instrument;
 
-/** A thread of a simulated process. Once its work has begun, it takes no virtual time. */
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A thread of a simulated process. Its work takes no virtual time, except in {@link #pass}.
+ *
+ * <p>A real thread carries the work, so that it can block in the middle of production code. That thread and the thread
+ * of the simulation take turns and never run at the same time, so a run stays deterministic.
+ */
 public final class SimThread {
-    private static final SimThread CURRENT = new SimThread(() -> {}, "main");
+    /** Represents all code that runs on the simulation thread. It never waits, so it ignores interrupts. */
+    private static final SimThread MAIN = new SimThread(() -> {}, "main");
+
+    private static final ThreadLocal<SimThread> CURRENT = ThreadLocal.withInitial(() -> MAIN);
 
     private final Runnable work;
     private final String name;
+    private final Semaphore ownTurn = new Semaphore(0);
+    private final Semaphore simulationsTurn = new Semaphore(0);
+
+    // Not volatile, because the semaphores order all accesses.
+    private boolean interrupted;
+    private boolean runIsOver;
+    private @Nullable Throwable failure;
+
+    /** Ends the current wait; null if the thread is not waiting. */
+    private @Nullable Runnable wakeUp;
 
     public SimThread(Runnable work, String name) {
         this.work = work;
         this.name = name;
     }
 
-    /** Returns a thread, which is the same object for all callers. */
+    /** Returns the thread of the caller. */
     public static SimThread currentThread() {
-        return CURRENT;
+        return CURRENT.get();
     }
 
-    /** Returns false. No thread is ever interrupted, since its work takes no time. */
+    /** Returns and clears the interrupt flag of the caller. */
     public static boolean interrupted() {
-        return false;
+        SimThread current = CURRENT.get();
+        if (current == MAIN || !current.interrupted) {
+            return false;
+        }
+        current.interrupted = false;
+        return true;
+    }
+
+    /**
+     * Lets virtual time pass for the calling thread, which must have been {@linkplain #start started}.
+     *
+     * @return false if the run of the simulation is over, so that the caller must return without doing anything
+     */
+    public static boolean pass(long nanos) throws InterruptedException {
+        SimThread current = CURRENT.get();
+        if (current == MAIN) {
+            throw new IllegalStateException("the thread of the simulation must not wait");
+        }
+        if (!current.interrupted && !current.runIsOver) {
+            current.await(nanos);
+        }
+        if (!current.runIsOver && interrupted()) {
+            throw new InterruptedException();
+        }
+        return !current.runIsOver;
+    }
+
+    private void await(long nanos) {
+        Runnable once = new Runnable() {
+            @Override
+            public void run() {
+                if (wakeUp == this) { // the timer and an interrupt can both arrive
+                    wakeUp = null;
+                    takeTurn();
+                }
+            }
+        };
+        wakeUp = once;
+        SimulatedJdk.host().after(nanos, once);
+        simulationsTurn.release();
+        ownTurn.acquireUninterruptibly();
+    }
+
+    /** Releases the real threads that still wait at the end of a run, such as those of processes that have crashed. */
+    public static void finishAll() {
+        for (SimThread thread : List.copyOf(SimulatedJdk.threads())) {
+            thread.runIsOver = true;
+            thread.takeTurn();
+        }
     }
 
     public String getName() {
@@ -33,11 +103,46 @@ public final class SimThread {
 
     /** Runs the work a little later. */
     public void start() {
-        SimulatedJdk.background(work);
+        SimulatedJdk.background(() -> {
+            SimulatedJdk.threads().add(this);
+            Thread carrier = new Thread(this::carry, "simulated-" + name);
+            carrier.setDaemon(true);
+            carrier.start();
+            takeTurn();
+        });
     }
 
-    /** Does nothing, see {@link #interrupted()}. */
+    private void carry() {
+        ownTurn.acquireUninterruptibly();
+        CURRENT.set(this);
+        try {
+            work.run();
+        } catch (Throwable e) {
+            failure = e;
+        } finally {
+            SimulatedJdk.threads().remove(this);
+            simulationsTurn.release();
+        }
+    }
+
+    /** Lets the thread run until it waits or finishes. */
+    private void takeTurn() {
+        ownTurn.release();
+        simulationsTurn.acquireUninterruptibly();
+        // Once the run is over, the work is expected to fail as soon as it uses its process.
+        if (failure != null && !runIsOver) {
+            throw new IllegalStateException("the thread " + name + " has failed", failure);
+        }
+    }
+
+    /** Sets the interrupt flag, and ends a wait a little later. */
     public void interrupt() {
-        // No thread sleeps.
+        if (this == MAIN) {
+            return;
+        }
+        interrupted = true;
+        if (wakeUp != null) {
+            SimulatedJdk.background(wakeUp);
+        }
     }
 }

@@ -5,6 +5,8 @@ import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
@@ -12,28 +14,32 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the JDK's clock, random ids and timers, and the recipes' timers and host name, for the simulated process
- * that runs now. Each method has the name of the method that it replaces.
+ * Replaces the JDK's clock, random ids and timers, and the recipes' timers and host name, for the current simulated
+ * process. Each method is named after the one that it replaces.
  */
 public final class SimulatedJdk {
     private static final long WALL_MILLIS = 1_700_000_000_000L;
     private static final long LATE_NANOS_MAX = 2 * SimContext.MILLI;
 
-    private record Run(SimContext context, SeededRandom random, HostEnvironment host) {}
+    private record Run(SimContext context, SeededRandom random, HostEnvironment host, List<SimThread> threads) {}
 
     /** The run of each thread. Threads that a run starts inherit it. */
     private static final InheritableThreadLocal<@Nullable Run> RUN = new InheritableThreadLocal<>();
 
     private SimulatedJdk() {}
 
-    /** Binds the calling thread to a run. @param afterwards called after each action of a process */
+    /**
+     * Binds the calling thread to a run.
+     *
+     * @param afterwards called after each action of a process
+     */
     public static void enter(SimContext context, Runnable afterwards) {
         enter(context, new SingleThreadedHost(afterwards));
     }
 
     /** Binds the calling thread, and the threads that it starts, to a run. */
     public static void enter(SimContext context, HostEnvironment host) {
-        RUN.set(new Run(context, context.chance("bent"), host));
+        RUN.set(new Run(context, context.chance("bent"), host, new ArrayList<>()));
     }
 
     /** Removes the binding of the calling thread. */
@@ -56,6 +62,11 @@ public final class SimulatedJdk {
     /** Runs an action in the context of a client's process. */
     public static void as(SimClient client, Runnable action) {
         host().onLoop(client, action);
+    }
+
+    /** Returns the threads of the run that have started and not finished. */
+    static List<SimThread> threads() {
+        return run().threads;
     }
 
     static SeededRandom random() {
@@ -96,7 +107,7 @@ public final class SimulatedJdk {
         return "simulated";
     }
 
-    /** Schedules an action. Some timers are late. */
+    /** Schedules an action, which sometimes fires late. */
     public static ScheduledFuture<?> afterNanos(long delayNanos, Runnable action) {
         Run run = run();
         SimTimer timer = new SimTimer(run.context, Math.max(0, delayNanos) + run.random.nanos(LATE_NANOS_MAX), action);
@@ -106,11 +117,5 @@ public final class SimulatedJdk {
 
     public static void background(Runnable action) {
         host().after(random().nanos(LATE_NANOS_MAX), action);
-    }
-
-    /** Runs the action in the background. The result is always true, since a thread is always available. */
-    public static boolean runOnNewThread(Runnable action) {
-        background(action);
-        return true;
     }
 }

@@ -1,7 +1,6 @@
 package dev.baton.simulation.instrument;
 
 import dev.baton.client.session.SessionConfig;
-import dev.baton.client.session.SessionTicket;
 import dev.baton.simulation.client.SimClient;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,12 +40,9 @@ final class SingleThreadedHost implements HostEnvironment {
         return now;
     }
 
-    /** Returns the process that runs now. It has started its session machine already, with separate settings. */
+    /** Returns the current process, which has already started its session machine with its own settings. */
     @Override
-    public SimClient connect(SessionConfig config, @Nullable SessionTicket ticket) {
-        if (ticket != null) {
-            throw new UnsupportedOperationException("sessions are not handed over between processes here");
-        }
+    public SimClient connect(SessionConfig config) {
         return actor();
     }
 

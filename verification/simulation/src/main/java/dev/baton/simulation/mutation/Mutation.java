@@ -10,14 +10,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A deliberate bug: a text in one source file, and its replacement.
+ * A deliberate bug: a snippet of one source file, and its replacement.
  *
- * @param name name of the mutation's file, without the ending
+ * @param name name of the mutation's file, without the extension
  * @param title short description of the bug
- * @param breaks the promise that the bug breaks
+ * @param breaks the guarantee that the bug breaks
+ * @param mode the simulator mode that finds the bug; {@code baton} unless the file specifies another
  * @param file the source file, relative to the repository
  */
-public record Mutation(String name, String title, String breaks, String file, String oldText, String newText) {
+public record Mutation(
+        String name, String title, String breaks, String mode, String file, String oldText, String newText) {
     private static final String ENDING = ".mutation";
     private static final String OLD = "--- old\n";
     private static final String NEW = "--- new\n";
@@ -51,6 +53,7 @@ public record Mutation(String name, String title, String breaks, String file, St
                 name,
                 field(name, head, "title"),
                 field(name, head, "breaks"),
+                head.contains("\nmode: ") ? field(name, head, "mode") : "baton",
                 field(name, head, "file"),
                 text.substring(oldAt + OLD.length(), newAt),
                 text.substring(newAt + NEW.length()));

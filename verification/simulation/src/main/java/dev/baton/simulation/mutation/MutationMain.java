@@ -14,13 +14,11 @@ import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 
 /**
- * Proves that the simulator finds bugs. For each mutation, it compiles the changed file and puts the result first on
- * the class path. It runs a simulation in a separate Java process, and waits until the simulation fails. It prints a
- * table.
+ * Verifies that the simulator finds bugs. For each mutation, it compiles the changed file, puts the result first on the
+ * class path, and runs the simulator in a separate JVM until it fails. The results are printed as a table.
  *
- * <p>The first two arguments are the repository, and the runnable jar of the simulation or a class path. Then follow
- * the longest time for each mutation in seconds, and the number of workers. Further arguments select the mutations
- * whose names begin with them.
+ * <p>The arguments are the repository, the simulator's runnable jar or class path, the timeout per mutation in seconds,
+ * and the number of workers. Any further arguments select mutations by name prefix.
  */
 public final class MutationMain {
     /** The result for one mutation. */
@@ -58,7 +56,7 @@ public final class MutationMain {
             }
         }
         if (missed > 0) {
-            System.out.println(missed + " not found");
+            System.out.println(missed + " mutations were not detected");
             System.exit(1);
         }
     }
@@ -118,6 +116,8 @@ public final class MutationMain {
                 "-cp",
                 classes + System.getProperty("path.separator") + classPath,
                 "dev.baton.simulation.run.SimulationMain",
+                "--mode",
+                mutation.mode(),
                 "--seeds",
                 "1000000",
                 "--once",

@@ -1,12 +1,13 @@
 package dev.baton.simulation.net;
 
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection with one stream in each direction. It keeps the order and loses nothing until it breaks. A cut direction
+ * A connection with one stream in each direction. It preserves order and loses nothing until it breaks. A cut direction
  * holds its packets back until the cut heals or one side closes the connection. The two ends notice a break at
- * different times. If a machine lost its power, the other end notices it only when the machine answers again.
+ * different times. If a machine loses power, the other end notices only when the machine responds again.
  */
 public final class Connection {
     private enum Fin {
@@ -58,7 +59,7 @@ public final class Connection {
         streamFrom(from).send(what, nanos);
     }
 
-    /** Closes one side. The other side notices it after the packets on their way, or the packets are lost. */
+    /** Closes one side. Packets in flight either arrive before the other side notices, or are lost. */
     public void close(Host side) {
         streamFrom(side).closeBehind(network.random().nextInt(2) == 0);
         streamFrom(other(side)).deaf = true;
@@ -70,24 +71,24 @@ public final class Connection {
         streamFrom(other(side)).deaf = true;
     }
 
-    /** Ends the output of one side, which can still receive. The other side first receives all earlier packets. */
+    /** Half-closes one side, which can still receive. The other side first receives all earlier packets. */
     public void finishOutput(Host side) {
         streamFrom(side).closeBehind(false);
     }
 
-    /** Returns whether packets are on their way to this side. */
+    /** Returns whether packets are in flight to this side. */
     public boolean isUnderWayTo(Host side) {
         return !streamFrom(other(side)).packets.isEmpty();
     }
 
-    /** Ends one side without a notice to the other. */
+    /** Drops one side without notifying the other. */
     public void vanish(Host side) {
         streamFrom(side).packets.clear();
         streamFrom(side).mute = true;
         streamFrom(other(side)).deaf = true;
     }
 
-    /** Loses all packets from now on, without a notice to either side. */
+    /** Drops all packets from now on, without notifying either side. */
     void vanish() {
         vanish(dialler());
         vanish(listener());
@@ -145,6 +146,19 @@ public final class Connection {
             }
             long delay = network.delay(from, to) + network.retransmissions(port);
             lastReady = Math.max(lastReady, network.now() + delay) + sendingNanos;
+            Network.Bandwidth limit = network.bandwidth(from, to, port);
+            if (limit != null && what instanceof byte[] bytes) {
+                for (int at = 0; at < bytes.length; at += limit.bytes()) {
+                    int length = Math.min(limit.bytes(), bytes.length - at);
+                    lastReady += limit.nanos() * length / limit.bytes();
+                    enqueue(Arrays.copyOfRange(bytes, at, at + length));
+                }
+            } else {
+                enqueue(what);
+            }
+        }
+
+        private void enqueue(Object what) {
             packets.add(new Packet(lastReady, what));
             network.at(lastReady, this::drain);
         }
@@ -178,7 +192,8 @@ public final class Connection {
                 return;
             }
             if (!to.isUp() || to.incarnation() != incarnation) {
-                // The process at this address is down or new. A new one does not know this connection, and closes it.
+                // The process at this address is down or has restarted. A restarted one does not know this connection,
+                // and closes it.
                 deaf = true;
                 streamFrom(to).mute = false;
                 if (to.isUp() && what != Fin.INSTANCE) {

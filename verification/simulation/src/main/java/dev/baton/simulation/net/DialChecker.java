@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks I18: a member makes pauses between failed attempts to reach another member. An attempt has failed if the other
+ * Checks I18: a member backs off between failed attempts to reach another member. An attempt has failed if the other
  * member refuses the connection, or closes it without a message.
  */
 final class DialChecker {

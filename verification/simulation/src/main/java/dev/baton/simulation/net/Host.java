@@ -7,8 +7,13 @@ public interface Host {
 
     boolean isUp();
 
-    /** Returns whether an attacker runs this process. The simulator checks nothing of what it does. */
+    /** Returns whether an attacker runs this process, in which case its behavior is not checked. */
     default boolean isHostile() {
+        return false;
+    }
+
+    /** Returns whether this is an observer that reports its clients to an observer master. */
+    default boolean isBehindObserverMaster() {
         return false;
     }
 
@@ -19,8 +24,8 @@ public interface Host {
     int incarnation();
 
     /**
-     * Runs an action for an event from outside: now, or after the pause of the process. If the process dies before, the
-     * action does not run.
+     * Runs an action for an external event: immediately, or when the paused process resumes. If the process dies first,
+     * the action does not run.
      */
     void whenAwake(Runnable action);
 

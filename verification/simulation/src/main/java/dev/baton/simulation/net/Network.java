@@ -3,39 +3,42 @@ package dev.baton.simulation.net;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The simulated network: connections, delays and cuts. The network counts cuts, so overlapping cuts end one by
- * one. {@link #healAll} ends all of them, and later calls of {@link #mend} for them have no effect.
+ * The simulated network: connections, delays and cuts. Cuts are counted, so overlapping cuts heal independently.
+ * {@link #healAll} heals all of them, and later calls to {@link #mend} for those cuts have no effect.
  */
 public final class Network {
-    /** The port of members for their clients. */
+    /** The port on which members accept clients. */
     public static final int CLIENT_PORT = 2181;
 
-    /** The port of members for learners. */
+    /** The port on which members accept learners. */
     public static final int QUORUM_PORT = 2888;
 
-    /** The port of followers for observers, in runs that use it. */
+    /** The port on which followers accept observers, in runs with observer masters. */
     public static final int OBSERVER_PORT = 2191;
 
-    /** The port of members for votes. */
+    /** The port on which members exchange votes. */
     public static final int ELECTION_PORT = 3888;
 
     private static final int ADDRESSES = 256;
     private static final long DELAY_MIN = 50_000;
 
-    /** The time after which TCP sends a lost packet again. */
+    /** The TCP retransmission timeout. */
     private static final long RETRANSMISSION_NANOS = 200 * SimContext.MILLI;
 
     private final SimContext context;
     private final SeededRandom random;
     private final int[] cuts = new int[ADDRESSES * ADDRESSES];
     private final long[] slowLinks = new long[ADDRESSES * ADDRESSES];
+    private final Map<Integer, Bandwidth> bandwidths = new HashMap<>();
     private final List<Connection> connections = new ArrayList<>();
     private final Set<Connection> waiting = new LinkedHashSet<>();
     private final long calmDelayMax;
@@ -44,7 +47,7 @@ public final class Network {
     private final DialChecker attempts;
     private int healings;
 
-    /** @param delayMaxNanos longest delay without faults; most packets take a small part of it */
+    /** @param delayMaxNanos maximum delay in the absence of faults; most packets take only a fraction of it */
     public Network(SimContext context, long delayMaxNanos) {
         this.context = context;
         this.random = context.chance("network");
@@ -54,7 +57,7 @@ public final class Network {
     }
 
     /**
-     * Opens a connection. The dialling process receives the connection, or null for a failure, when it is not paused.
+     * Opens a connection. The dialing process receives it, or null on failure, as soon as that process is not paused.
      */
     public void dial(Host from, Receiver receiver, Host to, int port, Consumer<@Nullable Connection> outcome) {
         attempts.add(from, to, port);
@@ -77,7 +80,7 @@ public final class Network {
     }
 
     /**
-     * Ends one cut. It does nothing if {@link #healAll} was called since {@link #healings()} returned {@code healing}.
+     * Heals one cut. Does nothing if {@link #healAll} was called since {@link #healings()} returned {@code healing}.
      */
     public void mend(Host from, Host to, int healing) {
         if (healing != healings || --cuts[pair(from, to)] > 0) {
@@ -86,11 +89,12 @@ public final class Network {
         drainWaiting();
     }
 
-    /** Ends all cuts, losses and additional delays. */
+    /** Clears all cuts, packet loss and additional delays. */
     public void healAll() {
         healings++;
         java.util.Arrays.fill(cuts, 0);
         java.util.Arrays.fill(slowLinks, 0);
+        bandwidths.clear();
         weather(0, calmDelayMax);
         drainWaiting();
     }
@@ -103,10 +107,7 @@ public final class Network {
         return cuts[pair(from, to)] > 0;
     }
 
-    /**
-     * Sets the fraction of packets with votes that are lost, from 0 to 1, and the longest delay of packets. TCP sends a
-     * lost packet again.
-     */
+    /** Sets the loss rate of vote packets, from 0 to 1, and the maximum packet delay. TCP retransmits lost packets. */
     public void weather(double loss, long delayMaxNanos) {
         lossOfVotes = loss;
         delayMax = delayMaxNanos;
@@ -119,6 +120,21 @@ public final class Network {
     /** Sets the longest additional delay for packets from one host to another; 0 for none. */
     public void slowLink(Host from, Host to, long extraNanos) {
         slowLinks[pair(from, to)] = extraNanos;
+    }
+
+    /** A link carries one segment of this size in this time. */
+    public record Bandwidth(int bytes, long nanos) {}
+
+    /** Limits what one host sends to the other as a leader or an observer master. Null removes the limit. */
+    public void limitBandwidth(Host from, Host to, @Nullable Bandwidth limit) {
+        bandwidths.compute(pair(from, to), (link, before) -> limit);
+    }
+
+    @Nullable
+    Bandwidth bandwidth(Host from, Host to, int port) {
+        return bandwidths.isEmpty() || port != QUORUM_PORT && port != OBSERVER_PORT
+                ? null
+                : bandwidths.get(pair(from, to));
     }
 
     /**
@@ -172,7 +188,7 @@ public final class Network {
         }
     }
 
-    /** Ends all connections of a dead process. If its machine lost its power, the peers receive no notice. */
+    /** Drops all connections of a dead process. If its machine lost power, the peers are not notified. */
     public void dropAll(Host host, boolean silently) {
         for (Connection connection : connections) {
             if (connection.dialler() == host || connection.listener() == host) {

@@ -14,12 +14,12 @@ public final class PausedInput {
         this.context = context;
     }
 
-    /** Pauses the process for this time from now. A longer pause stays as it is. */
+    /** Pauses the process for this long, unless it is already paused for longer. */
     public void sleep(long nanos) {
         until = Math.max(until, context.now() + nanos);
     }
 
-    /** Ends the pause at once. */
+    /** Resumes the process immediately. */
     public void wake() {
         until = context.now();
         if (!waiting.isEmpty()) {

@@ -4,8 +4,6 @@ package dev.baton.simulation.net;
 public interface Receiver {
     void onPacket(Connection connection, Object what);
 
-    /**
-     * Reports that the other end has closed, or that the connection is broken. This call comes once, after all others.
-     */
+    /** Called once, after all other calls, when the other end has closed or the connection is broken. */
     void onClosed(Connection connection);
 }

@@ -10,10 +10,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The lists of members that an ensemble has during a run, one after the other.
+ * The sequence of memberships that an ensemble goes through during a run.
  *
- * @param way how the operator changes the list
- * @param lists the numbers of the voters; the first list is the one at the start
+ * @param way how the operator changes the membership
+ * @param lists the voter ids of each membership, starting with the initial one
  */
 public record MemberPlan(Way way, List<SortedSet<Long>> lists) {
     /** How the operator changes the list of members. */
@@ -31,7 +31,7 @@ public record MemberPlan(Way way, List<SortedSet<Long>> lists) {
     private static final int VOTERS_MIN = 3;
     private static final int VOTERS_MAX = 5;
 
-    /** Draws a plan. Half of the plans begin with one server, which serves alone. */
+    /** Draws a random plan. Half of the plans begin with a standalone server. */
     public static MemberPlan draw(SeededRandom random) {
         Way way = random.oneIn(3) ? Way.REQUESTS : Way.FILES;
         List<SortedSet<Long>> lists = new ArrayList<>();
@@ -49,9 +49,9 @@ public record MemberPlan(Way way, List<SortedSet<Long>> lists) {
     }
 
     /**
-     * Draws the next list. It keeps a majority of the former voters, since the new list needs their agreement after the
-     * others have stopped. They are also a majority of the new list. Otherwise the new members, which have no data,
-     * could begin an ensemble without the others.
+     * Draws the next membership. It keeps a majority of the former voters, whose agreement is still needed after the
+     * others have stopped. They must also be a majority of the new membership, or the new members, which have no data,
+     * could form an ensemble on their own.
      */
     private static SortedSet<Long> next(SeededRandom random, SortedSet<Long> list) {
         SortedSet<Long> next = new TreeSet<>(list);
@@ -72,7 +72,7 @@ public record MemberPlan(Way way, List<SortedSet<Long>> lists) {
         return next;
     }
 
-    /** Returns whether the first member serves alone, without an ensemble. */
+    /** Returns whether the run begins with a standalone server. */
     public boolean beginsAlone() {
         return lists.get(0).size() == 1;
     }

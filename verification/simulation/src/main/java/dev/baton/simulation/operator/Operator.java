@@ -24,11 +24,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Changes the members of a running ensemble, one step after the other. The steps of one change have a random order, and
- * faults happen meanwhile. The operator begins the next change when the present one is complete.
+ * Changes the membership of a running ensemble while faults occur. The steps of each change run in random order, and
+ * the next change begins when the current one is complete.
  */
 public final class Operator {
-    /** Ticks after which the operator goes on although some members do not serve. */
+    /** The number of ticks after which the operator proceeds even if some members are not serving. */
     private static final int PATIENCE_TICKS = 20;
 
     private static final int FIRST_TICKS_MIN = 6;
@@ -98,8 +98,8 @@ public final class Operator {
     }
 
     /**
-     * Returns whether a long fault would lose data now, as the documentation warns. Empty members begin a new ensemble
-     * if they do not hear the only server with data for initLimit.
+     * Returns whether a long fault would lose data now. As the documentation warns, empty members form a new ensemble
+     * if they do not hear from the only server with data within initLimit.
      */
     public boolean isFragile() {
         return plan.beginsAlone() && historyChecker.epochCount() == 0;
@@ -127,7 +127,7 @@ public final class Operator {
         goOn(0);
     }
 
-    /** Stops the server that serves alone, and starts all three members in any order within initLimit. */
+    /** Stops the standalone server, and starts all three members in any order within initLimit. */
     private void growFromOne(SortedSet<Long> to) {
         machine(1).crash();
         historyChecker.beginEnsemble(QuorumVerifier.of(MemberPlan.ensembleConfig(to)));
@@ -139,7 +139,7 @@ public final class Operator {
         goOn(4);
     }
 
-    /** Returns the steps of a change by files, in any order. */
+    /** Returns the steps that change the membership by editing configuration files, in random order. */
     private List<Runnable> editFiles(SortedSet<Long> from, SortedSet<Long> to) {
         context.reached(CoveragePoint.MEMBERS_CHANGED_IN_FILES);
         SortedSet<Long> all = new TreeSet<>(from);
@@ -170,8 +170,8 @@ public final class Operator {
     }
 
     /**
-     * Begins with the new members and one former member, and separates them from the others for a while. They can be a
-     * majority of the new list, but not of the old one.
+     * Gives the new configuration to the joining members and one existing member first, and partitions them from the
+     * others for a while. They can be a majority of the new membership, but not of the old one.
      */
     private void separateFirst(List<Long> order, SortedSet<Long> from, SortedSet<Long> to) {
         SortedSet<Long> first = new TreeSet<>(to);
@@ -198,7 +198,7 @@ public final class Operator {
         for (long member : to) {
             if (!from.contains(member)) {
                 changes.add(() -> {
-                    // The file of a new member contains all present members and itself.
+                    // A new member's file lists all current members and itself.
                     SortedSet<Long> listed =
                             new TreeSet<>(historyChecker.quorum().voters());
                     listed.add(member);
@@ -278,7 +278,7 @@ public final class Operator {
                 null);
     }
 
-    /** Gives a machine an empty disk, or leaves it the old data if a former member ran there. */
+    /** Gives a machine an empty disk, or keeps the old data if a former member ran there. */
     private void renew(long machine, SortedSet<Long> members) {
         if (!members.contains(machine) && random.oneIn(2)) {
             machine(machine).replaceDisk(DiskCopy.empty());

@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Changes the list of members by {@code reconfig} requests. It repeats a request until the new list is in force. */
+/** Changes the membership with {@code reconfig} requests, retrying until the new membership is active. */
 final class ReconfigProgram implements Program {
     private static final String PATH = "/zookeeper/config";
     private static final long ANY_VERSION = -1;
@@ -20,7 +20,7 @@ final class ReconfigProgram implements Program {
     private final long pauseNanos;
     private int changes;
 
-    /** @param pauseNanos time between a failed request and the next one */
+    /** @param pauseNanos delay before retrying a failed request */
     ReconfigProgram(long pauseNanos) {
         this.pauseNanos = pauseNanos;
     }
@@ -32,10 +32,10 @@ final class ReconfigProgram implements Program {
     public void onState(ConnectionStateChange change) {}
 
     /**
-     * Replaces the voters. This ends an earlier change, whose last request may still have no reply.
+     * Replaces the voters. This supersedes any earlier change, whose last request may still be unanswered.
      *
-     * @param whole whether the request contains the whole new list, and not only the difference
-     * @param isInForce returns whether the new list is in force
+     * @param whole whether the request contains the full membership instead of an incremental change
+     * @param isInForce returns whether the new membership is active
      */
     void change(SimClient client, SortedSet<Long> from, SortedSet<Long> to, boolean whole, BooleanSupplier isInForce) {
         changes++;

@@ -17,7 +17,7 @@ final class BlockingWorker extends AbstractExecutorService {
         server.later(task);
     }
 
-    // ---- A simulated process never ends this thread. ----
+    // ---- A simulated process never shuts this executor down. ----
 
     @Override
     public void shutdown() {

@@ -6,6 +6,7 @@ import dev.baton.server.storage.SnapshotReceiver;
 import dev.baton.server.zab.EnsembleConfigChange;
 import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
 import dev.baton.simulation.check.StorageChecker;
 import dev.baton.simulation.context.CoveragePoint;
@@ -18,6 +19,11 @@ final class CheckedPeers implements PeerConnections {
     private final SimServer server;
     private final @Nullable PeerConnections transport;
     private boolean truncated;
+
+    /** The zxid in the DIFF that the last command has sent, or null. */
+    private @Nullable Long diffUpTo;
+
+    private long snapshotBytesAtLeaderInfo;
 
     /** @param transport null for a standalone server, which has no other members */
     CheckedPeers(SimServer server, @Nullable PeerConnections transport) {
@@ -41,6 +47,7 @@ final class CheckedPeers implements PeerConnections {
             return;
         }
         server.print(command);
+        checkDiffSize(command);
         if (command instanceof PeerCommand.Send send) {
             checkPromises(send.message());
             count(send.message());
@@ -49,6 +56,8 @@ final class CheckedPeers implements PeerConnections {
             server.announceSnapshot(begin.peer(), begin.zxid());
         } else if (command instanceof PeerCommand.Disconnect disconnect) {
             server.checkReason(disconnect.reason(), disconnect.peer());
+        } else if (command.kind() == PeerCommand.Kind.PAUSE_READING) {
+            server.reached(CoveragePoint.SYNC_READING_PAUSED);
         }
         server.sendSlowly(command.kind() == PeerCommand.Kind.SNAPSHOT_BYTES);
         transport.execute(command);
@@ -69,6 +78,53 @@ final class CheckedPeers implements PeerConnections {
         if (transport != null) {
             transport.snapshotReceived(receiver, ok);
         }
+    }
+
+    /**
+     * Checks C1: a DIFF is small, or not much larger than a snapshot. The next command reveals where the DIFF begins.
+     */
+    private void checkDiffSize(PeerCommand command) {
+        PeerMessage message = command instanceof PeerCommand.Send send ? send.message() : null;
+        if (message instanceof PeerMessage.LeaderInfo) {
+            snapshotBytesAtLeaderInfo = snapshotBytes();
+        }
+        Long upTo = diffUpTo;
+        diffUpTo = message instanceof PeerMessage.Diff diff ? Long.valueOf(diff.zxid()) : null;
+        if (upTo == null) {
+            return;
+        }
+        long after = upTo;
+        if (command instanceof PeerCommand.StreamLog log) {
+            after = log.afterZxid();
+        } else if (message instanceof PeerMessage.Proposal first) {
+            after = first.entry().zxid() - 1;
+        }
+        long bytes = server.stored().ordered().between(after, upTo).stream()
+                .mapToLong(LogEntry::sizeBytes)
+                .sum();
+        long snapshotBytes = snapshotBytes();
+        if (server.stats().mode() == ServerView.Mode.NOT_SERVING) {
+            // Also allow for the snapshot size at the time of LEADER_INFO. The tree may have shrunk since the leader
+            // chose this DIFF, because a new leader applies its uncommitted entries, which may delete large znodes,
+            // when another learner needs a snapshot.
+            snapshotBytes = Math.max(snapshotBytes, snapshotBytesAtLeaderInfo);
+        }
+        ViolationError.unless(
+                bytes <= Math.max(snapshotBytes, server.window().smallDiffBytes()),
+                "C1",
+                "%s sends a DIFF of %s bytes, although a snapshot has at most %s",
+                server,
+                bytes,
+                snapshotBytes);
+    }
+
+    /**
+     * Returns an upper bound on the size of a snapshot. The margin covers the sessions, and any znodes deleted in this
+     * event loop turn after the leader chose a DIFF.
+     */
+    private long snapshotBytes() {
+        ServerView.ServerStats tree = server.view().serverStats();
+        return tree.approximateDataBytes() + 100L * tree.nodeCount() + 1_000;
     }
 
     private void count(PeerMessage message) {
@@ -103,7 +159,8 @@ final class CheckedPeers implements PeerConnections {
                 long zxid = ((PeerMessage.Ack) message).zxid();
                 if (Zxid.isStart(zxid)) {
                     holds(disk.durableCurrentEpoch() >= Zxid.epoch(zxid), "I4", "its epoch", message);
-                    // A hostile leader does not wait for this ACK, so the log may have entries after the history.
+                    // The whole log must be durable before this ACK, unless the leader is hostile: such a leader may
+                    // already have sent further entries without waiting for the ACK.
                     boolean durable = disk.durableZxid() >= disk.ordered().lastZxid();
                     holds(durable || server.hasHostilePeer(), "I4", "its history", message);
                 } else {

@@ -5,6 +5,7 @@ import dev.baton.server.net.admin.EventRecorder;
 import dev.baton.server.net.admin.FileFacts;
 import dev.baton.server.net.admin.LeaderMoves;
 import dev.baton.server.net.admin.LogLevels;
+import dev.baton.server.net.admin.MemberRelay;
 import dev.baton.server.net.admin.ServerInfo;
 import dev.baton.server.net.admin.SessionEnds;
 import dev.baton.server.net.admin.Setting;
@@ -20,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Has no information for operators, since no simulated client asks for it. */
+/** A stub, since no simulated client asks for the information that operators see. */
 enum NoServerInfo implements ServerInfo {
     INSTANCE;
 
@@ -84,6 +85,11 @@ enum NoServerInfo implements ServerInfo {
 
     @Override
     public LeaderMoves leaderMoves() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public MemberRelay relay() {
         throw new UnsupportedOperationException();
     }
 

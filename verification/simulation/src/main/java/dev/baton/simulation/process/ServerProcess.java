@@ -27,9 +27,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The production server of one process, from its start to its end, on simulated sockets and a simulated disk. */
+/** One incarnation of the production server, on simulated sockets and a simulated disk. */
 final class ServerProcess {
     private static final int FRAME_BYTES_MAX = 0xFFFFF;
+
+    /** Just enough for the largest transaction that a leader may propose. */
+    private static final int PACKET_BYTES_MAX = 2 * FRAME_BYTES_MAX + 64;
+
     private static final int HANDSHAKE_MILLIS = 10_000;
     private static final int CONNECT_MILLIS = 5_000;
     private static final int SNAPSHOT_SLICE_ONE_IN = 30;
@@ -50,13 +54,14 @@ final class ServerProcess {
 
     ServerProcess(SimServer server, ServerConfig config, ServerClock clock, Network network, SeededRandom random) {
         this.server = server;
-        loop = new SimEventLoop(clock::nanoTime, server::onDefect);
+        loop = new SimEventLoop(clock::nanoTime, server::onInternalError);
         sockets = new SimSockets(server, network, loop, random);
-        ServerEventLoop eventLoop = sockets.eventLoop(server::onDefect);
-        StorageCompletions completions = new StorageCompletions(loop, server::onDefect);
+        ServerEventLoop eventLoop = sockets.eventLoop(server::onInternalError);
+        StorageCompletions completions = new StorageCompletions(loop, server::onInternalError);
         storage = new SimStorage(server, completions, clock::nanoTime, new SeededRandom(random.nextLong()));
         machine = new Server(config, storage.recover());
-        // At random, the disk takes no bytes of snapshots. Meanwhile, they must keep the old state of changed znodes.
+        // Stalls snapshot writes at random, so that a snapshot has to preserve the old state of znodes that change
+        // meanwhile.
         LongSupplier snapshotBytes = () -> random.oneIn(SNAPSHOT_SLICE_ONE_IN) ? 0 : Long.MAX_VALUE;
         driver = new ServerDriver(loop, machine, storage, completions, snapshotBytes, server::onHalt, clock);
         clients = new ClientAcceptor(
@@ -93,14 +98,14 @@ final class ServerProcess {
                 (int) syncMillis,
                 HANDSHAKE_MILLIS,
                 (int) (config.timing().tickNanos() / SimContext.MILLI / 2),
-                2 * FRAME_BYTES_MAX,
+                PACKET_BYTES_MAX,
                 unlistedAllowed,
                 false,
                 false,
                 PeerSecurity.NONE);
     }
 
-    /** Binds the ports and starts the server. The process can end before that is complete. */
+    /** Binds the ports and starts the server. The process can die before this completes. */
     void start() {
         CompletableFuture<Void> ports = peers == null
                 ? CompletableFuture.completedFuture(null)
@@ -119,7 +124,7 @@ final class ServerProcess {
                 })
                 .thenCompose(done -> clients.bind(new Endpoint("", Network.CLIENT_PORT)))
                 .exceptionally(cause -> {
-                    server.onDefect(cause);
+                    server.onInternalError(cause);
                     return null;
                 });
     }

@@ -23,12 +23,20 @@ public interface SimCluster {
         return member(address);
     }
 
-    /** Returns whether an attacker controls a member. Only then may members report errors of others. */
+    /** Returns whether an attacker controls a member. Only then may members blame each other for errors. */
     default boolean hasHostileMember() {
         return false;
     }
 
-    /** Returns whether members accept connections of members that they do not list. */
+    /**
+     * Returns whether the faults have exceeded what the protocol tolerates, so that members' histories may conflict.
+     * Only then may a member report that it refuses to join the ensemble.
+     */
+    default boolean mayHaveForked() {
+        return false;
+    }
+
+    /** Returns whether members accept connections from peers that are not in their member list. */
     default boolean admitsUnlisted() {
         return true;
     }

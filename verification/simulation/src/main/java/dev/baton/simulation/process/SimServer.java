@@ -2,17 +2,25 @@ package dev.baton.simulation.process;
 
 import dev.baton.server.driver.Halt;
 import dev.baton.server.file.FileStorageOptions;
-import dev.baton.server.statemachine.ClientChannel;
+import dev.baton.server.file.NewHistory;
 import dev.baton.server.statemachine.ClientClose;
 import dev.baton.server.statemachine.CloseReason;
 import dev.baton.server.statemachine.Server;
 import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerEvents;
 import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.storage.RecoveredState;
+import dev.baton.server.storage.StorageException;
+import dev.baton.server.tree.DataTree;
+import dev.baton.server.tree.TreeListener;
+import dev.baton.server.txn.SetDataTxn;
+import dev.baton.server.txn.TxnHeader;
+import dev.baton.server.txn.TxnType;
 import dev.baton.server.zab.EnsembleConfigChange;
 import dev.baton.server.zab.Severity;
 import dev.baton.server.zab.StorageOp;
 import dev.baton.server.zab.TransitionReason;
+import dev.baton.server.zab.ZabConfig;
 import dev.baton.server.zab.ZabPhase;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.log.LogEntry;
@@ -32,14 +40,17 @@ import dev.baton.simulation.net.Receiver;
 import dev.baton.simulation.socket.SimEventLoop;
 import dev.baton.simulation.socket.SimSockets;
 import dev.baton.simulation.socket.SocketOwner;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member: its machine with the disk and the clock, and its process. The process is the production server on
- * simulated sockets. This class starts it, ends it, and checks what it does.
+ * One member: its machine, with a disk and a clock, and its process, which is the production server on simulated
+ * sockets. This class starts and kills the process, and checks what it does.
  */
 public final class SimServer implements SocketOwner {
     /** The last role that the member has reported. */
@@ -67,6 +78,7 @@ public final class SimServer implements SocketOwner {
     private final Map<Long, Long> announced = new TreeMap<>();
 
     private @Nullable ServerProcess process;
+    private @Nullable ZabConfig ensemble;
     private Role role = NO_ROLE;
     private @Nullable ViolationError violation;
     private int incarnation;
@@ -83,6 +95,9 @@ public final class SimServer implements SocketOwner {
     private Runnable afterHalt = () -> {};
     private Consumer<StorageOp.SetEpochs> epochs = ordered -> {};
     private @Nullable String halted;
+    private boolean damagesTree;
+    private boolean damagesSnapshots;
+    private boolean divergenceExpected;
 
     /** @param diskLatencyMaxNanos longest latency of a healthy disk */
     public SimServer(SimCluster cluster, ServerConfig config, int number, long diskLatencyMaxNanos) {
@@ -127,7 +142,7 @@ public final class SimServer implements SocketOwner {
         return storageOptions;
     }
 
-    /** Returns whether the running process has begun a snapshot that has not ended. */
+    /** Returns whether the running process has a snapshot in progress. */
     public boolean hasOpenSnapshot() {
         return running().storage.hasOpenSnapshot();
     }
@@ -168,6 +183,16 @@ public final class SimServer implements SocketOwner {
         return up && role.role() == PeerState.LEADING && role.phase() != ZabPhase.BROADCAST;
     }
 
+    /** Returns whether the running process gives only the guarantees of Apache ZooKeeper. */
+    public boolean emulatesApache() {
+        return ensemble != null && ensemble.emulatesApache();
+    }
+
+    @Override
+    public boolean isBehindObserverMaster() {
+        return role.role() == PeerState.OBSERVING && ensemble != null && ensemble.observerMasterPort() != 0;
+    }
+
     /** Returns why the member halted the last time, or null if it never did. */
     public @Nullable String halted() {
         return halted;
@@ -184,8 +209,8 @@ public final class SimServer implements SocketOwner {
     // ---- start, crash and pause ----
 
     /**
-     * Writes the configuration file for the next start. Null deletes it: the process then does not start, whatever
-     * happens, because its operator has taken it out of service.
+     * Writes the configuration file for the next start. Null deletes the file and takes the member out of service, so
+     * that nothing restarts it.
      */
     public void configure(@Nullable ServerConfig config) {
         configFile.write(config);
@@ -196,7 +221,7 @@ public final class SimServer implements SocketOwner {
         return configFile.exists();
     }
 
-    /** Starts the process, for the first time or again. It does nothing if there is no configuration file. */
+    /** Starts or restarts the process. Does nothing if there is no configuration file. */
     public void start() {
         ServerConfig config = configFile.read();
         if (config == null) {
@@ -207,6 +232,7 @@ public final class SimServer implements SocketOwner {
         publishing = false;
         timerArmed = SimEventLoop.NEVER;
         shownZxid = -1;
+        ensemble = config.ensemble();
         role = config.ensemble() == null ? ALONE : NO_ROLE;
         mode = ServerView.Mode.NOT_SERVING;
         announced.clear();
@@ -217,12 +243,12 @@ public final class SimServer implements SocketOwner {
         handle(started::start);
     }
 
-    /** Ends the process. Its peers notice the closed connections. */
+    /** Kills the process. Its peers see their connections close. */
     public void crash() {
         die(false);
     }
 
-    /** Cuts the power of the machine. Its peers receive no notice. */
+    /** Cuts the machine's power. Its peers are not notified. */
     public void losePower() {
         die(true);
     }
@@ -246,13 +272,97 @@ public final class SimServer implements SocketOwner {
         context.print("m" + number, "ends");
     }
 
+    /** Returns whether this member would find its files on a copy of the other member's disk. */
+    public boolean canUseDiskOf(SimServer other) {
+        return storageOptions.logDir().equals(other.storageOptions.logDir());
+    }
+
     /** Replaces the disk of a stopped process. */
     public void replaceDisk(DiskCopy content) {
         disk.replace(content.files());
         stored.onReplaced(content);
     }
 
-    /** Lets the running process delete as many files as an operator can allow. */
+    /** Makes the next start load a tree with one wrong znode, as if its snapshot had been silently corrupted. */
+    public void damageTreeAtNextStart() {
+        damagesTree = true;
+    }
+
+    /** Damages each snapshot that this member installs until its next start, as a sender with faulty memory does. */
+    public void damageSnapshots() {
+        damagesSnapshots = true;
+    }
+
+    /** Sets whether some member has a damaged tree. Only then may digests differ. */
+    public void expectDivergence(boolean expected) {
+        divergenceExpected = expected;
+    }
+
+    void onRecovered(DataTree tree) {
+        damagesSnapshots = false;
+        if (damagesTree) {
+            damagesTree = false;
+            damage(tree);
+        }
+    }
+
+    void onRebuilt(DataTree tree) {
+        if (damagesSnapshots) {
+            damage(tree);
+        }
+    }
+
+    private static void damage(DataTree tree) {
+        // No client uses this znode, so the damage changes nothing but the digest.
+        tree.apply(
+                new TxnHeader(0, 0, tree.lastZxid(), 0, TxnType.SET_DATA),
+                new SetDataTxn("/zookeeper", new byte[] {1}, 1),
+                TreeListener.NONE);
+    }
+
+    /**
+     * Returns what this member would recover from a disk with these files.
+     *
+     * @throws StorageException if it would refuse to start
+     */
+    public RecoveredState recoverFrom(Map<Path, byte[]> files) {
+        SimFiles copy = new SimFiles(context, 0, 0);
+        copy.replace(files);
+        return running().storage.recoverCopy(copy);
+    }
+
+    /**
+     * Returns the flow-control limits that the running process applies to learners. It must be a member of an ensemble.
+     */
+    ZabConfig.WindowLimits window() {
+        return Objects.requireNonNull(ensemble).window();
+    }
+
+    /** Checks what would happen if this member lost its separate log directory now. */
+    public void checkLossOfLogDir() {
+        running().storage.checkLossOfLogDir();
+    }
+
+    /** Reads an earlier state from this member's files, as the restore tool does. */
+    public DataTree storedTreeAt(long zxid) throws IOException {
+        return running().storage.treeAt(zxid);
+    }
+
+    /** Returns the files that the restore tool writes for this member. */
+    public Map<Path, byte[]> restoredFiles(DataTree tree, long epoch, long ensembleId) throws IOException {
+        return running().storage.restoredFiles(tree, new NewHistory(epoch, ensembleId));
+    }
+
+    /** Returns the epoch that the restore tool chooses after a zxid, without help from the clock. */
+    public static long epochAfterRestore(long lastZxid) {
+        return NewHistory.lowestEpochAfter(lastZxid);
+    }
+
+    SimContext context() {
+        return context;
+    }
+
+    /** Makes the running process purge its files with the minimum retention that an operator can configure. */
     public void purge() {
         running().storage.purge();
     }
@@ -267,7 +377,7 @@ public final class SimServer implements SocketOwner {
         pausedInput.wake();
     }
 
-    /** Ends the process after this number of outputs, which may be in the middle of a step. */
+    /** Kills the process after this many outputs, possibly in the middle of a step. */
     public void crashAfter(int actions) {
         actionsUntilCrash = actions;
     }
@@ -306,7 +416,7 @@ public final class SimServer implements SocketOwner {
         }
     }
 
-    /** Runs an action a little later, if the process still lives then. */
+    /** Runs an action a little later, if the process is still alive. */
     void later(Runnable action) {
         int mine = incarnation;
         context.events().after(BACKGROUND_NANOS, () -> {
@@ -356,7 +466,7 @@ public final class SimServer implements SocketOwner {
                 return;
             }
             if (clock.nanoTime() < at) {
-                // The clock has become slower.
+                // The process clock was slowed down after the timer was set, so the timer is not due yet.
                 wakeAt(at);
                 return;
             }
@@ -368,10 +478,10 @@ public final class SimServer implements SocketOwner {
         });
     }
 
-    /** Receives the end of the state machine. */
+    /** Called when the state machine halts. */
     void onHalt(Halt halt) {
         if (halt.cause() != null) {
-            onDefect(halt.cause());
+            onInternalError(halt.cause());
         } else if (up) {
             halted = halt.reason();
             context.reached(CoveragePoint.MEMBER_HALTED);
@@ -381,7 +491,7 @@ public final class SimServer implements SocketOwner {
     }
 
     /** Receives an exception that no part of the server expected. */
-    void onDefect(Throwable cause) {
+    void onInternalError(Throwable cause) {
         if (violation == null) {
             violation = cause instanceof ViolationError known
                     ? known
@@ -470,10 +580,13 @@ public final class SimServer implements SocketOwner {
 
     /** Tells another member which history the next snapshot represents. The bytes of a snapshot do not say this. */
     void announceSnapshot(long peer, long zxid) {
-        cluster.member(peer).announced.put(zxid, stored.ordered().chainAt(zxid));
+        // A hostile learner can claim a number that no member has.
+        if (cluster.hostAt((int) peer) instanceof SimServer receiver) {
+            receiver.announced.put(zxid, stored.ordered().chainAt(zxid));
+        }
     }
 
-    /** Records and checks an operation of the storage. Returns whether the process lives to submit it. */
+    /** Records and checks a storage operation. Returns whether the process survives long enough to submit it. */
     boolean beforeStorage(StorageOp op) {
         beforeOutput();
         if (!survivesOutput()) {
@@ -525,8 +638,7 @@ public final class SimServer implements SocketOwner {
         }
 
         @Override
-        public void sessionEnded(
-                long sessionId, boolean expired, int ephemeralCount, long zxid, @Nullable ClientChannel channel) {
+        public void sessionEnded(long sessionId, boolean expired, int ephemeralCount, long zxid, String client) {
             print("session 0x" + Long.toHexString(sessionId) + " ended expired=" + expired);
             if (ephemeralCount > 0) {
                 context.reached(CoveragePoint.EPHEMERAL_REMOVED);
@@ -542,7 +654,11 @@ public final class SimServer implements SocketOwner {
         @Override
         public void digestMismatch(long zxid, long expected, long actual) {
             ViolationError.unless(
-                    cluster.hasHostileMember(), "I8", "member %s finds another digest at %x", number, zxid);
+                    cluster.hasHostileMember() || divergenceExpected,
+                    "I8",
+                    "member %s finds another digest at %x",
+                    number,
+                    zxid);
         }
 
         @Override
@@ -554,7 +670,10 @@ public final class SimServer implements SocketOwner {
         public void ensembleProblem(Severity severity, String text) {
             print(text);
             ViolationError.unless(
-                    severity != Severity.ERROR || cluster.hasHostileMember(),
+                    severity != Severity.ERROR
+                            || cluster.hasHostileMember()
+                            || cluster.mayHaveForked()
+                            || divergenceExpected && text.startsWith("the data of member"),
                     "ERROR",
                     "member %s reports: %s",
                     number,
@@ -582,6 +701,9 @@ public final class SimServer implements SocketOwner {
         } else if (served) {
             context.reached(CoveragePoint.FOLLOWER_GAVE_UP);
         }
+        if (reason == TransitionReason.DATA_COPIED) {
+            context.reached(CoveragePoint.SAFETY_COPY_INSTALLED);
+        }
         role = next;
         if (next.phase() == ZabPhase.BROADCAST) {
             comingUp = false;
@@ -600,11 +722,11 @@ public final class SimServer implements SocketOwner {
             case SESSION_CLOSED -> context.reached(CoveragePoint.SESSION_CLOSED);
             case RESUME_REFUSED -> context.reached(CoveragePoint.RESUME_REFUSED);
             case ZXID_AHEAD -> context.reached(CoveragePoint.ZXID_AHEAD);
-            case WRITE_SKIPPED, PROTOCOL_VIOLATION, REPLY_TOO_LARGE, UNIMPLEMENTED, AUTH_FAILED ->
+            case WRITE_SKIPPED, PROTOCOL_VIOLATION, TOO_MANY_WATCHES, TOO_MANY_SESSIONS, UNIMPLEMENTED, AUTH_FAILED ->
                 ViolationError.unless(
                         cluster.hasHostileMember(), "G2", "member %s ends a client's connection: %s", number, reason);
             default -> {
-                // These reasons are normal.
+                // Any other reason for closing a client connection can occur in a correct run.
             }
         }
     }
@@ -614,7 +736,7 @@ public final class SimServer implements SocketOwner {
     }
 
     private void check() {
-        if (!isServing()) {
+        if (!isServing() || divergenceExpected) {
             shownZxid = -1;
             return;
         }
@@ -644,7 +766,7 @@ public final class SimServer implements SocketOwner {
         return cluster.hasHostileMember();
     }
 
-    /** Returns whether the member accepts connections of members that it does not list. */
+    /** Returns whether the member accepts connections from peers that are not in its member list. */
     boolean admitsUnlisted() {
         return cluster.admitsUnlisted();
     }

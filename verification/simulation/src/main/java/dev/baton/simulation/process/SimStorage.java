@@ -2,6 +2,7 @@ package dev.baton.simulation.process;
 
 import dev.baton.server.file.FileStorage;
 import dev.baton.server.file.FileStorageOptions;
+import dev.baton.server.file.NewHistory;
 import dev.baton.server.file.StoredHistory;
 import dev.baton.server.file.Worker;
 import dev.baton.server.storage.LogCursor;
@@ -84,12 +85,18 @@ final class SimStorage implements Storage {
         }
     }
 
-    /** Recovers, which must succeed after each crash. The faults of the disk wait until the member runs. */
+    /** Recovers from another disk, without any checks. */
+    RecoveredState recoverCopy(SimFiles files) {
+        return otherStorageOn(files).recover();
+    }
+
+    /** Runs recovery, which must succeed after every crash. Disk faults are suspended until the member is running. */
     @Override
     public RecoveredState recover() {
         disk.suspendFaults(true);
         try {
             RecoveredState state = recover(storage, server.stored());
+            server.onRecovered(state.tree());
             disk.observe(this::checkPowerCut);
             return state;
         } finally {
@@ -108,17 +115,51 @@ final class SimStorage implements Storage {
     }
 
     /**
-     * Sometimes checks the recovery of what a power cut would leave now, while the member goes on. The crashes of a run
-     * seldom come between two given steps of an operation.
+     * Occasionally checks recovery from what a power cut would leave now, while the member keeps running. A run's
+     * actual crashes rarely fall between two particular steps of an operation.
      */
     private void checkPowerCut() {
         if (!dead && random.oneIn(RECOVERY_OF_COPY_ONE_IN) && server.stored().awaitsSeveralSteps()) {
             try {
                 recover(otherStorageOn(disk.afterPowerCut()), server.stored().fork());
             } catch (ViolationError e) {
-                server.onDefect(e);
+                server.onInternalError(e);
             }
         }
+    }
+
+    /** Checks that a member without its separate log directory refuses to start, or has lost nothing. */
+    void checkLossOfLogDir() {
+        if (options.logDir().equals(DATA_DIR)) {
+            return;
+        }
+        Map<Path, byte[]> left = disk.contents();
+        left.keySet().removeIf(file -> file.startsWith(options.logDir()));
+        SimFiles copy = new SimFiles(server.context(), server.address(), 1);
+        copy.replace(left);
+        try {
+            long recovered = otherStorageOn(copy).recover().lastZxid();
+            ViolationError.unless(
+                    recovered >= server.stored().durableZxid(),
+                    "S2",
+                    "member %s starts at %x without its log directory",
+                    server.address(),
+                    recovered);
+        } catch (StorageException refused) {
+            server.reached(CoveragePoint.DISK_LOST_LOG_REFUSED);
+        }
+    }
+
+    /** Reads an earlier state from the files, as the restore tool does. */
+    DataTree treeAt(long zxid) throws IOException {
+        return StoredHistory.in(DATA_DIR, options.logDir(), disk).stateAt(zxid).tree();
+    }
+
+    /** Returns the files that the restore tool writes for one member. */
+    Map<Path, byte[]> restoredFiles(DataTree tree, NewHistory history) throws IOException {
+        SimFiles empty = new SimFiles(server.context(), server.address(), 1);
+        StoredHistory.create(DATA_DIR, tree, history, empty);
+        return empty.contents();
     }
 
     /** Returns a storage that only recovers. */
@@ -158,12 +199,12 @@ final class SimStorage implements Storage {
         }
     }
 
-    /** Deletes as many files as an operator can allow. */
+    /** Purges files with the minimum retention that an operator can configure. */
     void purge() {
         storage.submit(new StorageOp.Purge(StorageOp.Purge.SNAPSHOTS_KEPT_MIN));
     }
 
-    /** Returns whether the member has begun a snapshot that has not ended. */
+    /** Returns whether a snapshot is in progress. */
     boolean hasOpenSnapshot() {
         return snapshotOpen;
     }
@@ -189,8 +230,8 @@ final class SimStorage implements Storage {
     }
 
     /**
-     * Ends the process. Each worker dies at a random step of its queued tasks. Sometimes a further process starts at
-     * once, and dies at a random step of its recovery.
+     * Kills the process. Each worker dies at a random step of its queued tasks. Sometimes another process starts
+     * immediately, and dies at a random step of its recovery.
      */
     void crash(boolean powerCut) {
         dead = true;
@@ -207,7 +248,7 @@ final class SimStorage implements Storage {
         try {
             otherStorageOn(disk).recover();
         } catch (StorageException e) {
-            // The next start fails too if the files are the cause.
+            // Safe to ignore: if the files are at fault, the next start fails too.
             server.reached(CoveragePoint.DISK_RECOVERY_INTERRUPTED);
         }
     }
@@ -261,18 +302,18 @@ final class SimStorage implements Storage {
 
         @Override
         public void repeat(long intervalNanos, Runnable task) {
-            // The storage repeats only the measurement of the free space, which the disk does not know.
+            // The only periodic task measures free space, which the simulated disk does not model.
         }
 
         @Override
         public void close() {
-            // Only a recovery that has failed closes its workers, and they have no tasks.
+            // There is nothing to stop: workers are closed only after a failed recovery, when they have no tasks.
         }
     }
 
     /** Checks the reports of the storage, and queues them for the event loop. */
     private final class Reports implements StorageListener {
-        /** Checks S1: when the storage reports a token, no file that recovery reads lacks a sync. */
+        /** Checks S1: when the storage reports a token, every file that recovery reads is synced. */
         @Override
         public void persisted(long token) {
             Path file = disk.unsynced(this::counts);
@@ -283,7 +324,7 @@ final class SimStorage implements Storage {
             reports.add(() -> completions.persisted(token));
         }
 
-        /** Returns whether recovery reads a file. A snapshot can lack its sync if the storage has given it up. */
+        /** Returns whether recovery reads this file. An abandoned snapshot need not be synced. */
         private boolean counts(Path file) {
             String name = String.valueOf(file.getFileName());
             Path dir = file.getParent();
@@ -326,13 +367,17 @@ final class SimStorage implements Storage {
             }
         }
 
-        /** Ends the run. An exception here would only reach the storage. */
+        /**
+         * Reports a violation through the server, because an exception thrown from a listener would only reach the
+         * storage and not fail the run.
+         */
         private void fail(String rule, String what) {
-            server.onDefect(new ViolationError(rule, "member " + server.address() + " " + what));
+            server.onInternalError(new ViolationError(rule, "member " + server.address() + " " + what));
         }
 
         @Override
         public void treeRebuilt(long token, DataTree tree) {
+            server.onRebuilt(tree);
             reports.add(() -> completions.treeRebuilt(token, tree));
         }
 
@@ -348,7 +393,7 @@ final class SimStorage implements Storage {
 
         @Override
         public void diskSpace(String directory, int freePercent, boolean low, long fullInSeconds) {
-            // The disk does not know its size.
+            // The simulated disk does not model its size.
         }
     }
 }

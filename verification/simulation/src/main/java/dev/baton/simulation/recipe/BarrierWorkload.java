@@ -47,7 +47,6 @@ final class BarrierWorkload extends RecipeProgram {
                         passed(asked, wasThere);
                     }
                 });
-                mayCancel(call);
             }
         }
     }

@@ -11,6 +11,7 @@ import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.ViolationError;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -104,7 +105,9 @@ final class ConfigWorkload extends RecipeProgram {
                 }
             }
             case 4 -> {
-                RolloutPlan plan = RolloutPlan.percentages(timeout(), 50, 100).withAppliedFraction(0.5);
+                RolloutPlan plan = RolloutPlan.percentages(timeout(), 50, 100)
+                        .withAppliedFraction(0.5)
+                        .withSoakTime(Duration.ofSeconds(random.nextInt(3)));
                 track(now.rollOutAsync(update, plan), result -> {
                     recipeWorkloads.reached(
                             result.promoted()
@@ -114,7 +117,7 @@ final class ConfigWorkload extends RecipeProgram {
                 });
             }
             case 5 -> {
-                // If the leader of a roll-out has died, the roll-out blocks all others until a participant ends it.
+                // If the leader of a rollout has died, that rollout blocks all others until a participant ends it.
                 track(
                         now.stagedAsync(),
                         staged -> staged.ifPresent(left -> soon(

@@ -19,7 +19,10 @@ import java.util.concurrent.CompletableFuture;
 final class CountDownLatchWorkload extends RecipeProgram {
     private static final int COUNT = 5;
 
-    /** After so many actions, the others begin a new round: the participant that should set the count may be dead. */
+    /**
+     * After this many actions the others begin a new round, since the participant that should set the count may be
+     * dead.
+     */
     private static final int ARMING_DEEDS_MAX = 20;
 
     /** The number of count-downs in each round, whether they are known to have taken effect or not. */
@@ -64,7 +67,7 @@ final class CountDownLatchWorkload extends RecipeProgram {
     void deed() {
         int round = counts.round();
         if (random.oneIn(8)) {
-            // The latch may have no count yet. Then this count-down has no effect.
+            // The latch may have no count yet, in which case this has no effect.
             countDown(round);
         } else if (!counts.arming) {
             counts.arming = true;

@@ -14,8 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds one to a counter. Each result belongs to one participant only, and at the end the counter contains each
- * successful call exactly once.
+ * Increments a counter. No two calls may return the same value, and the final value must include each successful call
+ * exactly once.
  */
 final class CounterWorkload extends RecipeProgram {
     /** The sum of the calls. */
@@ -71,7 +71,7 @@ final class CounterWorkload extends RecipeProgram {
             return;
         }
         if (random.oneIn(5)) {
-            long atLeast = sum.results.size();
+            long atLeast = recipeWorkloads.workload.isSyncReliable() ? sum.results.size() : 0;
             track(
                     now.getAsync(),
                     value -> ViolationError.unless(

@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Meets the other participants at a barrier, phase after phase. An arrival that fails for certain does not count. No
- * phase ends for more participants than the barrier has parties.
+ * Meets the other participants at a barrier, phase after phase. An arrival that definitely failed does not count, and
+ * no phase releases more participants than the barrier has parties.
  */
 final class CyclicBarrierWorkload extends RecipeProgram {
-    /** The arrivals, and the phases that have ended. */
+    /** The arrivals and the completed phases. */
     static final class Phases implements RecipeChecker {
         private final TreeMap<Long, Integer> told = new TreeMap<>();
 
@@ -25,7 +25,7 @@ final class CyclicBarrierWorkload extends RecipeProgram {
          */
         private long arrivals;
 
-        /** Checks that the newest phase that has ended, and all phases before it, had enough arrivals. */
+        /** Checks that there were enough arrivals for all completed phases. */
         private void check(int parties) {
             long ended = told.isEmpty() ? 0 : told.lastKey() + 1;
             ViolationError.unless(
@@ -67,6 +67,5 @@ final class CyclicBarrierWorkload extends RecipeProgram {
                         phases.check(recipeWorkloads.size());
                     }
                 });
-        mayCancel(call);
     }
 }

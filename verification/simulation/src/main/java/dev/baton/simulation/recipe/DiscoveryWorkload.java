@@ -50,7 +50,7 @@ final class DiscoveryWorkload extends RecipeProgram implements MembershipChecker
         switch (recipeWorkloads.isCalming() ? random.between(1, 9) : random.nextInt(10)) {
             case 0 -> {
                 leaving = true;
-                track(now.closeAsync(), done -> {
+                afterClosing(now::closeAsync, () -> {
                     if (recipeWorkloads.isOpen()) {
                         register(all);
                     }

@@ -36,12 +36,12 @@ final class DoubleBarrierWorkload extends RecipeProgram {
         private final Set<String> letIn = new TreeSet<>();
 
         /**
-         * The {@code ready} of each barrier that a participant entered when its client was closed, or did not leave in
-         * time.
+         * The {@code ready} znodes that may be left behind, because a participant closed its client inside the barrier
+         * or did not leave it in time.
          */
         private final Set<String> abandoned = new TreeSet<>();
 
-        /** The {@code ready} of the barrier that each participant is entering or leaving now. */
+        /** The {@code ready} znode of the barrier that each participant is currently entering or leaving. */
         private final Map<DoubleBarrierWorkload, String> inside = new LinkedHashMap<>();
 
         private boolean complete;
@@ -78,8 +78,8 @@ final class DoubleBarrierWorkload extends RecipeProgram {
         }
 
         /**
-         * If the last member of a round closes its client or crashes, no other client deletes {@code ready}. The members
-         * also stop their attempts two session timeouts after they should have left.
+         * If the last member of a round closes its client or crashes, no other client deletes {@code ready}. Members
+         * also stop retrying two session timeouts after they should have left.
          */
         @Override
         public boolean canStay(String path) {
@@ -107,7 +107,7 @@ final class DoubleBarrierWorkload extends RecipeProgram {
             }
         }
 
-        /** Returns the largest number of entries at one time, from a zxid on. */
+        /** Returns the maximum number of simultaneous entries since a zxid. */
         private int most(int which, long from) {
             TreeMap<Long, Integer> counts = seats.getOrDefault(which, new TreeMap<>());
             Map.Entry<Long, Integer> at = counts.floorEntry(from);
@@ -156,7 +156,7 @@ final class DoubleBarrierWorkload extends RecipeProgram {
     }
 
     private void entered(DoubleBarrierEntry entry, int round, long asked) {
-        // Other participants have left this round already, so its entries are no longer counted.
+        // Check only the current round. Once other participants have left a round, its entries are no longer counted.
         if (round == rounds.round) {
             recipeWorkloads.reached(CoveragePoint.RECIPE_DOUBLE_BARRIER_FULL);
             ViolationError.unless(

@@ -69,7 +69,7 @@ final class GroupWorkload extends RecipeProgram implements MembershipChecker.Vie
         }
         if (!recipeWorkloads.isCalming() && random.oneIn(10)) {
             leaving = true;
-            track(now.closeAsync(), done -> {
+            afterClosing(now::closeAsync, () -> {
                 recipeWorkloads.reached(CoveragePoint.RECIPE_MEMBER_LEFT);
                 if (recipeWorkloads.isOpen()) {
                     join(all);

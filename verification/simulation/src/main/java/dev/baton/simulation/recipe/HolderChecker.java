@@ -1,6 +1,7 @@
 package dev.baton.simulation.recipe;
 
 import dev.baton.simulation.check.ZnodeHistory;
+import dev.baton.simulation.client.Recipe;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.context.ViolationError;
@@ -14,15 +15,14 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks in two ways that a lock or another resource never has more holders than its capacity allows. By the history:
- * the znodes of admitted holders never exceed the capacity at any time. By the clock: holders that can prove that they
- * hold it never exceed the capacity. The second check is off where clocks run fast or where znodes are deleted by hand,
- * since a lease cannot detect this.
+ * Checks that a lock or other resource never has more holders than its capacity, in two ways. In the history, the
+ * znodes of admitted holders never exceed the capacity. By the clock, the holders with a valid lease never exceed it.
+ * The second check is disabled in runs with fast clocks or manually deleted znodes, since a lease cannot detect either.
  */
 final class HolderChecker implements RecipeChecker {
     /**
-     * A participant that waits for longer already watches its own znode. This time includes the request and a late
-     * timer.
+     * The waiting time after which a participant is assumed to have set a watch on its own znode. It allows for a late
+     * timer and the request's round trip.
      */
     private static final long LONG_WAIT_NANOS = SimContext.SECOND;
 
@@ -60,23 +60,21 @@ final class HolderChecker implements RecipeChecker {
             this.there = there;
         }
 
-        /** Sets the path of the holder's znode, if it has a separate one. */
+        /** Sets the path of the holder's znode, if it has its own. */
         Hold at(String nodePath) {
             path = nodePath;
             return this;
         }
 
-        /**
-         * Sets the time since which the participant had waited. Without this call, it counts as if it had not waited.
-         */
+        /** Sets when the participant began to wait. By default, it is assumed not to have waited. */
         Hold since(long nanos) {
             sinceNanos = nanos;
             return this;
         }
 
         /**
-         * Returns whether the znode was deleted by hand before the participant can have watched it. Such a participant
-         * may be admitted much later.
+         * Returns whether the znode was deleted manually before the participant could have watched it. Such a
+         * participant may be admitted much later.
          */
         boolean isDeletedUnseen() {
             long deleted = path == null ? Long.MAX_VALUE : program.recipeWorkloads.deletedByHandAt(path);
@@ -134,6 +132,8 @@ final class HolderChecker implements RecipeChecker {
                     before);
             newest.put(what, Math.max(before, hold.token));
             checkTurn(what, hold);
+        } else if (recipeWorkloads.recipe == Recipe.READ_WRITE_LOCK) {
+            newest.put(what, Math.max(before, hold.token)); // a writer's token exceeds those of earlier readers, too
         }
         holds.computeIfAbsent(what, key -> new ArrayList<>()).add(hold);
         checkOne(what);
@@ -210,12 +210,12 @@ final class HolderChecker implements RecipeChecker {
                 there += hold.weight;
             }
             if (hold.isProven()) {
-                proven += hold.weight;
+                proven += recipeWorkloads.workload.locks().isLeasePromised(hold.program.process) ? hold.weight : 0;
                 parties++;
             }
         }
         ViolationError.unless(there <= capacity, "G16", "%s: more are in than fit into %s: %s", what, capacity, all);
-        if (recipeWorkloads.workload.isStrict() && !recipeWorkloads.vandals) {
+        if (!recipeWorkloads.vandals) {
             ViolationError.unless(
                     proven <= capacity, "G16", "%s: more prove it than fit into %s: %s", what, capacity, all);
         }

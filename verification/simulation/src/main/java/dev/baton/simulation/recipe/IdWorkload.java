@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Takes ids, which no other participant may receive. */
+/** Requests ids, which must be unique across participants. */
 final class IdWorkload extends RecipeProgram {
     private static final int BLOCK = 4;
 
@@ -24,7 +24,7 @@ final class IdWorkload extends RecipeProgram {
     private @Nullable IdAllocator allocator;
     private long calls;
 
-    /** The ids by the order of the calls. Their results can arrive in another order. */
+    /** The ids in call order. Results can arrive in a different order. */
     private final NavigableMap<Long, Long> byCall = new TreeMap<>();
 
     IdWorkload(RecipeWorkloads recipeWorkloads, SimClient process, SeededRandom random, Ids ids) {

@@ -2,96 +2,157 @@ package dev.baton.simulation.recipe;
 
 import dev.baton.recipes.scheduler.DistributedScheduler;
 import dev.baton.recipes.scheduler.JobContext;
-import dev.baton.recipes.scheduler.JobSpec;
-import dev.baton.recipes.scheduler.MisfirePolicy;
+import dev.baton.recipes.scheduler.JobInspector;
 import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SeededRandom;
+import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.context.ViolationError;
+import dev.baton.simulation.instrument.SimThread;
+import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a scheduled job together with others. Each scheduled time runs once among all of them, with growing fencing
- * tokens. The work takes no time here.
+ * Runs a scheduled job together with others, and operates it: it requests manual runs, pauses and resumes the job, and
+ * redeploys it with a graceful shutdown, sometimes with another schedule. Runs take time, and some ignore interrupts.
+ * {@link JobChecker} has the rules.
  */
 final class JobWorkload extends RecipeProgram {
-    private static final String EVERY_TEN_SECONDS = "*/10 * * * * *";
+    private static final long WORK_NANOS_MAX = 6 * SimContext.SECOND;
+    private static final List<Duration> SHUTDOWN_TIMEOUTS =
+            List.of(Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(3), Duration.ofSeconds(30));
 
-    /** The scheduled times that have run, with their fencing tokens. */
-    static final class Runs implements RecipeChecker {
-        private final Map<Long, Long> tokenByDue = new TreeMap<>();
-        private final MisfirePolicy misfire;
-        private long newestDue;
-        private long newestToken;
+    private final JobChecker checker;
+    private @Nullable Deployment deployment;
 
-        /** Draws the settings, which are the same for all participants. */
-        Runs(SeededRandom random) {
-            misfire = random.of(List.of(MisfirePolicy.values()));
+    /** The job on this instance, from its start until it is closed. */
+    private final class Deployment {
+        final JobChecker.Schedule schedule = random.of(checker.schedules());
+        final ScheduledJob job = DistributedScheduler.on(client(), root, id())
+                .withClock(() -> Instant.ofEpochMilli(System.currentTimeMillis()))
+                .schedule(
+                        schedule.spec().withInitialDelay(Duration.ofSeconds(random.oneIn(5) ? 3 : 0)),
+                        run -> work(this, run));
+
+        /** When the shutdown may interrupt a run. */
+        long deadlineNanos = Long.MAX_VALUE;
+
+        boolean closed;
+
+        boolean isClosing() {
+            return deadlineNanos != Long.MAX_VALUE;
         }
     }
 
-    private final Runs runs;
-    private @Nullable ScheduledJob job;
-
-    JobWorkload(RecipeWorkloads recipeWorkloads, SimClient process, SeededRandom random, Runs runs) {
+    JobWorkload(RecipeWorkloads recipeWorkloads, SimClient process, SeededRandom random, JobChecker checker) {
         super(recipeWorkloads, process, random);
-        this.runs = runs;
+        this.checker = checker;
     }
 
     @Override
     void ready() {
-        JobSpec spec = JobSpec.of("job", EVERY_TEN_SECONDS, ZoneOffset.UTC).withMisfire(runs.misfire);
-        job = DistributedScheduler.on(client(), root, id())
-                .withClock(() -> Instant.ofEpochMilli(System.currentTimeMillis()))
-                .schedule(spec, run -> recipeWorkloads.guarded(() -> ran(run)));
+        deployment = new Deployment();
     }
 
-    private void ran(JobContext run) {
-        recipeWorkloads.reached(CoveragePoint.RECIPE_JOB_RAN);
-        long due = run.due().toEpochMilli();
-        Long before = runs.tokenByDue.put(due, run.fencingToken());
-        ViolationError.unless(
-                before == null,
-                "RECIPE",
-                "%s runs what was due at %s with %x after %x",
-                this,
-                due,
-                run.fencingToken(),
-                before);
-        ViolationError.unless(
-                !recipeWorkloads.existsBelow(root + "/job/lock", run.fencingToken())
-                        || run.fencingToken() >= runs.newestToken,
-                "RECIPE",
-                "%s runs with token %x after %x",
-                this,
-                run.fencingToken(),
-                runs.newestToken);
-        if (due > runs.newestDue && runs.newestDue > 0) {
-            recipeWorkloads.reached(CoveragePoint.RECIPE_JOB_WENT_ON);
+    /** Returns whether this process can be expected to run the job. */
+    boolean isScheduling() {
+        return isAlive() && !client().state().isFinal() && deployment != null && !deployment.isClosing();
+    }
+
+    private void work(Deployment from, JobContext run) throws InterruptedException {
+        recipeWorkloads.guarded(() -> {
+            ViolationError.unless(!from.closed, "RECIPE", "%s starts a run after its job was closed", this);
+            checker.began(this, from.schedule, run);
+        });
+        boolean stubborn = random.oneIn(4);
+        long end = System.nanoTime() + (random.oneIn(3) ? 0 : random.nanos(WORK_NANOS_MAX));
+        try {
+            while (System.nanoTime() < end) {
+                try {
+                    if (!SimThread.pass(end - System.nanoTime())) {
+                        return;
+                    }
+                } catch (InterruptedException e) {
+                    recipeWorkloads.guarded(() -> interrupted(from, run));
+                    if (!stubborn) {
+                        throw e;
+                    }
+                }
+            }
+            if (from.isClosing() && !run.isCancelled()) {
+                recipeWorkloads.reached(CoveragePoint.RECIPE_JOB_FINISHED_WHILE_CLOSING);
+            }
+        } finally {
+            checker.returned(run);
         }
-        runs.newestDue = Math.max(runs.newestDue, due);
-        runs.newestToken = Math.max(runs.newestToken, run.fencingToken());
+    }
+
+    private void interrupted(Deployment from, JobContext run) {
+        recipeWorkloads.reached(CoveragePoint.RECIPE_JOB_INTERRUPTED);
+        ViolationError.unless(
+                !run.isHeld() || System.nanoTime() >= from.deadlineNanos,
+                "RECIPE",
+                "%s is interrupted although it holds the lock and has time to finish",
+                this);
+        ViolationError.unless(run.isCancelled(), "RECIPE", "%s is interrupted, but its run is not cancelled", this);
     }
 
     @Override
     void deed() {
-        ScheduledJob now = job;
-        if (now != null && random.oneIn(4)) {
-            track(now.historyAsync());
+        Deployment now = deployment;
+        if (now == null) {
+            ready();
+        } else if (recipeWorkloads.isCalming()) {
+            if (checker.isPaused()) {
+                resume(now.job);
+            }
+        } else {
+            switch (random.nextInt(32)) {
+                case 0, 1, 2 -> runNow(now.job);
+                case 3 -> pause(now.job);
+                case 4, 5, 6, 7 -> resume(now.job);
+                case 8, 9 -> close(now, random.of(SHUTDOWN_TIMEOUTS));
+                case 10, 11 -> track(now.job.historyAsync());
+                case 12 -> track(JobInspector.on(client()).jobsAsync(root));
+                default -> {
+                    // Do nothing, to leave time for scheduled runs.
+                }
+            }
+        }
+    }
+
+    private void runNow(ScheduledJob job) {
+        JobChecker.Call call = checker.requesting();
+        track(job.runNowAsync(), accepted -> checker.requested(call, accepted));
+    }
+
+    private void pause(ScheduledJob job) {
+        JobChecker.Call call = checker.call();
+        track(job.pauseAsync(), status -> checker.paused(call));
+    }
+
+    private void resume(ScheduledJob job) {
+        checker.resuming();
+        track(job.resumeAsync(), status -> checker.resumed());
+    }
+
+    private void close(Deployment old, Duration timeout) {
+        if (!old.isClosing()) {
+            old.deadlineNanos = System.nanoTime() + timeout.toNanos();
+            afterClosing(() -> old.job.closeAsync(timeout), () -> {
+                old.closed = true;
+                deployment = null;
+            });
         }
     }
 
     @Override
     void stop() {
-        ScheduledJob now = job;
-        if (now != null) {
-            track(now.closeAsync());
+        if (deployment != null) {
+            close(deployment, random.of(SHUTDOWN_TIMEOUTS));
         }
     }
 }

@@ -14,7 +14,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes part in an election all the time, resigns sometimes, and leaves at the end. In half of the runs, all
+ * Takes part in an election throughout the run, occasionally resigns, and leaves at the end. In half of the runs, all
  * participants use the layout of Curator's {@code LeaderSelector}. Some of these have a task, which an executor runs
  * later.
  */

@@ -26,17 +26,20 @@ import org.jspecify.annotations.Nullable;
  * Takes locks of different kinds, holds them for a while, and releases them. Sometimes it asks another holder to
  * release.
  */
-final class LockWorkload extends RecipeProgram {
+final class LockWorkload extends KeyedProgram {
     /** The weight of an exclusive holder. It fills the whole capacity of a lock. */
     static final int WHOLE = 1_000;
 
     private static final int HAND_OVERS_MAX = 3;
+    private static final String SECOND = "-second";
 
     private final HolderChecker holderChecker;
-    private @Nullable DistributedReadWriteLock readWrite;
-    private @Nullable CohortLock cohort;
-    private @Nullable Mutex first;
-    private @Nullable Mutex second;
+    private @Nullable Locks fixed;
+    private @Nullable Locks latest;
+
+    /** The locks for one name. Only a multi-lock uses the second one. */
+    private record Locks(
+            String name, Mutex first, Mutex second, DistributedReadWriteLock readWrite, CohortLock cohort) {}
 
     /** The fencing token of the cohort's last znode. */
     private long cohortToken;
@@ -48,16 +51,24 @@ final class LockWorkload extends RecipeProgram {
 
     @Override
     void ready() {
+        fixed = locks(FIXED_NAME);
+    }
+
+    private Locks locks(String name) {
         LockOptions options = LockOptions.DEFAULT;
         if (recipeWorkloads.recipe == Recipe.LIMITED_LOCK) {
             options = options.withMaxHold(timeout().multipliedBy(2));
         } else if (recipeWorkloads.recipe == Recipe.MUTEX) {
             options = options.withRevocationGrace(Duration.ofNanos(recipeWorkloads.workload.paceNanos()));
         }
-        first = Mutex.on(client(), root + "/a", options);
-        second = Mutex.on(client(), root + "/b", options);
-        readWrite = DistributedReadWriteLock.on(client().withTimeout(timeout()), root + "/a", LockOptions.DEFAULT);
-        cohort = CohortLock.of(first, HAND_OVERS_MAX);
+        String path = root + "/" + name;
+        Mutex first = Mutex.on(client(), path, options);
+        return new Locks(
+                name,
+                first,
+                Mutex.on(client(), path + SECOND, options),
+                DistributedReadWriteLock.on(client().withTimeout(timeout()), path, LockOptions.DEFAULT),
+                CohortLock.of(first, HAND_OVERS_MAX));
     }
 
     @Override
@@ -66,29 +77,31 @@ final class LockWorkload extends RecipeProgram {
     }
 
     @Override
-    void deed() {
-        Mutex a = first;
-        Mutex b = second;
-        DistributedReadWriteLock shared = readWrite;
-        CohortLock many = cohort;
-        if (a == null || b == null || shared == null || many == null) {
-            return;
+    void use(String name) {
+        Locks locks = name.equals(FIXED_NAME) ? fixed : latest;
+        if (locks == null || !locks.name().equals(name)) {
+            locks = locks(name);
+            latest = locks;
         }
+        Mutex a = locks.first();
+        Mutex b = locks.second();
+        List<String> first = List.of(name);
         switch (recipeWorkloads.recipe) {
             case READ_WRITE_LOCK -> {
                 boolean writes = random.oneIn(2);
-                contend(writes ? shared.writeLock() : shared.readLock(), List.of("a"), writes ? WHOLE : 1);
+                DistributedReadWriteLock shared = locks.readWrite();
+                contend(locks, writes ? shared.writeLock() : shared.readLock(), first, writes ? WHOLE : 1);
             }
             case MULTI_LOCK -> {
                 switch (random.nextInt(4)) {
-                    case 0 -> contend(a, List.of("a"), WHOLE);
-                    case 1 -> contend(b, List.of("b"), WHOLE);
-                    default -> contend(MultiLock.of(List.of(b, a)), List.of("a", "b"), WHOLE);
+                    case 0 -> contend(locks, a, first, WHOLE);
+                    case 1 -> contend(locks, b, List.of(name + SECOND), WHOLE);
+                    default -> contend(locks, MultiLock.of(List.of(b, a)), List.of(name, name + SECOND), WHOLE);
                 }
             }
-            case COHORT_LOCK -> contend(many, List.of("a"), WHOLE);
+            case COHORT_LOCK -> contend(locks, locks.cohort(), first, WHOLE);
             default -> {
-                contend(a, List.of("a"), WHOLE);
+                contend(locks, a, first, WHOLE);
                 if (recipeWorkloads.recipe == Recipe.MUTEX && random.oneIn(6)) {
                     track(a.requestRevocationAsync());
                 }
@@ -96,25 +109,29 @@ final class LockWorkload extends RecipeProgram {
         }
     }
 
-    private void contend(FencedLock lock, List<String> names, int weight) {
+    private void contend(Locks locks, FencedLock lock, List<String> names, int weight) {
         long since = recipeWorkloads.context.now();
         if (random.oneIn(5)) {
             CompletableFuture<Optional<LockHandle>> attempt = lock.tryAcquireAsync();
             CallbackFuture.sourceOf(attempt).thenAccept(found -> found.ifPresent(this::checkHandOver));
-            track(attempt, found -> found.ifPresent(handle -> held(handle, names, weight, since)));
+            track(
+                    attempt,
+                    found -> found.ifPresent(handle -> held(locks, handle, names, weight, since)),
+                    this::checkFailure);
             return;
         }
         CompletableFuture<LockHandle> call = lock.acquireAsync(patience());
         CallbackFuture.sourceOf(call).thenAccept(this::checkHandOver);
-        track(call, handle -> held(handle, names, weight, since), error -> {
+        track(call, handle -> held(locks, handle, names, weight, since), error -> {
+            checkFailure(error);
             if (error instanceof LockTimeoutException) {
                 recipeWorkloads.reached(CoveragePoint.RECIPE_LOCK_TIMEOUT);
             }
         });
-        mayCancel(call);
     }
 
-    private void held(LockHandle handle, List<String> names, int weight, long since) {
+    private void held(Locks locks, LockHandle handle, List<String> names, int weight, long since) {
+        admitted(locks.name());
         recipeWorkloads.reached(
                 switch (recipeWorkloads.recipe) {
                     case READ_WRITE_LOCK -> CoveragePoint.RECIPE_READ_WRITE_HELD;
@@ -127,7 +144,8 @@ final class LockWorkload extends RecipeProgram {
         for (String name : names) {
             Hold hold = holdOf(handle, name, weight, names.size() > 1);
             if (recipeWorkloads.recipe != Recipe.COHORT_LOCK) {
-                hold.since(since); // a cohort lock also waits for other threads of its process
+                // Not recorded for a cohort lock, whose waiting time includes waiting for other threads of its process.
+                hold.since(since);
             }
             mine.add(hold);
             holderChecker.admitted(name, hold);
@@ -136,12 +154,12 @@ final class LockWorkload extends RecipeProgram {
             recipeWorkloads.reached(CoveragePoint.RECIPE_LOCK_LOST);
             mine.forEach(Hold::end);
         });
-        soon(2, () -> finished(handle, mine, weight));
+        soon(2, () -> finished(locks, handle, mine, weight));
     }
 
     /**
-     * Checks a lock that the cohort hands over within the process. This runs at the moment of the hand-over, so the
-     * proof must still hold. The callback of the user runs later.
+     * Checks a lock that the cohort hands over within the process. This runs at the moment of the handover, before the
+     * user's callback, so the lease must still be valid.
      */
     private void checkHandOver(LockHandle handle) {
         if (recipeWorkloads.recipe != Recipe.COHORT_LOCK) {
@@ -156,33 +174,39 @@ final class LockWorkload extends RecipeProgram {
         cohortToken = handle.fencingToken();
     }
 
-    /**
-     * Returns the hold for one lock. A part of a multi-lock has no separate znode to check, so the proof of the whole
-     * counts.
-     */
+    /** Returns the hold for one lock. A handle does not expose the path of each part of a multi-lock. */
     private Hold holdOf(LockHandle handle, String name, int weight, boolean part) {
+        String lock = root + "/" + name;
+        long token = handle.fencingToken(lock);
         if (part) {
-            return new Hold(this, id() + handle.hashCode(), 0, weight, handle::isHeld, () -> false);
+            return new Hold(
+                    this,
+                    name + "/" + token,
+                    token,
+                    weight,
+                    handle::isHeld,
+                    () -> recipeWorkloads.existsBelow(lock, token));
         }
+        // A downgraded lock keeps the writer's token, so the token does not identify its znode.
+        String node = handle.path();
         return new Hold(
                         this,
-                        name + "/" + handle.fencingToken(),
-                        handle.fencingToken(),
+                        node,
+                        token,
                         weight,
                         handle::isHeld,
-                        () -> recipeWorkloads.existsBelow(root + "/" + name, handle.fencingToken()))
-                .at(handle.path());
+                        () -> recipeWorkloads.historyChecker.tree().find(node) != null)
+                .at(node);
     }
 
-    private void finished(LockHandle handle, List<Hold> mine, int weight) {
-        DistributedReadWriteLock shared = readWrite;
-        if (recipeWorkloads.recipe == Recipe.READ_WRITE_LOCK && weight == WHOLE && shared != null && random.oneIn(2)) {
+    private void finished(Locks locks, LockHandle handle, List<Hold> mine, int weight) {
+        if (recipeWorkloads.recipe == Recipe.READ_WRITE_LOCK && weight == WHOLE && random.oneIn(2)) {
             track(
-                    shared.downgradeAsync(handle),
+                    locks.readWrite().downgradeAsync(handle),
                     reader -> {
                         recipeWorkloads.reached(CoveragePoint.RECIPE_DOWNGRADED);
                         mine.forEach(Hold::yield);
-                        held(reader, List.of("a"), 1, recipeWorkloads.context.now());
+                        held(locks, reader, List.of(locks.name()), 1, recipeWorkloads.context.now());
                     },
                     error -> release(handle, mine));
         } else {

@@ -101,7 +101,7 @@ final class PartitionWorkload extends RecipeProgram {
         PartitionAssigner now = partitionAssigner;
         if (now != null && !leaving && !recipeWorkloads.isCalming() && random.oneIn(15)) {
             leaving = true;
-            track(now.closeAsync(), done -> {
+            afterClosing(now::closeAsync, () -> {
                 if (recipeWorkloads.isOpen()) {
                     ready();
                 }

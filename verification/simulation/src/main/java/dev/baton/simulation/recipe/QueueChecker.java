@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks the items of a queue. No item that was certainly added is lost, no item comes out twice, and no item comes out
- * that was never added.
+ * Checks the items of a queue: no item that was definitely added is lost, none is delivered twice, and none is
+ * delivered that was never added.
  */
 final class QueueChecker implements RecipeChecker {
     private static final long FIRST = 0x5EED_0000_0000_0000L;
@@ -24,6 +24,7 @@ final class QueueChecker implements RecipeChecker {
     private final Set<Long> put = new LinkedHashSet<>();
     private final Set<Long> refused = new HashSet<>();
     private final Set<Long> gone = new HashSet<>();
+    private final Set<Long> acknowledged = new LinkedHashSet<>();
     private final Set<Long> uncertain = new HashSet<>();
     private final Map<Long, Long> newestToken = new HashMap<>();
     private final Map<Long, Instant> dueTimes = new HashMap<>();
@@ -43,7 +44,7 @@ final class QueueChecker implements RecipeChecker {
 
     /** Records the time before which the queue must not return the item. */
     void notBefore(long item, Instant due) {
-        dueTimes.put(item, due);
+        dueTimes.merge(item, due, (one, other) -> one.isAfter(other) ? one : other);
     }
 
     boolean isDue(long item, Instant now) {
@@ -63,7 +64,7 @@ final class QueueChecker implements RecipeChecker {
         takesUnresolved++;
     }
 
-    /** Records the end of a take, with or without an item. It has removed nothing else. */
+    /** Records that a take has completed, with or without an item, and so has not silently removed one. */
     void takeResolved() {
         takesUnresolved--;
     }
@@ -93,7 +94,7 @@ final class QueueChecker implements RecipeChecker {
         newestToken.put(item, Math.max(before, token));
     }
 
-    /** Returns whether the queue returned the item before with another fencing token. */
+    /** Returns whether the item was delivered earlier with a different fencing token. */
     boolean wasClaimed(long item, long token) {
         Long before = newestToken.get(item);
         return before != null && before != token;
@@ -102,6 +103,7 @@ final class QueueChecker implements RecipeChecker {
     /** Records that the work on an item is done. */
     void acknowledged(long item) {
         ViolationError.unless(gone.add(item), "RECIPE", "item %s is acknowledged twice", item);
+        acknowledged.add(item);
     }
 
     static byte[] bytes(long item) {
@@ -114,19 +116,27 @@ final class QueueChecker implements RecipeChecker {
 
     @Override
     public void finish() {
+        finish(List.of(path));
+    }
+
+    /** Checks the result, given the znodes whose children are the items that are left. */
+    void finish(List<String> parents) {
         Map<Long, Integer> left = new HashMap<>();
-        Znode queue = recipeWorkloads.historyChecker.tree().find(path);
-        if (queue != null) {
-            queue.forEachChild(child -> {
-                byte[] data = child.data();
-                if (data != null && data.length >= Long.BYTES) {
-                    // An item of the simple queue is the whole data of its znode. Other queues add further bytes around
-                    // it.
-                    left.merge(numberIn(data), 1, Integer::sum);
-                }
-            });
+        for (String parent : parents) {
+            Znode queue = recipeWorkloads.historyChecker.tree().find(parent);
+            if (queue != null) {
+                queue.forEachChild(child -> {
+                    byte[] data = child.data();
+                    if (data != null && data.length >= Long.BYTES) {
+                        // A simple queue stores the bare item in its znode. Other queues wrap it in additional bytes.
+                        left.merge(numberIn(data), 1, Integer::sum);
+                    }
+                });
+            }
         }
         left.forEach((item, times) -> ViolationError.unless(times == 1, "RECIPE", "item %s is there twice", item));
+        acknowledged.forEach(item -> ViolationError.unless(
+                !left.containsKey(item), "RECIPE", "item %s is acknowledged, but queued or dead", item));
         List<Long> lost = put.stream()
                 .filter(item -> !gone.contains(item) && !uncertain.contains(item) && !left.containsKey(item))
                 .toList();

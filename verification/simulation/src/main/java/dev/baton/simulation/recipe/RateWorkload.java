@@ -12,9 +12,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes permits from a rate limiter. From the first permit on, the limiter grants no more than the rate allows. It may
- * grant an additional burst for each process whenever the leader's wall clock jumps, or the next leader's clock
- * differs. The waiting time that it suggests to a caller is never much longer than earlier callers had to wait.
+ * Acquires permits from a rate limiter. From the first permit on, the limiter grants no more than the rate allows, plus
+ * one burst per process whenever the leader's wall clock jumps or the next leader's clock differs. The wait that it
+ * suggests to a caller is never much longer than earlier callers had to wait.
  */
 final class RateWorkload extends RecipeProgram {
     private static final long WALL_MILLIS = 1_700_000_000_000L;
@@ -50,8 +50,8 @@ final class RateWorkload extends RecipeProgram {
         }
 
         /**
-         * Compares the leader's wall clock with virtual time. The modification time of the znode shows it after each
-         * write.
+         * Compares the leader's wall clock, as shown by the znode's modification time after each write, with virtual
+         * time.
          */
         @Override
         public void check() {
@@ -68,8 +68,8 @@ final class RateWorkload extends RecipeProgram {
         }
 
         /**
-         * Checks the suggested waiting time. It may cover the longest wait so far, and a burst and a batch for each
-         * caller. The slack allows for the time of the requests.
+         * Checks the suggested wait. It may cover the longest wait so far, plus a burst and a batch per caller. The
+         * slack allows for request latency.
          */
         private void refused(RateExceededException refusal) {
             longestNanos = Math.max(longestNanos, recipeWorkloads.workload.paceNanos() * 10);
@@ -88,7 +88,7 @@ final class RateWorkload extends RecipeProgram {
             if (firstAt < 0) {
                 firstAt = now;
             }
-            // One permit per period. A process may grant a batch after its time, and each new process starts again.
+            // One permit per period, plus one batch for each process started, since a process may grant its batch late.
             long allowed = burst + (now - firstAt) / period.toNanos() + 1 + (long) batch * processes;
             // Each process may react late to each jump, and then grant a burst and an outstanding batch.
             allowed += (long) jumps * recipeWorkloads.size() * (burst + batch);

@@ -8,22 +8,21 @@ interface RecipeChecker {
     }
 
     /**
-     * Returns whether each participant has what the recipe promises to a client that waits long enough. The simulation
-     * asks while all faults are healed.
+     * Returns whether the recipe's liveness guarantee has been met for every participant. Called after all faults are
+     * healed.
      */
     default boolean isCalm() {
         return true;
     }
 
     /**
-     * Returns whether an ephemeral znode may stay after all programs have released everything, until the session of its
-     * creator ends.
+     * Returns whether an ephemeral znode may outlive the release of everything, and remain as long as its session does.
      */
     default boolean canStay(String path) {
         return false;
     }
 
-    /** Checks the result after all requests have ended. */
+    /** Checks the result after all requests have completed. */
     default void finish() {
         // There is nothing more to check.
     }

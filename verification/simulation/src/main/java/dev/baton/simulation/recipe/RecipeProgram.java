@@ -3,27 +3,33 @@ package dev.baton.simulation.recipe;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.event.ConnectionStateChange;
+import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.Futures;
 import dev.baton.server.tree.Znode;
 import dev.baton.simulation.client.Program;
 import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SeededRandom;
+import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.instrument.SimulatedJdk;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
- * A process that uses a recipe. It starts one action after the other while there is work, and then ends what it has
- * begun. Some calls wait without a timeout. They must still end when all holders release, which proves that no wake-up
- * was lost.
+ * A process that uses a recipe. It starts one action after another while the workload runs, and then finishes what it
+ * has begun. Some calls wait without a timeout. They must still complete once all holders have released, which proves
+ * that no wake-up was lost.
  */
 abstract class RecipeProgram implements Program {
     private static final Duration EVER = Duration.ofDays(1_000);
     private static final int CLOSES_ONE_IN = 150;
     private static final int VANDALISM_ONE_IN = 12;
+    private static final int ABORTS_ONE_IN = 8;
+    private static final long EARLY_ABORT_NANOS = 10 * SimContext.MILLI;
 
     final RecipeWorkloads recipeWorkloads;
     final SimClient process;
@@ -44,6 +50,11 @@ abstract class RecipeProgram implements Program {
         this.incarnation = process.incarnation();
     }
 
+    /** Returns the options of the program's client. */
+    ClientOptions customize(ClientOptions options) {
+        return options;
+    }
+
     /** Prepares the program, after the client was created. */
     void ready() {
         // Most programs create their recipe objects when they need them.
@@ -52,21 +63,21 @@ abstract class RecipeProgram implements Program {
     /** Starts one action. */
     abstract void deed();
 
-    /** Returns the number of open calls at which the program starts no further action. */
+    /** Returns the number of outstanding calls at which the program stops starting new actions. */
     int pendingMax() {
         return 2;
     }
 
-    /** Releases what would otherwise last, since there is no more work. */
+    /** Releases whatever is still held when the workload stops. */
     void stop() {
-        // The calls end without help.
+        // By default, the calls complete on their own.
     }
 
     @Override
     public final void begin() {
         SimulatedJdk.as(process, () -> {
-            client = BatonClient.connect(
-                    ClientOptions.of("sim:2181").withOperationTimeout(Duration.ofNanos(process.timeoutNanos() * 3)));
+            client = BatonClient.connect(customize(
+                    ClientOptions.of("sim:2181").withOperationTimeout(Duration.ofNanos(process.timeoutNanos() * 3))));
             if (recipeWorkloads.isOpen()) {
                 ready();
             }
@@ -107,8 +118,8 @@ abstract class RecipeProgram implements Program {
     }
 
     /**
-     * Deletes a random znode of the recipe by hand. In half of the cases it first changes the znode, so that its
-     * watchers must read it again. Then it also deletes a second znode before they can have read the first.
+     * Manually deletes a random znode of the recipe. Half of the time it first modifies the znode, so that its watchers
+     * must read it again, and then deletes a second znode before they can have read the first.
      */
     private void vandalise() {
         List<String> victims = new ArrayList<>();
@@ -176,14 +187,15 @@ abstract class RecipeProgram implements Program {
         SimulatedJdk.afterNanos(nanos, () -> recipeWorkloads.guarded(action));
     }
 
-    /** Runs an action after a random time, whose mean is this number of actions. */
+    /** Runs an action after a random delay, which averages this many action intervals. */
     void soon(int deeds, Runnable action) {
         later(1 + random.exponential(recipeWorkloads.workload.paceNanos() * deeds), action);
     }
 
-    /** Counts a call as open until it ends, and then passes on its result. */
+    /** Tracks a call until it completes, and then passes on its result. Any call may be cancelled or interrupted. */
     <T> void track(CompletableFuture<T> call, Consumer<T> success, Consumer<Throwable> failure) {
         pending++;
+        mayAbort(call);
         call.whenComplete((value, error) -> recipeWorkloads.guarded(() -> {
             pending--;
             if (error == null) {
@@ -202,7 +214,18 @@ abstract class RecipeProgram implements Program {
         track(call, value -> {}, error -> {});
     }
 
-    /** Repeats an action until no call is open. */
+    /**
+     * Closes a recipe and then runs an action. Aborting the call does not stop the close, so this waits for it again.
+     */
+    void afterClosing(Supplier<CompletableFuture<Void>> close, Runnable action) {
+        track(close.get(), done -> action.run(), error -> {
+            if (!client.state().isFinal()) {
+                soon(1, () -> afterClosing(close, action));
+            }
+        });
+    }
+
+    /** Repeats an action until no call is outstanding. */
     void untilSettled(Runnable action) {
         if (pending > 0 && !client.state().isFinal()) {
             action.run();
@@ -210,10 +233,36 @@ abstract class RecipeProgram implements Program {
         }
     }
 
-    /** Sometimes cancels a call after a while. */
-    void mayCancel(CompletableFuture<?> call) {
-        if (random.oneIn(8)) {
-            soon(3, () -> call.cancel(false));
+    /** Sometimes cancels or interrupts a call, either while its first requests are in flight or during its wait. */
+    private void mayAbort(CompletableFuture<?> call) {
+        if (recipeWorkloads.isCalming() || !random.oneIn(ABORTS_ONE_IN)) {
+            return;
+        }
+        long meanNanos = random.oneIn(2) ? EARLY_ABORT_NANOS : recipeWorkloads.workload.paceNanos() * 3;
+        later(1 + random.exponential(meanNanos), () -> {
+            if (random.oneIn(2)) {
+                interrupt(CallbackFuture.sourceOf(call));
+            } else if (call.cancel(false)) {
+                recipeWorkloads.reached(CoveragePoint.RECIPE_CALL_CANCELLED);
+            }
+        });
+    }
+
+    /**
+     * Simulates interrupting a blocking call. The interrupt flag is set before the wait begins, because the
+     * simulation's only thread must never block.
+     */
+    private void interrupt(CompletableFuture<?> call) {
+        if (call.isDone()) {
+            return;
+        }
+        Thread.currentThread().interrupt();
+        try {
+            Futures.await(call);
+        } catch (InterruptedException e) {
+            recipeWorkloads.reached(CoveragePoint.RECIPE_CALL_INTERRUPTED);
+        } finally {
+            Thread.interrupted();
         }
     }
 

@@ -37,6 +37,7 @@ public final class RecipeWorkloads implements RecipeWorkload {
     final boolean vandals;
 
     final List<RecipeProgram> programs = new ArrayList<>();
+    final ShortLivedNames shortLivedNames;
     private final Map<String, Long> deletedByHand = new HashMap<>();
     private final RecipeChecker checker;
     private final BiFunction<SimClient, SeededRandom, RecipeProgram> maker;
@@ -52,6 +53,7 @@ public final class RecipeWorkloads implements RecipeWorkload {
         this.root = ZnodeHistory.RECIPES + recipe.name().toLowerCase(Locale.ROOT);
         SeededRandom random = context.chance("troupe " + recipe);
         this.vandals = bearsVandals(recipe) && random.oneIn(VANDALS_ONE_IN);
+        this.shortLivedNames = new ShortLivedNames(this, context.chance("names " + recipe));
         switch (recipe) {
             case MUTEX, READ_WRITE_LOCK, MULTI_LOCK, COHORT_LOCK, LIMITED_LOCK -> {
                 HolderChecker holderChecker = new HolderChecker(this, LockWorkload.WHOLE);
@@ -125,8 +127,9 @@ public final class RecipeWorkloads implements RecipeWorkload {
             case WORK_QUEUE -> {
                 QueueChecker queueChecker = new QueueChecker(this, root);
                 boolean hasDueTimes = random.oneIn(2);
-                checker = queueChecker;
-                maker = (client, own) -> new WorkQueueWorkload(this, client, own, queueChecker, hasDueTimes);
+                AttemptChecker attempts = new AttemptChecker(this, queueChecker, random.between(1, 3));
+                checker = attempts;
+                maker = (client, own) -> new WorkQueueWorkload(this, client, own, queueChecker, attempts, hasDueTimes);
             }
             case GROUP, DISCOVERY -> {
                 MembershipChecker membershipChecker = new MembershipChecker(this);
@@ -141,7 +144,7 @@ public final class RecipeWorkloads implements RecipeWorkload {
                 maker = (client, own) -> new PartitionWorkload(this, client, own, holderChecker);
             }
             case SCHEDULER -> {
-                JobWorkload.Runs runs = new JobWorkload.Runs(random);
+                JobChecker runs = new JobChecker(this, random);
                 checker = runs;
                 maker = (client, own) -> new JobWorkload(this, client, own, runs);
             }
@@ -165,8 +168,8 @@ public final class RecipeWorkloads implements RecipeWorkload {
     }
 
     /**
-     * Returns whether programs may delete the ephemeral znodes of the recipe by hand. With other recipes this would
-     * destroy the data that the run checks: the value, the items or the history.
+     * Returns whether programs may manually delete the recipe's ephemeral znodes. For other recipes, this would destroy
+     * the data that the run checks: the value, the items or the history.
      */
     private static boolean bearsVandals(Recipe recipe) {
         return switch (recipe) {
@@ -208,11 +211,16 @@ public final class RecipeWorkloads implements RecipeWorkload {
             throw violation;
         }
         checker.check();
+        shortLivedNames.check();
+    }
+
+    @Override
+    public void calmDown() {
+        calming = true;
     }
 
     @Override
     public boolean isCalm() {
-        calming = true;
         return checker.isCalm();
     }
 
@@ -235,8 +243,7 @@ public final class RecipeWorkloads implements RecipeWorkload {
     // ---- for programs ----
 
     /**
-     * Returns whether the programs must no longer leave, resign or delete znodes, so that each of them can get what the
-     * recipe promises.
+     * Returns whether the programs must stop leaving, resigning and deleting znodes, so that liveness can be checked.
      */
     boolean isCalming() {
         return calming;
@@ -250,7 +257,7 @@ public final class RecipeWorkloads implements RecipeWorkload {
         context.reached(what);
     }
 
-    /** Runs an action and keeps its failure for the next check. Futures and timers would hide it. */
+    /** Runs an action and saves any failure for the next check, because futures and timers would swallow it. */
     void guarded(Runnable action) {
         try {
             action.run();
@@ -261,7 +268,7 @@ public final class RecipeWorkloads implements RecipeWorkload {
         }
     }
 
-    /** Returns the error if a recipe may end with it. Any other error is a violation. */
+    /** Returns the error if a recipe is allowed to fail with it. Any other error is a violation. */
     static Throwable expected(Throwable wrapped) {
         Throwable error =
                 wrapped instanceof CompletionException && wrapped.getCause() != null ? wrapped.getCause() : wrapped;

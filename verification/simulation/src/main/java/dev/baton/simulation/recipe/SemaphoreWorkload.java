@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Takes one or more permits and releases them. If the limit is shared, it sometimes changes the limit. */
-final class SemaphoreWorkload extends RecipeProgram {
+final class SemaphoreWorkload extends KeyedProgram {
     private final HolderChecker holderChecker;
     private final @Nullable SharedLimitHistory sharedLimitHistory;
     private long begunZxid;
@@ -39,9 +39,9 @@ final class SemaphoreWorkload extends RecipeProgram {
         int most = holderChecker.capacity();
         begunZxid = recipeWorkloads.historyChecker.lastZxid();
         semaphore = sharedLimitHistory != null
-                ? DistributedSemaphore.on(client(), root + "/a", root + "/limit", most)
+                ? DistributedSemaphore.on(client(), root + "/" + FIXED_NAME, root + "/limit", most)
                         .start()
-                : DistributedSemaphore.on(client(), root + "/a", most);
+                : DistributedSemaphore.on(client(), root + "/" + FIXED_NAME, most);
     }
 
     @Override
@@ -50,8 +50,12 @@ final class SemaphoreWorkload extends RecipeProgram {
     }
 
     @Override
-    void deed() {
-        DistributedSemaphore now = semaphore;
+    void use(String wanted) {
+        // Runs with a shared limit always use the fixed name, because the limit's history tracks a single semaphore.
+        String name = sharedLimitHistory == null ? wanted : FIXED_NAME;
+        DistributedSemaphore now = name.equals(FIXED_NAME)
+                ? semaphore
+                : DistributedSemaphore.on(client(), root + "/" + name, holderChecker.capacity());
         if (now == null) {
             return;
         }
@@ -61,16 +65,19 @@ final class SemaphoreWorkload extends RecipeProgram {
         }
         int count = random.oneIn(4) ? random.between(1, holderChecker.capacity()) : 1;
         if (random.oneIn(5)) {
-            track(now.tryAcquireAsync(count), found -> found.ifPresent(this::held));
+            track(
+                    now.tryAcquireAsync(count),
+                    found -> found.ifPresent(permits -> held(name, permits)),
+                    this::checkFailure);
             return;
         }
-        // Several permits need a timeout: a lower limit may never allow so many.
+        // Acquiring several permits needs a timeout, because a lowered limit may never allow that many.
         CompletableFuture<LockHandle> call = now.acquireAsync(count, count == 1 ? patience() : timeout());
-        track(call, this::held);
-        mayCancel(call);
+        track(call, permits -> held(name, permits), this::checkFailure);
     }
 
-    private void held(LockHandle permits) {
+    private void held(String name, LockHandle permits) {
+        admitted(name);
         recipeWorkloads.reached(CoveragePoint.RECIPE_PERMITS_HELD);
         List<Hold> mine = new ArrayList<>();
         for (String path : pathsOf(permits)) {
@@ -81,7 +88,7 @@ final class SemaphoreWorkload extends RecipeProgram {
             if (sharedLimitHistory != null) {
                 sharedLimitHistory.granted(path, begunZxid);
             }
-            holderChecker.admitted("permits", hold);
+            holderChecker.admitted("permits of " + name, hold);
         }
         permits.lost().thenAccept(reason -> mine.forEach(Hold::end));
         soon(3, () -> {
@@ -90,7 +97,7 @@ final class SemaphoreWorkload extends RecipeProgram {
         });
     }
 
-    /** Returns the znodes of the permits. The text of a handle names all of them, its path only the newest. */
+    /** Returns the znodes of the permits. A handle's string form lists all of them, but its path is only the newest. */
     private List<String> pathsOf(LockHandle permits) {
         List<String> paths = Pattern.compile(Pattern.quote(ZnodePath.parent(permits.path())) + "/\\S+")
                 .matcher(permits.toString())

@@ -37,8 +37,8 @@ final class SharedLimitHistory {
     }
 
     /**
-     * Checks a permit of a process that began at the given zxid. Earlier permits may have been released since the
-     * grant, so there were at least as many as now.
+     * Checks that a permit was granted within a limit that its process may have known. The permits ahead of it are
+     * counted now, which gives a lower bound, since some may have been released after the grant.
      */
     void granted(String permit, long begunZxid) {
         Znode leases = recipeWorkloads.historyChecker.tree().find(ZnodePath.parent(permit));

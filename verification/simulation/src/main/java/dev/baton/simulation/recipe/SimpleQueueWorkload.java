@@ -1,6 +1,7 @@
 package dev.baton.simulation.recipe;
 
 import dev.baton.client.DataCodec;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.DeadlineExceededException;
@@ -10,13 +11,18 @@ import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SeededRandom;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
 /** Adds items to a queue and takes items from it. */
 final class SimpleQueueWorkload extends RecipeProgram {
+    /** The round trips that an aborted take needs to put its item back: the delete, the create, and one to spare. */
+    private static final int ROUND_TRIPS_TO_RESTORE = 3;
+
     private final QueueChecker queueChecker;
     private @Nullable SimpleQueue<byte[]> queue;
     private int waitingForEver;
+    private long lastStateChangeNanos;
 
     SimpleQueueWorkload(
             RecipeWorkloads recipeWorkloads, SimClient process, SeededRandom random, QueueChecker queueChecker) {
@@ -27,6 +33,7 @@ final class SimpleQueueWorkload extends RecipeProgram {
     @Override
     void ready() {
         queue = SimpleQueue.on(client(), root, DataCodec.bytes());
+        var unused = RecipeContext.of(client()).addStateListener(change -> lastStateChangeNanos = System.nanoTime());
     }
 
     @Override
@@ -40,6 +47,7 @@ final class SimpleQueueWorkload extends RecipeProgram {
         if (now == null) {
             return;
         }
+        long begunNanos = System.nanoTime();
         switch (random.nextInt(8)) {
             case 0, 1, 2 -> put(now);
             case 3 -> putTwo(now);
@@ -51,7 +59,7 @@ final class SimpleQueueWorkload extends RecipeProgram {
                             queueChecker.takeResolved();
                             found.ifPresent(this::taken);
                         },
-                        this::notTaken);
+                        error -> notTaken(error, begunNanos));
             }
             default -> {
                 boolean ever = waitingForEver == 0 && random.oneIn(3);
@@ -66,7 +74,7 @@ final class SimpleQueueWorkload extends RecipeProgram {
                         },
                         error -> {
                             waitingForEver -= ever ? 1 : 0;
-                            notTaken(error);
+                            notTaken(error, begunNanos);
                         });
             }
         }
@@ -103,13 +111,32 @@ final class SimpleQueueWorkload extends RecipeProgram {
         queueChecker.taken(QueueChecker.number(data));
     }
 
-    private void notTaken(Throwable error) {
+    private void notTaken(Throwable error, long begunNanos) {
         if (error instanceof ItemOutcomeUnknownException gone) {
             recipeWorkloads.reached(CoveragePoint.RECIPE_ITEM_UNCERTAIN);
             queueChecker.takeResolved();
             queueChecker.uncertain(QueueChecker.number(gone.item()));
         } else if (error instanceof DeadlineExceededException) {
             queueChecker.takeResolved();
+        } else if (error instanceof CancellationException) {
+            resolveAborted(begunNanos, ROUND_TRIPS_TO_RESTORE);
+        }
+    }
+
+    /**
+     * An aborted take may only lose its item if the client cannot put it back. So it counts as resolved after enough
+     * round trips on an undisturbed connection, unless a request can have timed out.
+     */
+    private void resolveAborted(long begunNanos, int roundTrips) {
+        if (lastStateChangeNanos >= begunNanos
+                || System.nanoTime() - begunNanos >= client().operationTimeout().toNanos()) {
+            return;
+        }
+        if (roundTrips == 0) {
+            recipeWorkloads.reached(CoveragePoint.RECIPE_TAKE_ABORTED);
+            queueChecker.takeResolved();
+        } else {
+            track(client().syncAsync(root), done -> resolveAborted(begunNanos, roundTrips - 1));
         }
     }
 

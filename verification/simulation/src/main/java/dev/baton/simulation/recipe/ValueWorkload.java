@@ -56,7 +56,7 @@ final class ValueWorkload extends RecipeProgram {
         Versioned<Long> before = known;
         switch (random.nextInt(4)) {
             case 0 -> {
-                long atLeast = versions.newest;
+                long atLeast = recipeWorkloads.workload.isSyncReliable() ? versions.newest : 0;
                 track(now.getVersionedAsync(), read -> {
                     known = read;
                     ViolationError.unless(

@@ -3,23 +3,40 @@ package dev.baton.simulation.recipe;
 import dev.baton.client.DataCodec;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
+import dev.baton.recipes.queue.DeadLetter;
 import dev.baton.recipes.queue.QueueOrder;
 import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
+import dev.baton.recipes.queue.WorkQueueOptions;
 import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.CoveragePoint;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
 import dev.baton.simulation.context.ViolationError;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Adds work to a queue, and does it. Each item is done at least once, by one participant at a time. */
+/**
+ * Adds work to a queue, and does it, one participant at a time. Some attempts fail, and some items kill the process that
+ * gets them. Each item ends up acknowledged or as a dead letter.
+ */
 final class WorkQueueWorkload extends RecipeProgram {
     private static final String CLAIMS = "-claims";
     private static final long DAY_MILLIS = 86_400_000;
 
+    private static final int POISON_ONE_IN = 13;
+
     private final QueueChecker queueChecker;
+    private final AttemptChecker attempts;
+    private final Duration backoff;
+
+    /** The tokens of the items that this program is working on. */
+    private final List<Long> held = new ArrayList<>();
+
     private final boolean hasDueTimes;
     private @Nullable WorkQueue<byte[]> queue;
     private int waitingForEver;
@@ -29,9 +46,12 @@ final class WorkQueueWorkload extends RecipeProgram {
             SimClient process,
             SeededRandom random,
             QueueChecker queueChecker,
+            AttemptChecker attempts,
             boolean hasDueTimes) {
         super(recipeWorkloads, process, random);
         this.queueChecker = queueChecker;
+        this.attempts = attempts;
+        this.backoff = Duration.ofNanos(recipeWorkloads.workload.paceNanos());
         this.hasDueTimes = hasDueTimes;
     }
 
@@ -39,7 +59,13 @@ final class WorkQueueWorkload extends RecipeProgram {
     void ready() {
         QueueOrder<byte[]> order =
                 hasDueTimes ? QueueOrder.delay(this::dueTime) : QueueOrder.priority(item -> random.nextInt(3));
-        queue = WorkQueue.on(client(), root, DataCodec.bytes(), order);
+        queue = WorkQueue.on(
+                client(),
+                root,
+                DataCodec.bytes(),
+                WorkQueueOptions.of(order)
+                        .withMaxAttempts(attempts.maxAttempts)
+                        .withBackoff(backoff, backoff.multipliedBy(2)));
     }
 
     @Override
@@ -53,7 +79,9 @@ final class WorkQueueWorkload extends RecipeProgram {
         if (now == null) {
             return;
         }
-        switch (random.nextInt(8)) {
+        switch (random.nextInt(10)) {
+            case 8 -> putDelayed(now);
+            case 9 -> track(now.deadLettersAsync(), letters -> tend(now, letters));
             case 0, 1, 2 -> put(now);
             case 3 -> track(now.pollAsync(), found -> found.ifPresent(this::claimed));
             default -> {
@@ -70,9 +98,31 @@ final class WorkQueueWorkload extends RecipeProgram {
         }
     }
 
-    /** Deletes the parent of the claims if it is empty, as the server does with a container. */
+    private void tend(WorkQueue<byte[]> now, List<DeadLetter<byte[]>> letters) {
+        if (letters.isEmpty()) {
+            return;
+        }
+        DeadLetter<byte[]> letter = random.of(letters);
+        // Do not purge in runs that delete znodes manually. If the queue's znode was deleted, the same id may also
+        // refer to another dead letter, which the checker would not expect to disappear.
+        if (!recipeWorkloads.vandals && random.oneIn(4)) {
+            attempts.purging(QueueChecker.number(letter.value()));
+            track(now.purgeDeadLetterAsync(letter.id()));
+        } else {
+            track(now.requeueDeadLetterAsync(letter.id()), requeued -> {
+                if (requeued) {
+                    recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_REQUEUED);
+                }
+            });
+        }
+    }
+
+    /** Deletes the parent of the claims, or one of the queue's state znodes, if it is empty, as an operator might. */
     private void tidy() {
-        client().deleteAsync(root + CLAIMS).whenComplete((done, error) -> {
+        String parent = random.oneIn(2)
+                ? root + CLAIMS
+                : root + "-state/" + (random.oneIn(4) ? "waiters" : Integer.toString(random.nextInt(8)));
+        client().deleteAsync(parent).whenComplete((done, error) -> {
             if (error == null) {
                 recipeWorkloads.reached(CoveragePoint.RECIPE_CLAIMS_TIDIED);
             }
@@ -81,7 +131,19 @@ final class WorkQueueWorkload extends RecipeProgram {
 
     private void put(WorkQueue<byte[]> now) {
         long item = queueChecker.begin();
-        track(now.putAsync(QueueChecker.bytes(item)), done -> queueChecker.put(item), error -> {
+        trackPut(item, now.putAsync(QueueChecker.bytes(item)));
+    }
+
+    private void putDelayed(WorkQueue<byte[]> now) {
+        long item = queueChecker.begin();
+        Duration delay = random.oneIn(4) ? Duration.ofMillis(DAY_MILLIS) : timeout();
+        queueChecker.notBefore(item, Instant.ofEpochMilli(System.currentTimeMillis() + delay.toMillis()));
+        recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_DELAYED);
+        trackPut(item, now.putAsync(QueueChecker.bytes(item), delay));
+    }
+
+    private void trackPut(long item, CompletableFuture<String> put) {
+        track(put, done -> queueChecker.put(item), error -> {
             if (error instanceof BatonException known && known.applied() == Applied.NO) {
                 queueChecker.refused(item);
             }
@@ -109,6 +171,8 @@ final class WorkQueueWorkload extends RecipeProgram {
                         ? CoveragePoint.RECIPE_WORK_GIVEN_AGAIN
                         : CoveragePoint.RECIPE_WORK_CLAIMED);
         queueChecker.claimed(item, work.fencingToken());
+        attempts.delivered(work.fencingToken(), work.attempt(), held, System.currentTimeMillis());
+        held.add(work.fencingToken());
         if (random.oneIn(3)) {
             worked(work, item);
         } else {
@@ -117,8 +181,19 @@ final class WorkQueueWorkload extends RecipeProgram {
     }
 
     private void worked(WorkItem<byte[]> work, long item) {
+        if (item % POISON_ONE_IN == 0 && recipeWorkloads.isOpen() && !recipeWorkloads.isCalming()) {
+            die();
+            return;
+        }
+        long token = work.fencingToken();
+        held.remove(Long.valueOf(token));
         if (random.oneIn(4)) {
             track(work.releaseAsync());
+            return;
+        }
+        if (random.oneIn(3)) {
+            attempts.failRequested(token, System.currentTimeMillis() + backoff.toMillis());
+            track(work.failAsync(new IllegalStateException("fails")), done -> attempts.failConfirmed(token));
             return;
         }
         boolean there = recipeWorkloads.existsBelow(root + CLAIMS, work.fencingToken());
@@ -129,6 +204,21 @@ final class WorkQueueWorkload extends RecipeProgram {
             queueChecker.acknowledged(item);
             if (random.oneIn(2)) {
                 tidy();
+            }
+        });
+    }
+
+    /** Crashes the process once the current step is over, and starts it again. */
+    private void die() {
+        recipeWorkloads.context.events().after(1, () -> {
+            if (isAlive()) {
+                recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_POISONED);
+                process.crash(false);
+                recipeWorkloads.context.events().after(backoff.toNanos(), () -> {
+                    if (!process.isUp()) {
+                        process.start();
+                    }
+                });
             }
         });
     }

@@ -64,6 +64,7 @@ public final class Batch {
         }
     }
 
+    private final Mode mode;
     private final long firstSeed;
     private final long seedsMax;
     private final long twiceMax;
@@ -81,11 +82,13 @@ public final class Batch {
     private long epochs;
 
     /**
-     * @param twiceMax how many seeds, from the first one on, run twice and must give the same result
-     * @param untilFailure whether no seed starts after a failure
+     * @param twiceMax how many of the first seeds run twice and must give the same result
+     * @param untilFailure whether to stop starting seeds after a failure
      * @param goesOn returns whether to start another seed
      */
-    public Batch(long firstSeed, long seedsMax, long twiceMax, boolean untilFailure, BooleanSupplier goesOn) {
+    public Batch(
+            Mode mode, long firstSeed, long seedsMax, long twiceMax, boolean untilFailure, BooleanSupplier goesOn) {
+        this.mode = mode;
         this.firstSeed = firstSeed;
         this.seedsMax = seedsMax;
         this.twiceMax = twiceMax;
@@ -120,14 +123,15 @@ public final class Batch {
     }
 
     private void one(long seed, boolean twice) {
-        List<Fault> faults = Simulation.faultsOf(seed);
+        List<Fault> faults = Simulation.faultsOf(seed, mode);
         try {
-            Simulation.Result result = new Simulation(seed, faults, false).run();
+            Simulation.Result result = new Simulation(seed, mode, faults, false).run();
             if (twice) {
-                Simulation.Result again = new Simulation(seed, faults, false).run();
+                Simulation.Result again = new Simulation(seed, mode, faults, false).run();
                 if (!again.isSameAs(result)) {
                     throw new SimulationFailedError(
                             seed,
+                            mode,
                             result.steps(),
                             result.nanos(),
                             faults,

@@ -7,8 +7,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reduces a schedule until each remaining fault is necessary, by delta debugging. It leaves out halves, then quarters,
- * and so on. It keeps each smaller schedule that still breaks the same rule.
+ * Uses delta debugging to reduce a schedule until every remaining fault is necessary. It tries leaving out halves, then
+ * quarters, and so on, and keeps each smaller schedule that still violates the same rule.
  */
 public final class Shrinker {
     private final Function<List<Fault>, @Nullable SimulationFailedError> run;
@@ -25,13 +25,13 @@ public final class Shrinker {
 
     /** Shrinks the schedule of a failed seed. */
     public static SimulationFailedError shrink(SimulationFailedError failure, int runsMax) {
-        return new Shrinker(faults -> attempt(failure.seed(), faults), runsMax).smallest(failure);
+        return new Shrinker(faults -> attempt(failure.seed(), failure.mode(), faults), runsMax).smallest(failure);
     }
 
     /** Runs a seed with this schedule once. Returns null if it does not fail. */
-    static @Nullable SimulationFailedError attempt(long seed, List<Fault> faults) {
+    static @Nullable SimulationFailedError attempt(long seed, Mode mode, List<Fault> faults) {
         try {
-            new Simulation(seed, faults, false).run();
+            new Simulation(seed, mode, faults, false).run();
             return null;
         } catch (SimulationFailedError e) {
             return e;

@@ -69,7 +69,7 @@ public record SimOptions(
     /** Number of the first client. */
     public static final int CLIENT_BASE = 100;
 
-    /** An ensemble survives a replaced disk only if all members pass on its identity and how far histories reached. */
+    /** An ensemble survives a replaced disk only if all members exchange the ensemble id and history reports. */
     private static final int FEWEST_FEATURES =
             PeerFeatures.SNAPSHOT_ON_DEMAND | PeerFeatures.ENSEMBLE_ID | PeerFeatures.HISTORY_REPORTS;
 
@@ -77,19 +77,20 @@ public record SimOptions(
     private static final int SYNC_LIMIT = 5;
 
     /**
-     * The mean length of an epoch in session timeouts. With three, an epoch of half that length is still long enough.
+     * The target for the mean length of an epoch, in session timeouts. With three, sessions can still expire in an
+     * epoch of half the mean length.
      */
     private static final int EPOCH_SESSIONS = 3;
 
     private static final int FRAME_BYTES_MAX = 0xFFFFF;
 
-    /** The server's channels report that a client has taken its bytes only after more than 256 KiB have waited. */
+    /** The server's channels report that a client has drained its output only if more than 256 KiB were queued. */
     private static final int OUTBOUND_BYTES_SOFT = 300_000;
 
-    /** The members change in one of this many runs. */
+    /** The membership changes in one out of this many runs. */
     private static final int CHANGES_ONE_IN = 6;
 
-    /** In one of this many other runs, some members have none of Baton's additions to the protocol. */
+    /** In one out of this many of the remaining runs, some members lack all of Baton's protocol extensions. */
     private static final int PLAIN_MEMBERS_ONE_IN = 8;
 
     /** Sessions begin as local sessions in one of this many runs. */
@@ -98,10 +99,34 @@ public record SimOptions(
     /** In one of this many runs, two observers learn from followers. */
     private static final int OBSERVER_MASTERS_ONE_IN = 8;
 
-    /** Returns the options for this seed. */
+    /** The same in Apache mode. */
+    private static final int APACHE_OBSERVER_MASTERS_ONE_IN = 4;
+
+    /** In one of this many runs in Apache mode, about half of the members are Baton's. */
+    private static final int MIXED_ONE_IN = 4;
+
+    /** Returns the options for this seed in {@link Mode#BATON}. */
     public static SimOptions draw(long seed) {
-        boolean observerMasters = new SeededRandom(SeededRandom.mix(seed + 45)).oneIn(OBSERVER_MASTERS_ONE_IN);
-        SimOptions options = drawWithoutChanges(seed, observerMasters);
+        return draw(seed, Mode.BATON);
+    }
+
+    /** Returns the options for this seed. */
+    public static SimOptions draw(long seed, Mode mode) {
+        SimOptions options = drawEnsemble(seed, mode);
+        if (mode == Mode.BATON) {
+            return options;
+        }
+        SeededRandom random = new SeededRandom(SeededRandom.mix(seed + 46));
+        boolean mixed = random.oneIn(MIXED_ONE_IN);
+        return options.withNodes(node -> mixed && random.oneIn(2)
+                ? node
+                : node.withEnsemble(Objects.requireNonNull(node.ensemble()).emulatingApache()));
+    }
+
+    private static SimOptions drawEnsemble(long seed, Mode mode) {
+        boolean observerMasters = new SeededRandom(SeededRandom.mix(seed + 45))
+                .oneIn(mode == Mode.APACHE ? APACHE_OBSERVER_MASTERS_ONE_IN : OBSERVER_MASTERS_ONE_IN);
+        SimOptions options = drawWithoutChanges(seed, mode, observerMasters);
         SeededRandom random = new SeededRandom(SeededRandom.mix(seed + 2));
         if (random.oneIn(CHANGES_ONE_IN)) {
             options = options.withChanges(random);
@@ -123,7 +148,7 @@ public record SimOptions(
         return node.withEnsemble(zab.withFeatures(PeerFeatures.SNAPSHOT_ON_DEMAND));
     }
 
-    /** Local sessions must be able to become sessions of the ensemble, because the programs create ephemeral znodes. */
+    /** Local sessions must be upgradable to global ones, because the programs create ephemeral znodes. */
     private static ServerConfig withLocalSessions(ServerConfig node) {
         return node.withSessions(node.sessions().withLocal(SessionPolicy.Local.UPGRADED));
     }
@@ -132,7 +157,7 @@ public record SimOptions(
         return with(ensembleConfig, nodes.stream().map(change).toList(), changes);
     }
 
-    private static SimOptions drawWithoutChanges(long seed, boolean observerMasters) {
+    private static SimOptions drawWithoutChanges(long seed, Mode mode, boolean observerMasters) {
         SeededRandom random = new SeededRandom(SeededRandom.mix(seed));
         int voters = random.of(List.of(1, 2, 3, 3, 3, 3, 4, 5, 5));
         int fewObservers = random.oneIn(4) ? 1 : 0;
@@ -148,7 +173,8 @@ public record SimOptions(
                 random.between(80, 240),
                 tickNanos / random.of(List.of(20, 50, 100)),
                 tickNanos / random.of(List.of(20, 50, 100)),
-                (int) tick * random.between(4, 16),
+                // A deposed leader lingers for SYNC_LIMIT ticks, which matters only to sessions that expire sooner.
+                (int) tick * (mode == Mode.APACHE && random.oneIn(2) ? random.between(2, 3) : random.between(4, 16)),
                 random.between(1, 3),
                 random.between(0, 2),
                 recipes(random),
@@ -223,8 +249,7 @@ public record SimOptions(
     private static List<ServerConfig> nodes(SeededRandom random, EnsembleConfig ensembleConfig, int count, long tick) {
         long tickNanos = tick * SimContext.MILLI;
         ElectionSettings election = new ElectionSettings(tickNanos / 5, tickNanos / 5, tickNanos * 8, random.oneIn(2));
-        ZabConfig.WindowLimits window =
-                new ZabConfig.WindowLimits(random.between(2, 60), 1 << 20, random.between(0, 120));
+        ZabConfig.WindowLimits window = windowOf(random.between(2, 60), random.between(0, 120));
         long counterMax = random.oneIn(4) ? random.between(100, 600) : Zxid.COUNTER_MAX - 1;
         int snapshotEvery = random.oneIn(3) ? 100_000 : random.between(20, 200);
         long purge = tick * random.between(20, 100);
@@ -241,11 +266,21 @@ public record SimOptions(
                     .withSessions(SessionPolicy.ofTick((int) tick))
                     .withFeatures(new ServerConfig.Features(true, false, false).withReadOnlyMode())
                     .withSnapshots(snapshots(snapshotEvery, purge))
-                    .withLimits(limits)
+                    // Make every other member cache even short child lists, since few lists in a run reach the cache's
+                    // default threshold.
+                    .withLimits(sid % 2 == 0 ? limits : limits.withCachedChildrenMin(1))
                     .withSeed(random.nextLong())
                     .withEnsemble(zab));
         }
         return nodes;
+    }
+
+    /**
+     * In half of the runs, ordinary entries reach the byte limits of the window, of a DIFF and of a learner's buffer.
+     */
+    private static ZabConfig.WindowLimits windowOf(int entriesMax, int logEntriesMax) {
+        long bytesMax = entriesMax % 2 == 0 ? 1 << 20 : 200L * entriesMax;
+        return new ZabConfig.WindowLimits(entriesMax, bytesMax, logEntriesMax);
     }
 
     /** Returns small limits in half of the runs, so that writes often wait. */
@@ -263,7 +298,7 @@ public record SimOptions(
                         normal.multiOpsMax());
     }
 
-    /** Returns the settings of one more member, which only its own list contains. */
+    /** Returns the settings of an extra member that appears only in its own member list. */
     ServerConfig unlisted() {
         long sid = members() + 1L;
         List<EnsembleMember> listed = new ArrayList<>(ensembleConfig.members().values());
@@ -287,13 +322,12 @@ public record SimOptions(
     }
 
     /**
-     * Returns the factor by which programs must slow down so that sessions can expire. A new leader grants each session
-     * its whole timeout, since it cannot know which clients the previous leader has heard. So a session without a
-     * client expires only in an epoch that lasts longer than the timeout. Until then, its ephemeral znodes stay. An
-     * epoch may be as short as a hundred transactions here, and many clients use them up before the timeout, again and
-     * again.
+     * Returns the factor by which programs must slow down so that sessions can expire. A new leader resets every
+     * session's timeout, since it cannot know when the previous leader last heard from each client. An abandoned
+     * session, with its ephemeral znodes, therefore expires only in an epoch that outlasts the timeout. Here an epoch
+     * may be as short as a hundred transactions, which many clients would use up every time before the timeout elapses.
      *
-     * @param decidedPerNano rate of committed transactions so far, with outages
+     * @param decidedPerNano rate of committed transactions so far, including outages
      */
     long slowness(double decidedPerNano) {
         double wanted = decidedPerNano * EPOCH_SESSIONS * sessionMillis * SimContext.MILLI;
@@ -314,6 +348,11 @@ public record SimOptions(
     /** Returns whether no epoch of this run can run out of zxids. */
     boolean hasLongEpochs() {
         return counterMax() == Zxid.COUNTER_MAX - 1;
+    }
+
+    /** Returns whether the leader of this run has only a few proposals in flight, so that writes wait for their turn. */
+    boolean limitsProposals() {
+        return nodes.get(0).limits().proposalCountMax() < ServerLimits.DEFAULTS.proposalCountMax();
     }
 
     private long counterMax() {

@@ -3,6 +3,7 @@ package dev.baton.simulation.run;
 import dev.baton.client.session.HostPort;
 import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.statemachine.ServerView;
+import dev.baton.server.zab.log.Zxid;
 import dev.baton.simulation.check.HistoryChecker;
 import dev.baton.simulation.client.LockProgram;
 import dev.baton.simulation.client.Program;
@@ -21,6 +22,7 @@ import dev.baton.simulation.fault.FaultInjector;
 import dev.baton.simulation.fault.FaultKind;
 import dev.baton.simulation.fault.FaultPlan;
 import dev.baton.simulation.instrument.InstrumentingClassLoader;
+import dev.baton.simulation.instrument.SimThread;
 import dev.baton.simulation.instrument.SimulatedJdk;
 import dev.baton.simulation.net.Network;
 import dev.baton.simulation.operator.MemberPlan;
@@ -36,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run: an ensemble, its clients and virtual time. In the safety phase, any fault may occur. In the liveness phase,
- * all faults are healed. The ensemble must then recover, serve, survive the failure of one member, and converge, each
- * within a time limit. At the end all clients leave, and nothing of them may remain.
+ * all faults are healed, and the ensemble must recover, serve, survive the failure of one member, and converge, each
+ * within a deadline. Finally all clients leave, and their sessions and ephemeral znodes must disappear.
  */
 public final class Simulation implements SimCluster {
     /**
@@ -62,10 +64,10 @@ public final class Simulation implements SimCluster {
 
     private static final int CALM_TICKS = 12;
 
-    /** The number of ticks within which the operator completes all changes when no fault occurs any more. */
+    /** The number of ticks within which the operator completes all changes once faults have stopped. */
     private static final int OPERATOR_TICKS_MAX = 600;
 
-    /** Faults that end after their own time, and have no second part. */
+    /** Faults that last only for their stated duration, and have no follow-up. */
     private static final Set<FaultKind> SHORT_FAULTS = EnumSet.of(
             FaultKind.CRASH,
             FaultKind.POWER_LOSS,
@@ -77,23 +79,30 @@ public final class Simulation implements SimCluster {
             FaultKind.DISK_STALL);
 
     /**
-     * The time for all clients that wait for the same thing, one after the other, as a multiple of the mean time
+     * The time allowed for all clients that wait for the same thing to get their turn, as a multiple of the mean time
      * between two actions.
      */
     private static final int TURNS_MAX = 100;
 
     private static final int CLOSE_TICKS = 60;
 
-    /** One in this number of runs has a member that the others do not list. */
+    /** One out of this many runs continues with a {@link LostDiskPhase}. */
+    private static final int LOST_DISKS_ONE_IN = 2;
+
+    /** One out of this many runs ends with a {@link RestorePhase}. */
+    private static final int RESTORE_ONE_IN = 3;
+
+    /** One out of this many runs has a member that the others do not list. */
     private static final int UNLISTED_ONE_IN = 6;
 
+    private final Mode mode;
     private final SimOptions options;
     private final SimContext context;
     private final Network network;
     private final HistoryChecker historyChecker;
     private final List<SimServer> servers = new ArrayList<>();
 
-    /** A member that the others do not list and refuse, in some runs. It must not disturb them. */
+    /** In some runs, a member that is missing from the others' lists. They must reject it without being disturbed. */
     private final @Nullable SimServer unlisted;
 
     private final List<SimClient> clients = new ArrayList<>();
@@ -103,9 +112,15 @@ public final class Simulation implements SimCluster {
     private final @Nullable Operator operator;
     private final List<Fault> faults;
 
-    /** @param printing whether the run prints each step */
+    /** Creates a run in {@link Mode#BATON}. */
     public Simulation(long seed, List<Fault> faults, boolean printing) {
-        this.options = SimOptions.draw(seed);
+        this(seed, Mode.BATON, faults, printing);
+    }
+
+    /** @param printing whether the run prints each step */
+    public Simulation(long seed, Mode mode, List<Fault> faults, boolean printing) {
+        this.mode = mode;
+        this.options = SimOptions.draw(seed, mode);
         this.faults = List.copyOf(faults);
         context = new SimContext(seed, printing);
         network = new Network(context, options.networkDelayMax());
@@ -125,6 +140,9 @@ public final class Simulation implements SimCluster {
                 : null;
         boolean strict = this.faults.stream().noneMatch(f -> f.kind() == FaultKind.CLOCK_FAST);
         workload = new SharedWorkload(context, historyChecker, strict, options.paceNanos());
+        if (mode == Mode.APACHE) {
+            workload.expectApache(this::hasDeposedApacheLeader);
+        }
         historyChecker.listen(workload.locks());
         for (Recipe recipe : options.recipes()) {
             RecipeWorkload cast = InstrumentingClassLoader.cast(workload, recipe);
@@ -155,18 +173,35 @@ public final class Simulation implements SimCluster {
                         program -> client(options.clients() + 1, program));
     }
 
-    /** Returns the schedule of faults that belongs to a seed. */
+    /** Returns the schedule of faults that belongs to a seed in {@link Mode#BATON}. */
     public static List<Fault> faultsOf(long seed) {
-        SimOptions options = SimOptions.draw(seed);
-        SeededRandom random = new SeededRandom(SeededRandom.mix(seed + 1));
-        return new FaultPlan(
-                        random,
-                        options.members(),
-                        options.clients(),
-                        SimOptions.CLIENT_BASE,
-                        options.tickMillis(),
-                        options.fastClocks())
-                .draw(options.safetyTicks() * options.tickMillis());
+        return faultsOf(seed, Mode.BATON);
+    }
+
+    /** Returns the schedule of faults that belongs to a seed. */
+    public static List<Fault> faultsOf(long seed, Mode mode) {
+        SimOptions options = SimOptions.draw(seed, mode);
+        FaultPlan plan = new FaultPlan(
+                new SeededRandom(SeededRandom.mix(seed + 1)),
+                options.members(),
+                options.clients(),
+                SimOptions.CLIENT_BASE,
+                options.tickMillis(),
+                options.fastClocks());
+        long millis = options.safetyTicks() * options.tickMillis();
+        List<Fault> faults = new ArrayList<>(plan.draw(millis));
+        if (mode == Mode.APACHE) {
+            faults.addAll(plan.drawDeposedLeaders(millis));
+        }
+        return faults;
+    }
+
+    /** Returns whether a member answers syncs without a quorum although another leader has replaced it. */
+    private boolean hasDeposedApacheLeader() {
+        return servers.stream()
+                .anyMatch(server -> server.isLeader()
+                        && server.emulatesApache()
+                        && server.stats().epoch() < Zxid.epoch(historyChecker.lastZxid()));
     }
 
     private SimClient client(int index) {
@@ -184,7 +219,7 @@ public final class Simulation implements SimCluster {
         return made;
     }
 
-    /** Creates a client process beside those of the workload. */
+    /** Creates a client process in addition to those of the workload. */
     private SimClient client(int index, Program program) {
         SeededRandom random = context.chance("client " + index);
         return new SimClient(
@@ -199,8 +234,8 @@ public final class Simulation implements SimCluster {
     }
 
     /**
-     * Returns the member to which this name leads. The names of machines without a member lead to another one, since
-     * the operator changes them.
+     * Resolves a host name to a member. The name of a machine that is out of service resolves to the next member, as if
+     * the operator had updated DNS.
      */
     private SimServer memberAt(HostPort host) {
         int first = (int) SimClient.server(host) - 1;
@@ -264,8 +299,20 @@ public final class Simulation implements SimCluster {
             leave();
             workload.finish();
             historyChecker.checkEphemerals();
+            new CatchUpPhase(options, this, members()).run();
+            if (context.chance("loses disks").oneIn(LOST_DISKS_ONE_IN)) {
+                new LostDiskPhase(context, options).run();
+            }
+            if (context.chance("restores").oneIn(RESTORE_ONE_IN)) {
+                // Kill the clients first, or their remaining timers would fire during the restore phase.
+                clients.forEach(client -> client.crash(true));
+                new RestorePhase(context, options).run();
+            }
         } catch (AssertionError | RuntimeException e) {
-            throw new SimulationFailedError(context.seed(), context.events().steps(), context.now(), faults, e);
+            throw new SimulationFailedError(
+                    context.seed(), mode, context.events().steps(), context.now(), faults, e);
+        } finally {
+            SimThread.finishAll();
         }
         return new Result(
                 context.traceHash(),
@@ -322,7 +369,17 @@ public final class Simulation implements SimCluster {
         if (operator != null) {
             await("the end of the operator's changes", OPERATOR_TICKS_MAX, operator::isDone);
         }
-        await("a leader whom all follow", LEADER_TICKS_MAX, this::allServe);
+        long rollovers = context.coverage().count(CoveragePoint.EPOCH_EXHAUSTED);
+        boolean calm = false;
+        if (!holdsWithin(LEADER_TICKS_MAX, this::allServe)) {
+            // A busy workload can exhaust each short epoch before a member on a slow link has received its snapshot.
+            // Real epochs outlast any transfer, so such a run gets a second chance with less load.
+            calm = context.coverage().count(CoveragePoint.EPOCH_EXHAUSTED) > rollovers;
+            if (calm) {
+                calmDown();
+            }
+            await("a leader whom all follow", calm ? LEADER_TICKS_MAX : 0, this::allServe);
+        }
         await(
                 "a session for every client",
                 LEADER_TICKS_MAX,
@@ -331,10 +388,12 @@ public final class Simulation implements SimCluster {
         injector.healAll();
         await("a leader whom all follow, again", LEADER_TICKS_MAX, this::allServe);
         runFor(CALM_TICKS);
-        workload.slowDown(options.slowness((double) historyChecker.decidedCount() / context.now()));
+        if (!calm) {
+            calmDown();
+        }
         int turns = LEADER_TICKS_MAX + (int) (TURNS_MAX * workload.paceNanos() / options.tickNanos());
         await(
-                "what recipes promise to who waits",
+                "the progress that recipes promise to waiters",
                 turns,
                 () -> workloads.stream().allMatch(RecipeWorkload::isCalm));
         workload.close();
@@ -343,10 +402,16 @@ public final class Simulation implements SimCluster {
                 "answers to all calls",
                 LEADER_TICKS_MAX,
                 () -> clients.stream().allMatch(client -> client.outstanding() == 0));
-        // Each holder releases at its own pace.
+        // Wait for the recipes' ephemeral znodes to be deleted, since each holder releases at its own pace.
         await("nodes of recipes to go", turns, this::nothingIsKept);
         workloads.forEach(RecipeWorkload::finish);
         await("equal members", LEADER_TICKS_MAX, this::allEqual);
+    }
+
+    /** Stops the disturbances of the recipe programs, and slows the workload down so that epochs outlast sessions. */
+    private void calmDown() {
+        workload.slowDown(options.slowness((double) historyChecker.decidedCount() / context.now()));
+        workloads.forEach(RecipeWorkload::calmDown);
     }
 
     /**
@@ -387,7 +452,7 @@ public final class Simulation implements SimCluster {
                 && members().stream().allMatch(server -> server.view().digest().equals(wanted));
     }
 
-    /** Checks G8 from the other side: pings alone keep a session alive, through any member. */
+    /** Checks the converse of G8: pings alone keep a session alive, through any member. */
     private void idle() {
         List<Long> sessions = clients.stream()
                 .filter(SimClient::isConnected)
@@ -402,8 +467,8 @@ public final class Simulation implements SimCluster {
     }
 
     /**
-     * Checks I16 and the second half of G8: after all clients have left, their sessions end, and nothing of them
-     * remains.
+     * Checks I16 and the second half of G8: after all clients have left, their sessions are closed or expire, and leave
+     * nothing behind.
      */
     private void leave() {
         clients.forEach(SimClient::leave);
@@ -427,13 +492,18 @@ public final class Simulation implements SimCluster {
     }
 
     private void await(String what, int ticks, BooleanSupplier condition) {
+        if (!holdsWithin(ticks, condition)) {
+            throw new ViolationError(
+                    "I15",
+                    what + " did not come about: " + servers + " " + clients + " " + workloads + ", kept " + kept());
+        }
+    }
+
+    private boolean holdsWithin(int ticks, BooleanSupplier condition) {
         long until = context.now() + ticks * options.tickNanos();
         while (!condition.getAsBoolean()) {
             if (context.now() >= until) {
-                throw new ViolationError(
-                        "I15",
-                        what + " did not come about: " + servers + " " + clients + " " + workloads + ", kept "
-                                + kept());
+                return false;
             }
             // Check the condition only four times per tick. A check after every event would cost more than the events.
             long next = Math.min(until, context.now() + options.tickNanos() / 4);
@@ -442,5 +512,6 @@ public final class Simulation implements SimCluster {
                 more = context.events().step(next);
             }
         }
+        return true;
     }
 }

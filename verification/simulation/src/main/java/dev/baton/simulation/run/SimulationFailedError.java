@@ -4,18 +4,20 @@ import dev.baton.simulation.context.ViolationError;
 import dev.baton.simulation.fault.Fault;
 import java.util.List;
 
-/** The error of a failed run. It says where the run failed and how to repeat it. */
+/** Thrown when a run fails. Says where it failed and how to reproduce it. */
 public final class SimulationFailedError extends AssertionError {
     private static final long serialVersionUID = 1L;
     private static final double NANOS_PER_MILLI = 1e6;
 
     private final long seed;
+    private final Mode mode;
     private final transient List<Fault> faults;
     private final String rule;
 
-    SimulationFailedError(long seed, long step, long nanos, List<Fault> faults, Throwable cause) {
+    SimulationFailedError(long seed, Mode mode, long step, long nanos, List<Fault> faults, Throwable cause) {
         super(String.format("seed %d, step %d, at %.3f ms: %s", seed, step, nanos / NANOS_PER_MILLI, cause), cause);
         this.seed = seed;
+        this.mode = mode;
         this.faults = List.copyOf(faults);
         this.rule = cause instanceof ViolationError violation
                 ? violation.rule()
@@ -24,6 +26,10 @@ public final class SimulationFailedError extends AssertionError {
 
     public long seed() {
         return seed;
+    }
+
+    public Mode mode() {
+        return mode;
     }
 
     /** Returns the broken rule, or the name of the exception that the simulated code threw. */
@@ -36,9 +42,9 @@ public final class SimulationFailedError extends AssertionError {
         return faults;
     }
 
-    /** Returns the command that repeats the run. */
+    /** Returns the command that reproduces the run. */
     public String replay() {
-        return "java -jar verification/simulation/target/baton-simulation.jar --seed " + seed + " --faults "
-                + Fault.format(faults);
+        return "java -jar verification/simulation/target/baton-simulation.jar --mode " + mode + " --seed " + seed
+                + " --faults " + Fault.format(faults);
     }
 }

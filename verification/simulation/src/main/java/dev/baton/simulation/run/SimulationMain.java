@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Runs the simulator from the command line.
  *
  * <pre>
+ * --mode M             whose guarantees the servers give: baton (default) or apache
  * --seeds N            how many seeds (100)
  * --from S             the first one (1)
  * --workers W          threads (one per core)
@@ -30,7 +31,17 @@ public final class SimulationMain {
     private static final long CHUNK = 100;
 
     private static final List<String> OPTIONS = List.of(
-            "seed", "faults", "print", "seeds", "from", "seconds", "workers", "once", "until-failure", "no-shrink");
+            "mode",
+            "seed",
+            "faults",
+            "print",
+            "seeds",
+            "from",
+            "seconds",
+            "workers",
+            "once",
+            "until-failure",
+            "no-shrink");
 
     private SimulationMain() {}
 
@@ -49,12 +60,17 @@ public final class SimulationMain {
         for (int i = 0; i < arguments.length; i++) {
             String name = arguments[i];
             if (!name.startsWith("--") || !OPTIONS.contains(name.substring(2))) {
-                throw new IllegalArgumentException(name + " is no option. These follow two hyphens: " + OPTIONS);
+                throw new IllegalArgumentException(
+                        "Unknown option '" + name + "': expected one of --" + String.join(", --", OPTIONS));
             }
             boolean hasValue = i + 1 < arguments.length && !arguments[i + 1].startsWith("--");
             options.put(name.substring(2), hasValue ? arguments[++i] : "");
         }
         return options;
+    }
+
+    private static Mode mode(Map<String, String> options) {
+        return Mode.parse(options.getOrDefault("mode", Mode.BATON.toString()));
     }
 
     private static long number(Map<String, String> options, String name, long otherwise) {
@@ -66,13 +82,13 @@ public final class SimulationMain {
     private static boolean one(Map<String, String> options) {
         long seed = number(options, "seed", 0);
         String given = options.get("faults");
-        List<Fault> faults = given == null ? Simulation.faultsOf(seed) : Fault.parse(given);
+        List<Fault> faults = given == null ? Simulation.faultsOf(seed, mode(options)) : Fault.parse(given);
         try {
-            Simulation.Result result = new Simulation(seed, faults, options.containsKey("print")).run();
+            Simulation.Result result = new Simulation(seed, mode(options), faults, options.containsKey("print")).run();
             System.out.println("seed " + seed + ": " + result);
             return true;
         } catch (SimulationFailedError e) {
-            tell(e, !options.containsKey("print"));
+            tell(e, !options.containsKey("print") && !options.containsKey("no-shrink"));
             return false;
         }
     }
@@ -88,6 +104,7 @@ public final class SimulationMain {
         Batch.Report report = null;
         for (long done = 0; done < seeds && System.nanoTime() < deadline; done += CHUNK) {
             Batch chunk = new Batch(
+                    mode(options),
                     first + done,
                     Math.min(CHUNK, seeds - done),
                     twice ? CHUNK : 0,

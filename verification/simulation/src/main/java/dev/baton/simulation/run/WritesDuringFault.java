@@ -16,8 +16,8 @@ import dev.baton.simulation.process.SimServer;
 import java.util.List;
 
 /**
- * Checks I17: while a majority is healthy and connected, writes complete. One member, in most runs the leader, has one
- * fault for a long time. A client that can reach the other members writes all the time.
+ * Checks I17: writes complete while a majority is healthy and connected. One member, usually the leader, suffers a
+ * single long fault, while a client that can reach the other members writes continuously.
  */
 final class WritesDuringFault {
     /**
@@ -29,7 +29,7 @@ final class WritesDuringFault {
     private record Trouble(FaultKind kind, int ticks, int gapTicksMax) {}
 
     /**
-     * Faults that may need another leader. The gap includes syncLimit, an election, and the client's change to another
+     * Faults that may require a new leader. The gap covers syncLimit, an election, and the client's failover to another
      * member.
      */
     private static final List<Trouble> LONG = List.of(
@@ -64,11 +64,13 @@ final class WritesDuringFault {
         if (options.members() == 1 || !quorum.isQuorum(sid -> sid != victim)) {
             return;
         }
-        // An election takes longer than the short stall allows. An epoch that runs out causes one. So does a stall at
-        // the leader if a voter follows without a vote, until the next election: its disk then counts for no quorum.
+        // An election takes longer than the short stall allows, so avoid runs that could cause one: those in which an
+        // epoch runs out of zxids, and those in which a voter follows without voting rights until the next election.
+        // That voter's disk counts towards no quorum, so a stall at the leader forces an election.
         boolean mayStallBriefly = options.hasLongEpochs() && allVote(quorum);
         Trouble trouble = mayStallBriefly && random.oneIn(3) ? SHORT_STALL : random.of(LONG);
-        // A member with a stalled disk still serves its clients, so they need no other member.
+        // The probe avoids the faulty member, unless the fault is a disk stall: a member with a stalled disk must still
+        // serve its clients.
         List<Integer> reachable = members.stream()
                 .map(SimServer::address)
                 .filter(member -> member != victim || trouble.kind() == FaultKind.DISK_STALL)
@@ -83,14 +85,20 @@ final class WritesDuringFault {
                 own -> probe[0] = new WriteProbe(own, options.tickNanos() / 2),
                 options.tickNanos() * 30,
                 SimClient.NEVER);
+        long committedBefore = members.stream()
+                .filter(SimServer::isServing)
+                .mapToLong(member -> member.stats().committedZxid())
+                .max()
+                .orElse(0);
         client.start();
         awaitWrites(
                 probe,
                 reachable,
                 context.now() + options.tickNanos(),
                 LONG.get(0).gapTicksMax());
-        // The late second part of an earlier fault may have stopped another member. One more fault would be too many.
-        if (members.stream().allMatch(SimServer::isServing) && (!trouble.equals(SHORT_STALL) || allAnswer())) {
+        // The delayed follow-up of an earlier fault may have stopped another member. One more fault would be too many.
+        if (members.stream().allMatch(SimServer::isServing)
+                && (!trouble.equals(SHORT_STALL) || allAnswer(committedBefore))) {
             strike(trouble, victim);
             awaitWrites(probe, reachable, context.now() + trouble.ticks() * options.tickNanos(), trouble.gapTicksMax());
         }
@@ -119,12 +127,16 @@ final class WritesDuringFault {
                         leader.stats().syncedFollowerCount() == quorum.voters().size() - 1);
     }
 
-    /** Returns whether the leader hears all voters. A connection may have broken without a sign just before. */
-    private boolean allAnswer() {
-        return members.stream()
-                .filter(SimServer::isLeader)
-                .flatMap(leader -> leader.view().members().stream())
-                .noneMatch(member -> member.voter() && member.problem() != null);
+    /**
+     * Returns whether the leader hears from all voters. A connection may have broken silently just before the faults
+     * were healed, too recently for the leader to notice, so each member must also have applied a write since then.
+     */
+    private boolean allAnswer(long committedBefore) {
+        return members.stream().allMatch(member -> member.stats().committedZxid() > committedBefore)
+                && members.stream()
+                        .filter(SimServer::isLeader)
+                        .flatMap(leader -> leader.view().members().stream())
+                        .noneMatch(member -> member.voter() && member.problem() != null);
     }
 
     private int victim() {
@@ -137,22 +149,40 @@ final class WritesDuringFault {
     }
 
     /**
-     * Waits and checks the writes. The check stops when a healthy member dies, since some faults of the safety phase
-     * have a second, late part.
+     * Waits and checks the writes. Stops checking if a healthy member dies, since some faults from the safety phase
+     * have a delayed follow-up.
      */
     private void awaitWrites(WriteProbe[] probe, List<Integer> healthy, long until, int gapTicksMax) {
         long begun = context.now();
         int deaths = deaths(healthy);
+        long applied = appliedByAll();
+        long appliedAt = begun;
         while ((context.now() < until || probe[0].succeededAt() < begun) && deaths(healthy) == deaths) {
             runFor(options.tickNanos() / 4);
+            if (appliedByAll() > applied) {
+                applied = appliedByAll();
+                appliedAt = context.now();
+            }
+            // With few proposals in flight, the probe's write can queue for several ticks behind those of other
+            // clients. That is not an outage as long as every member, including the faulty one, keeps applying their
+            // writes.
+            boolean queued = options.limitsProposals() && context.now() - appliedAt <= options.tickNanos() / 2;
+            int allowedTicks = queued ? LONG.get(0).gapTicksMax() : gapTicksMax;
             long gap = context.now() - Math.max(begun, probe[0].succeededAt());
             ViolationError.unless(
-                    gap <= gapTicksMax * options.tickNanos(),
+                    gap <= allowedTicks * options.tickNanos(),
                     "I17",
                     "no write for %s ms although a majority is healthy: %s",
                     gap / SimContext.MILLI,
                     members);
         }
+    }
+
+    private long appliedByAll() {
+        return members.stream()
+                .mapToLong(member -> member.isUp() ? member.view().digest().zxid() : 0)
+                .min()
+                .orElse(0);
     }
 
     private int deaths(List<Integer> numbers) {

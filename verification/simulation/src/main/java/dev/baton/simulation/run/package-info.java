@@ -1,7 +1,6 @@
 /**
- * Runs the simulation. This package has the options that a seed determines, the phases of one run, and batches of runs
- * on several cores. It also shrinks the schedule of a failed run, and has the command line. No other package of a run
- * uses real time and threads.
+ * Runs the simulation: the options derived from a seed, the phases of a run, parallel batches of runs, shrinking of
+ * failed schedules, and the command line. No other package of a run uses real time and threads.
  */
 @NullMarked
 package dev.baton.simulation.run;

@@ -4,7 +4,7 @@ import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledHeapByteBuf;
 
-/** Creates all buffers on the heap. So a dead process can leave its buffers to the garbage collector. */
+/** Allocates all buffers on the heap, so that the garbage collector can reclaim those of a dead process. */
 final class HeapAllocator extends AbstractByteBufAllocator {
     static final HeapAllocator INSTANCE = new HeapAllocator();
 

@@ -17,25 +17,25 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * An event loop without a thread. It runs its tasks when the simulation calls {@link #runTasks()}. The thread of the
- * simulation can change, and is always the thread of this event loop.
+ * An event loop without a thread, which runs its tasks when the simulation calls {@link #runTasks()}. Whichever thread
+ * is running the simulation counts as the event loop thread.
  */
 public final class SimEventLoop extends AbstractScheduledEventExecutor
-        implements EventLoop, ServerEventLoop.DefectListener {
+        implements EventLoop, ServerEventLoop.InternalErrorListener {
     /** The result of {@link #nextDeadlineNanos()} if no task waits. */
     public static final long NEVER = Long.MAX_VALUE;
 
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final Ticker ticker;
-    private final Consumer<Throwable> onDefect;
+    private final Consumer<Throwable> onInternalError;
     private boolean ended;
 
     /**
      * @param clock returns the time of the process in nanoseconds
-     * @param onDefect receives exceptions that a handler did not expect
+     * @param onInternalError receives exceptions that a handler did not expect
      */
-    public SimEventLoop(LongSupplier clock, Consumer<Throwable> onDefect) {
-        this.onDefect = onDefect;
+    public SimEventLoop(LongSupplier clock, Consumer<Throwable> onInternalError) {
+        this.onInternalError = onInternalError;
         this.ticker = new Ticker() {
             @Override
             public long initialNanoTime() {
@@ -54,7 +54,7 @@ public final class SimEventLoop extends AbstractScheduledEventExecutor
         };
     }
 
-    /** Runs all tasks that are due, also those that they add. */
+    /** Runs all tasks that are due, including any that they add. */
     public void runTasks() {
         while (!ended) {
             long now = ticker.nanoTime();
@@ -98,8 +98,8 @@ public final class SimEventLoop extends AbstractScheduledEventExecutor
     }
 
     @Override
-    public void onDefect(Throwable cause) {
-        onDefect.accept(cause);
+    public void onInternalError(Throwable cause) {
+        onInternalError.accept(cause);
     }
 
     @Override
@@ -135,7 +135,7 @@ public final class SimEventLoop extends AbstractScheduledEventExecutor
         return promise;
     }
 
-    // ---- The simulation never shuts an event loop down. A dead process leaves it behind. ----
+    // ---- The simulation never shuts an event loop down; a dead process simply abandons it. ----
 
     @Override
     public boolean isShuttingDown() {

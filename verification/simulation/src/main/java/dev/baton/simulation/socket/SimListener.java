@@ -17,7 +17,7 @@ final class SimListener extends AbstractServerChannel {
     private final SimSockets sockets;
     private final Queue<SimSocket> waiting = new ArrayDeque<>();
     private final ChannelConfig config = new DefaultChannelConfig(this) {
-        /** Accepts options of real sockets too. They have no effect. */
+        /** Also accepts, and ignores, the options of real sockets. */
         @Override
         public <T> boolean setOption(ChannelOption<T> option, T value) {
             super.setOption(option, value);
@@ -37,7 +37,7 @@ final class SimListener extends AbstractServerChannel {
         this.sockets = sockets;
     }
 
-    /** Takes a connection. It waits until the server reads from this socket. */
+    /** Queues a connection until the server reads from this socket. */
     void accept(SimSocket socket) {
         waiting.add(socket);
         acceptNext();

@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
 final class SimSocket extends AbstractChannel implements SocketChannel, Receiver {
     private static final ChannelMetadata METADATA = new ChannelMetadata(false);
 
-    /** The port at the end that connects is this number plus the address of the host. */
+    /** The local port of an outgoing connection is this number plus the host's address. */
     static final int EPHEMERAL_PORT = 40_000;
 
-    /** One in this number of packets arrives in two parts, since TCP does not keep the borders of writes. */
+    /** One out of this many packets arrives in two parts, since TCP does not preserve write boundaries. */
     private static final int SPLIT_ONE_IN = 4;
 
     private final SimSockets sockets;
@@ -54,7 +54,7 @@ final class SimSocket extends AbstractChannel implements SocketChannel, Receiver
 
     /** The options of a socket. Those of the operating system have no effect. */
     private static final class Config extends DefaultSocketChannelConfig {
-        /** Netty needs such an object. It is never opened. */
+        /** A placeholder that Netty requires. It is never opened. */
         private static final Socket UNUSED = new Socket();
 
         Config(SocketChannel channel) {

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The sockets of one process, from its start to its end. The last byte of an IP address is the address of a host. */
+/** The sockets of one incarnation of a process. The last byte of an IP address identifies the host. */
 public final class SimSockets {
     private static final byte[] SUBNET = {10, 0, 0, 0};
 
@@ -94,8 +94,8 @@ public final class SimSockets {
                 }
             });
         } catch (ViolationError e) {
-            // Netty would take it for a failed connection.
-            loop.onDefect(e);
+            // If this propagated, Netty would treat it as a failed connection attempt.
+            loop.onInternalError(e);
         }
     }
 

@@ -13,9 +13,9 @@ public interface SocketOwner extends Host {
     Host hostAt(int address);
 
     /**
-     * Reports that a socket sends bytes.
+     * Called when a socket sends bytes.
      *
-     * @return whether the process still lives; if not, the bytes do not leave
+     * @return whether the process is still alive; if not, the bytes are not sent
      */
     boolean onSend(int port, int byteCount);
 

@@ -51,7 +51,9 @@ class StorageCrashTest {
         }
     }
 
-    /** The mark after a batch has 29 bytes. Where it lies in two sectors, a power cut can leave a part of it. */
+    /**
+     * The marker after a batch is 29 bytes long. If it straddles two sectors, a power cut can leave only part of it.
+     */
     @Test
     void recoveryAcceptsAnySectorsOfABatchThatBeginsOrEndsBeforeTheirBorder() {
         for (int before = 0; before <= 30; before++) {

@@ -61,6 +61,7 @@ final class Ensemble implements SimCluster {
 
     private final List<EnsembleMember> firstMembers;
     private final UnaryOperator<ServerConfig> change;
+    private boolean forked;
 
     /** @param change changes the settings of each member */
     Ensemble(long seed, int voters, int observers, UnaryOperator<ServerConfig> change) {
@@ -149,6 +150,11 @@ final class Ensemble implements SimCluster {
         server.configure(configs.get(server.address() - 1));
     }
 
+    /** Gives a stopped member a new seed, as a real restart would. A new ensemble then gets a different identity. */
+    void changeSeed(SimServer server, long seed) {
+        server.configure(configs.get(server.address() - 1).withSeed(seed));
+    }
+
     /** Ends the process of a member. From now on, an attacker uses its address and its number. */
     HostileMember takeOver(SimServer server, Consumer<PeerMessage> listener) {
         server.crash();
@@ -160,6 +166,17 @@ final class Ensemble implements SimCluster {
     @Override
     public boolean hasHostileMember() {
         return !hostile.isEmpty();
+    }
+
+    /** Allows the members to lose committed transactions from now on, and to report that. */
+    void allowFork() {
+        forked = true;
+        historyChecker.stop();
+    }
+
+    @Override
+    public boolean mayHaveForked() {
+        return forked;
     }
 
     @Override
@@ -316,7 +333,7 @@ final class Ensemble implements SimCluster {
         }
     }
 
-    /** Lets an operator end a session at this member. */
+    /** Expires a session at this member, as an operator would. */
     void expire(ScriptedClient client, SimServer at) {
         at.step(s -> s.expire(client.id()));
     }

@@ -159,7 +159,7 @@ class EnsembleTest {
         assertThat(ensemble.now() - since).isLessThan(4 * Ensemble.TICK);
     }
 
-    /** The session does not end, since its client uses it on another member. */
+    /** The session stays alive, since its client uses it on another member. */
     @Test
     void aMemberClosesTheForgottenConnectionOfAClientThatHasMoved() {
         Ensemble ensemble = Ensemble.started(6, 3, 0);
@@ -333,6 +333,20 @@ class EnsembleTest {
         ensemble.ok(other, ScriptedClient.create("/answered", 0));
         ensemble.heal();
         ensemble.awaitEqual();
+    }
+
+    @Test
+    void aLeaderThatIsCutOffAnswersNoReadOfAResumedSession() {
+        Ensemble ensemble = Ensemble.started(12, 3, 0);
+        SimServer old = ensemble.leader();
+        ScriptedClient before = ensemble.open(ensemble.follower());
+        ensemble.isolate(old);
+        // For all that the old leader knows, the session has just sent a write to its successor.
+        ScriptedClient after = ensemble.resume(before, old);
+        assertThat(after.isConnected()).isTrue();
+        ScriptedClient.Call read = after.send(new Exists.Request("/", false));
+        ensemble.await("the end of the read", () -> read.done);
+        assertThat(read.lost).isTrue();
     }
 
     @Test

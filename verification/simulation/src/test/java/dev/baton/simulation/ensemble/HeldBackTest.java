@@ -2,9 +2,11 @@ package dev.baton.simulation.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.data.Acl;
 import dev.baton.server.statemachine.CloseReason;
 import dev.baton.server.statemachine.ServerLimits;
 import dev.baton.simulation.process.SimServer;
+import dev.baton.wire.op.Create;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +31,9 @@ class HeldBackTest {
         stall(ensemble, true);
         List<ScriptedClient.Call> calls = new ArrayList<>();
         for (int i = 0; i < MANY; i++) {
-            calls.add(client.send(ScriptedClient.create("/n" + i, 0)));
+            // Either the number of the waiting requests stops the server from reading, or their size.
+            byte[] data = new byte[inFlight ? 0 : 50_000];
+            calls.add(client.send(new Create.Request("/n" + i, data, Acl.OPEN, 0)));
         }
         // The server does not read what the client sends.
         client.pinging = false;

@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The sockets of an attacker who has the address and the number of a member. The attacker has one connection to each
- * port of another member, and sends any bytes on it.
+ * The sockets of an attacker who has a member's address and id. The attacker has one connection to each port of another
+ * member, and can send arbitrary bytes on it.
  */
 final class HostileMember implements Host {
     private static final String SNAPSHOT_SIGNATURE = "BenWasHere";
@@ -64,7 +64,7 @@ final class HostileMember implements Host {
         return out.toByteArray();
     }
 
-    /** Opens a connection in place of the present one. On an election connection, it sends the hello message. */
+    /** Opens a connection to replace the current one. On an election connection, it sends the hello message. */
     void connect(Host to, int port) {
         disconnect(to, port);
         Socket socket = new Socket(new Port(to.address(), port));

@@ -10,14 +10,16 @@ import dev.baton.server.zab.log.Zxid;
 import dev.baton.simulation.net.Network;
 import dev.baton.simulation.process.SimServer;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Lets members send every message with plausible, extreme and corrupted fields, in every phase. No message stops another
- * member, and two honest members of three continue with the same leader.
+ * Sends every peer message with plausible, extreme and corrupted fields, in every phase. No message can stop another
+ * member, and two honest members out of three keep the same leader.
  */
+@Tag("extended")
 class HostileMemberTest {
     private static final int MESSAGES = 3_000;
     private static final int SEEDS = Integer.getInteger("baton.hostile.seeds", 300);

@@ -58,7 +58,7 @@ final class HostilePeers {
         }
     }
 
-    /** Lets one of the members send something. */
+    /** Has one of the members send something. */
     void act() {
         Peer peer = peers.get(random.nextInt(peers.size()));
         HostileMember member = peer.member();
@@ -82,7 +82,7 @@ final class HostilePeers {
         }
     }
 
-    /** Lets a client send a request to the honest member, if that serves. */
+    /** Has a client send a request to the honest member, if it is serving. */
     private void useService() {
         if (client == null || client.closed) {
             client = target.isServing()

@@ -234,8 +234,8 @@ class LocalSessionsTest {
     }
 
     /**
-     * The leader treats an unknown session as local to another member, but not if it was one of the ensemble and has
-     * ended.
+     * The leader treats an unknown session as local to another member, unless it was a global session that has been
+     * closed.
      */
     @ParameterizedTest
     @EnumSource(names = {"NONE", "UPGRADED"})

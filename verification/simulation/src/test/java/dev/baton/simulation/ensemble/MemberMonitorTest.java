@@ -116,7 +116,7 @@ class MemberMonitorTest {
         assertThat(lost(left, second)).hasSize(1);
         // The leader can notice either of them first.
         assertThat(ensemble.events(left, "memberLost[")).last().asString().contains("present=1");
-        // The report has the later of two events: the quorum connection ends, and an attempt to connect fails.
+        // The report shows the later of two events: the quorum connection closing, and a connection attempt failing.
         String why = "=(connection ended|refused)[^,]*";
         assertThat(withoutLeader(left))
                 .singleElement()

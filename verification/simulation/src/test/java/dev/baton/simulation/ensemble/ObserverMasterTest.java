@@ -24,6 +24,7 @@ import dev.baton.wire.op.GetData;
 import dev.baton.wire.op.Reconfig;
 import dev.baton.wire.op.SetData;
 import dev.baton.wire.op.Sync;
+import dev.baton.wire.session.ConnectRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,17 +148,85 @@ class ObserverMasterTest {
         start(2, 2, config -> config);
         ScriptedClient first = ensemble.open(ensemble.member(3));
         ScriptedClient second = ensemble.resume(first, ensemble.member(4));
-        assertThat(ensemble.call(first, ScriptedClient.create("/late", 0)).error())
-                .isEqualTo(ErrorCode.BAD_ARGUMENTS);
+        assertWriteClosesConnection(first);
         ensemble.ok(second, ScriptedClient.create("/second", 0));
         ensemble.awaitEqual();
         ScriptedClient third = ensemble.resume(second, ensemble.follower());
-        assertThat(ensemble.call(second, ScriptedClient.create("/late", 0)).ok())
-                .isFalse();
+        assertWriteClosesConnection(second);
         ensemble.awaitEqual();
         ScriptedClient fourth = ensemble.resume(third, ensemble.member(3));
         assertThat(third.closeReason).isEqualTo(CloseReason.SESSION_MOVED);
         ensemble.ok(fourth, ScriptedClient.create("/late", 0));
+    }
+
+    private void assertWriteClosesConnection(ScriptedClient client) {
+        client.send(ScriptedClient.create("/late", 0));
+        ensemble.run(100 * MILLI);
+        assertThat(client.closeReason).isEqualTo(CloseReason.SESSION_MOVED);
+    }
+
+    /** Sends a request to resume a session, and closes the connection before the reply can arrive. */
+    private void abandonAttempt(ScriptedClient earlier, SimServer server) {
+        ConnectRequest request = new ConnectRequest(
+                0, 0, Ensemble.TIMEOUT_MILLIS, earlier.session.sessionId(), earlier.session.password(), false);
+        ScriptedClient attempt = ensemble.begin(server, request, 1);
+        ensemble.run(20 * MILLI);
+        attempt.drop();
+        ensemble.run(20 * MILLI);
+    }
+
+    /** The delayed revalidation makes the master the session's owner again, so only the master can refuse the write. */
+    @Test
+    void anAbandonedAttemptAtTheMasterDoesNotReviveAnOldWriteOfAnObserver() {
+        SimServer observer = start(3, 1, config -> config);
+        SimServer master = masterOf(observer);
+        ScriptedClient first = ensemble.open(observer);
+        ensemble.awaitEqual();
+        ensemble.network().cut(observer, master);
+        ensemble.network().cut(master, ensemble.leader());
+        first.send(ScriptedClient.create("/late", 0));
+        abandonAttempt(first, master);
+        first.drop();
+        ScriptedClient second = ensemble.resume(first, ensemble.leader());
+        assertThat(ensemble.call(second, new Exists.Request("/late", false)).error())
+                .isEqualTo(ErrorCode.NO_NODE);
+
+        ensemble.heal();
+        ensemble.run(500 * MILLI);
+        assertThat(ensemble.call(ensemble.open(ensemble.leader()), new Exists.Request("/late", false))
+                        .error())
+                .isEqualTo(ErrorCode.NO_NODE);
+    }
+
+    @Test
+    void aClientOfAnObserverReconnectsAndWritesAfterADelayedAttemptAtTheMaster() {
+        SimServer observer = start(3, 1, config -> config);
+        ScriptedClient client = ensemble.open(observer);
+        ensemble.awaitEqual();
+        abandonAttempt(client, masterOf(observer));
+        assertWriteClosesConnection(client);
+        ensemble.ok(ensemble.resume(client, observer), ScriptedClient.create("/late", 0));
+    }
+
+    @Test
+    void aFormerConnectionThatStaysOpenForLongStillWritesNothing() {
+        start(2, 2, config -> config);
+        ScriptedClient first = ensemble.open(ensemble.member(3));
+        ScriptedClient second = ensemble.resume(first, ensemble.member(4));
+        abandonAttempt(second, ensemble.follower());
+        ensemble.run(3 * Ensemble.TIMEOUT_MILLIS * MILLI);
+        assertWriteClosesConnection(first);
+    }
+
+    @Test
+    void underAnApacheLeaderAClientOfAnObserverCanWriteAgainAfterADelayedAttemptAtTheMaster() {
+        SimServer observer = start(3, 1, config -> with(config, zab -> zab.withFeatures(PeerFeatures.NONE)));
+        ScriptedClient client = ensemble.open(observer);
+        ensemble.awaitEqual();
+        abandonAttempt(client, masterOf(observer));
+        // A follower keeps its record of a session for twice the timeout.
+        ensemble.run(3 * Ensemble.TIMEOUT_MILLIS * MILLI);
+        ensemble.ok(client, ScriptedClient.create("/again", 0));
     }
 
     @ParameterizedTest

@@ -296,8 +296,8 @@ class ReconfigTest {
     }
 
     /**
-     * Lets the leader propose three voters: itself, a follower and the fourth member. Neither of the two receives the
-     * proposal. Then the follower ends permanently, and the other old voters restart. So they need the fourth member.
+     * Has the leader propose three voters: itself, a follower and the fourth member, neither of which receives the
+     * proposal. The follower then dies permanently and the other old voters restart, so they need the fourth member.
      */
     private static void interruptChangeThatNeeds(Ensemble ensemble, SimServer fourth) {
         ensemble.awaitAllServing();

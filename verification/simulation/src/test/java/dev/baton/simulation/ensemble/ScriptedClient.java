@@ -27,8 +27,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One connection of a client to one member, and its session, which a test controls. It sends pings as clients do, until
- * the test stops them. A call ends with a reply. If the connection ends before, the call is lost.
+ * A test-controlled client session with one connection to one member. It sends pings like a real client, until the test
+ * stops them. A call completes with its reply, or is lost if the connection closes first.
  */
 final class ScriptedClient implements Host, Receiver {
     /** A request and its outcome. */
@@ -127,7 +127,7 @@ final class ScriptedClient implements Host, Receiver {
         return session.sessionId();
     }
 
-    /** Sends a request at once, even if others are open. */
+    /** Sends a request immediately, even if others are outstanding. */
     Call send(OpRequest request) {
         Call call = new Call(++lastXid, request);
         if (closed) {

@@ -92,7 +92,7 @@ class TrendsTest {
         assertThat(states(follower, old)).containsSubsequence(State.LOST, State.FOLLOWING);
     }
 
-    /** A member without the feature ends a connection on which such a message arrives. */
+    /** A member without the feature closes any connection on which such a message arrives. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void aMemberWithoutTheFeatureReceivesNothing(int plain) {

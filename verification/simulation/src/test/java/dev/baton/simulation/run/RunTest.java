@@ -10,12 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tests that a run depends only on its seed and its schedule, and that a failure can be repeated. */
 class RunTest {
     private static final long SEED = 4_711;
 
     @Test
+    @EnabledIfSystemProperty(named = "baton.full", matches = "true") // SimulationTest repeats one seed in each build
     void onlyTheSameSeedWithTheSameFaultsIsTheSameRun() {
         List<Fault> faults = Simulation.faultsOf(SEED);
         Simulation.Result first = new Simulation(SEED, faults, false).run();
@@ -42,8 +44,8 @@ class RunTest {
     }
 
     /**
-     * The epochs of this run have a hundred transactions and are shorter than the session timeout. The ephemeral znodes
-     * of a dead client once stayed for ever.
+     * The epochs in this run have a hundred transactions and are shorter than the session timeout. A dead client's
+     * ephemeral znodes used to stay forever.
      */
     @Test
     void whatADeadClientHasIsFreeInTheEndAlthoughEpochsAreShort() {
@@ -55,7 +57,7 @@ class RunTest {
     }
 
     /**
-     * Two phases ended before the participant could ask for the result. It found no trace of its phase, and arrived
+     * Two phases completed before the participant could ask for the result. It found no trace of its phase, and arrived
      * again.
      */
     @Test
@@ -116,6 +118,6 @@ class RunTest {
     }
 
     private static SimulationFailedError failure(List<Fault> faults) {
-        return new SimulationFailedError(1, 2, 3, faults, new ViolationError("I0", "made up"));
+        return new SimulationFailedError(1, Mode.BATON, 2, 3, faults, new ViolationError("I0", "made up"));
     }
 }

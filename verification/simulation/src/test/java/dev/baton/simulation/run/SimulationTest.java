@@ -6,10 +6,11 @@ import dev.baton.simulation.context.CoveragePoint;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Runs as many seeds as fit into a fixed time, and at least 16. The first seed runs twice. One is enough to
+ * Runs as many seeds as fit into a fixed time, and at least 4 (16 in the extended profile). The first seed runs twice. One is enough to
  * detect most runs that cannot be repeated, but a good coverage needs many seeds. {@code -Dbaton.sim.seconds=N} sets the
  * time, {@code -Dbaton.sim.from=S} the first seed, and {@code -Dbaton.sim.seeds=N} the maximum number of seeds. A
  * separate command starts the long run, see docs/evidence/simulation.md.
@@ -22,10 +23,11 @@ class SimulationTest {
 
     private static final int SEEDS_TWICE = Boolean.getBoolean("baton.full") ? 4 : 1;
 
-    /**
-     * This number of seeds reaches all points in {@link #OFTEN}. The test runs them even if the time is over before.
-     */
+    /** This number of seeds reaches all points in {@link #OFTEN}. */
     private static final int SEEDS_THAT_REACH_OFTEN = 16;
+
+    /** The test runs this many seeds even if its time is up. */
+    private static final int SEEDS_MIN = Boolean.getBoolean("baton.extended") ? SEEDS_THAT_REACH_OFTEN : 4;
 
     /** This number of seeds reaches all points except the rare ones. */
     private static final int SEEDS_THAT_REACH = 60;
@@ -78,6 +80,12 @@ class SimulationTest {
 
     /** The points that need hundreds of seeds. The long run fails if it misses one. */
     private static final Set<CoveragePoint> RARE = EnumSet.of(
+            CoveragePoint.FAULT_SLOW_CATCH_UP,
+            CoveragePoint.FAULT_LARGE_WRITES,
+            CoveragePoint.FAULT_DIVERGED_DATA,
+            CoveragePoint.DIVERGED_FOLLOWER_REPAIRED,
+            CoveragePoint.DIVERGED_LEADER_REPAIRED,
+            CoveragePoint.DIVERGENCE_UNDECIDED,
             CoveragePoint.EPOCH_EXHAUSTED,
             CoveragePoint.SNAPSHOT_TRANSFER_BROKEN,
             CoveragePoint.FAULT_ROLLING_RESTART,
@@ -89,6 +97,16 @@ class SimulationTest {
             CoveragePoint.FAULT_FALSE_STARTS,
             CoveragePoint.FAULT_NEW_DISK,
             CoveragePoint.FAULT_OLD_DISK,
+            CoveragePoint.FAULT_COPIED_DISK,
+            CoveragePoint.DISKS_LOST_WITH_WRITES,
+            CoveragePoint.DISKS_LOST_UNNOTICED,
+            CoveragePoint.DISKS_LOST_IN_ROLLING_UPDATE,
+            CoveragePoint.SAFETY_COPY_INSTALLED,
+            CoveragePoint.OPERATOR_STARTED_MEMBER,
+            CoveragePoint.OPERATOR_CLEARED_MEMBER,
+            CoveragePoint.OPERATOR_FORCED_MEMBERS,
+            CoveragePoint.FAULT_RESTORE,
+            CoveragePoint.FAULT_REBUILD,
             CoveragePoint.FAULT_STALLED_OTHERS,
             CoveragePoint.FAULT_CLOCK_FAST,
             CoveragePoint.DISK_NAME_LOST,
@@ -103,16 +121,18 @@ class SimulationTest {
             CoveragePoint.MEMBERS_CHANGED_BY_REQUEST,
             CoveragePoint.MEMBERS_DISK_REPLACED);
 
-    @Test
-    void noRuleIsBrokenAndEverythingIsReached() throws InterruptedException {
+    @ParameterizedTest
+    @EnumSource
+    void noRuleIsBrokenAndEverythingIsReached(Mode mode) throws InterruptedException {
         long deadline = System.nanoTime() + SECONDS * 1_000_000_000L;
         AtomicLong begun = new AtomicLong();
         Batch.Report report = new Batch(
+                        mode,
                         FIRST,
                         SEEDS,
                         SEEDS_TWICE,
                         true,
-                        () -> begun.incrementAndGet() <= SEEDS_THAT_REACH_OFTEN || System.nanoTime() < deadline)
+                        () -> begun.incrementAndGet() <= SEEDS_MIN || System.nanoTime() < deadline)
                 .run(WORKERS);
         System.out.println(report.summary());
         System.out.println("reached: " + report.coverage());

@@ -8,6 +8,7 @@ import dev.baton.simulation.fault.Fault;
 import dev.baton.simulation.fault.FaultKind;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the promises of recipes when nothing breaks, but the network and the disks are slow. */
@@ -30,6 +31,7 @@ class SlownessTest {
      * item was lost.
      */
     @Test
+    @Tag("extended")
     void aTakeThatFindsNoItemRemovesNone() {
         assertThat(runs(Recipe.SIMPLE_QUEUE, 6))
                 .allMatch(result -> result.coverage().count(CoveragePoint.RECIPE_ITEM_TAKEN) > 0);

@@ -2,7 +2,7 @@ package dev.baton.samples.recipes.curator;
 
 import java.net.URI;
 
-/** The application of the examples. */
+/** The application that the examples call. */
 interface Shop {
     /** A step that can fail. */
     interface Step {

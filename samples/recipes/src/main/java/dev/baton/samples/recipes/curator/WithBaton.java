@@ -95,7 +95,7 @@ final class WithBaton {
         latch.close();
     }
 
-    void leaderSelector() throws InterruptedException {
+    void leaderSelector() {
         // tag::leaderSelector[]
         LeaderLatch latch = LeaderLatch.on(client, "/leaders/cleanup");
         latch.runWhileLeader(leadership -> shop.cleanUp());
@@ -124,21 +124,21 @@ final class WithBaton {
         // end::doubleBarrier[]
     }
 
-    void atomicLong() throws InterruptedException {
+    void atomicLong() {
         // tag::atomicLong[]
         DistributedCounter orders = DistributedCounter.on(client, "/counters/orders");
         shop.log("orders: " + orders.addAndGet(1));
         // end::atomicLong[]
     }
 
-    void sharedCount() throws InterruptedException {
+    void sharedCount() {
         // tag::sharedCount[]
         DistributedCounter count = DistributedCounter.on(client, "/counters/visitors", DistributedCounter.Format.INT);
         count.set(7);
         // end::sharedCount[]
     }
 
-    void sharedValue() throws InterruptedException {
+    void sharedValue() {
         // tag::sharedValue[]
         NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.utf8());
         shop.log(banner.get().orElse("open"));
@@ -163,7 +163,7 @@ final class WithBaton {
         node.close();
     }
 
-    void groupMember() throws InterruptedException {
+    void groupMember() {
         // tag::groupMember[]
         ProcessGroup group = ProcessGroup.on(client, "/groups/shops");
         Membership member = group.join("berlin", new byte[0]);
@@ -182,7 +182,7 @@ final class WithBaton {
         queue.close();
     }
 
-    void workQueue() throws InterruptedException {
+    void workQueue() {
         // tag::workQueue[]
         WorkQueue<String> queue = WorkQueue.on(client, "/queues/orders", DataCodec.utf8());
         queue.consume(1, item -> shop.ship(item.value()));
@@ -201,7 +201,7 @@ final class WithBaton {
         shop.log(price);
     }
 
-    void nodes() throws InterruptedException {
+    void nodes() {
         // tag::nodes[]
         client.create("/shops/berlin/stock", "7".getBytes(UTF_8), CreateOptions.DEFAULT.withParents());
         byte[] stock = client.getData("/shops/berlin/stock").data();
@@ -210,7 +210,7 @@ final class WithBaton {
         // end::nodes[]
     }
 
-    void transaction() throws InterruptedException {
+    void transaction() {
         // tag::transaction[]
         client.transaction()
                 .setData("/stock/berlin", "6".getBytes(UTF_8))

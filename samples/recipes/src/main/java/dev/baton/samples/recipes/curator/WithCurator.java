@@ -39,7 +39,7 @@ import org.apache.curator.x.discovery.ServiceInstance;
 import org.apache.curator.x.discovery.ServiceProvider;
 import org.apache.zookeeper.CreateMode;
 
-/** Tasks with Curator. */
+/** Common tasks, implemented with Curator. */
 final class WithCurator {
     private final CuratorFramework client;
     private final Shop shop;
@@ -62,7 +62,7 @@ final class WithCurator {
         // tag::mutex[]
         InterProcessMutex mutex = new InterProcessMutex(client, "/locks/stock");
         if (!mutex.acquire(10, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("no lock after 10 s");
+            throw new IllegalStateException("lock not acquired within 10s");
         }
         try {
             shop.countStock();
@@ -165,7 +165,7 @@ final class WithCurator {
                 new DistributedAtomicLong(client, "/counters/orders", new ExponentialBackoffRetry(100, 10));
         AtomicValue<Long> result = orders.increment();
         if (!result.succeeded()) {
-            throw new IllegalStateException("not counted");
+            throw new IllegalStateException("the increment failed");
         }
         shop.log("orders: " + result.postValue());
         // end::atomicLong[]

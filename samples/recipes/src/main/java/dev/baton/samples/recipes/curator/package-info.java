@@ -1,4 +1,4 @@
-/** Each recipe of Curator as its users write it, and the same task with Baton. The migration page shows both. */
+/** Typical uses of each Curator recipe, and the same tasks with Baton. The migration guide shows both. */
 @NullMarked
 package dev.baton.samples.recipes.curator;
 

@@ -47,7 +47,7 @@ final class TenTasks {
         // tag::taskTryLock[]
         Optional<LockHandle> lock = Mutex.on(client, "/locks/report").tryAcquire(Duration.ofSeconds(1));
         if (lock.isEmpty()) {
-            ledger.log("another instance writes the report");
+            ledger.log("another instance is writing the report");
             return;
         }
         try (LockHandle held = lock.get()) {
@@ -60,14 +60,14 @@ final class TenTasks {
         // tag::taskElection[]
         LeaderLatch latch = LeaderLatch.on(client, "/leaders/reports");
         latch.addListener(
-                leadership -> ledger.log("leads with token " + leadership.fencingToken()),
-                reason -> ledger.log("no longer leads: " + reason));
+                leadership -> ledger.log("became the leader with token " + leadership.fencingToken()),
+                reason -> ledger.log("no longer the leader: " + reason));
         latch.start();
         // end::taskElection[]
         return latch;
     }
 
-    void setting() throws InterruptedException {
+    void setting() {
         // tag::taskSetting[]
         NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.utf8());
         banner.addListener(text -> ledger.log("banner: " + text.orElse("none")));
@@ -86,7 +86,7 @@ final class TenTasks {
         ledger.log(answer);
     }
 
-    AutoCloseable consumer() throws InterruptedException {
+    AutoCloseable consumer() {
         // tag::taskQueue[]
         WorkQueue<String> orders = WorkQueue.on(client, "/queues/orders", DataCodec.utf8());
         orders.put("order 1");
@@ -99,7 +99,7 @@ final class TenTasks {
         // tag::taskBarrier[]
         DistributedBarrier barrier = DistributedBarrier.on(client, "/barriers/migration");
         barrier.setBarrier(); // instances that start now wait below
-        ledger.log("migrates the schema");
+        ledger.log("migrating the schema");
         barrier.removeBarrier();
         if (barrier.await(Duration.ofMinutes(5))) { // true when the barrier is removed
             ledger.log("the barrier is open");
@@ -116,7 +116,7 @@ final class TenTasks {
         return settings;
     }
 
-    void transaction() throws InterruptedException {
+    void transaction() {
         // tag::taskTransaction[]
         client.transaction()
                 .setData("/stock/berlin", "6".getBytes(UTF_8))

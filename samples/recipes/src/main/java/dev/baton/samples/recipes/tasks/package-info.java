@@ -1,4 +1,4 @@
-/** The examples of the page about ten common tasks. */
+/** The examples for the page on ten common tasks. */
 @NullMarked
 package dev.baton.samples.recipes.tasks;
 

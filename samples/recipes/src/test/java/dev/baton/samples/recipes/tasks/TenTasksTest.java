@@ -40,16 +40,20 @@ class TenTasksTest {
     void locks(BatonClient client) throws Exception {
         TenTasks tasks = new TenTasks(client, ledger);
         tasks.lock();
-        tasks.tryLock();
-        assertThat(seen).containsExactly("paid", "report");
+        assertThat(seen).containsExactly("paid");
+        // On a busy machine, even a free lock can take longer than the example waits.
+        await().atMost(Duration.ofSeconds(60)).until(() -> {
+            tasks.tryLock();
+            return seen.contains("report");
+        });
     }
 
     @Test
     void electsALeader(BatonClient client) {
         try (LeaderLatch latch = new TenTasks(client, ledger).election()) {
-            awaitSeen("leads with token");
+            awaitSeen("became the leader with token");
         }
-        awaitSeen("no longer leads");
+        awaitSeen("no longer the leader");
     }
 
     @Test
@@ -74,7 +78,7 @@ class TenTasksTest {
     @Test
     void waitsAtABarrier(BatonClient client) throws Exception {
         new TenTasks(client, ledger).barrier();
-        assertThat(seen).containsExactly("migrates the schema", "the barrier is open");
+        assertThat(seen).containsExactly("migrating the schema", "the barrier is open");
     }
 
     @Test

@@ -71,7 +71,8 @@ class ShedLockTest {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         context.getEnvironment()
                 .getPropertySources()
-                .addFirst(new MapPropertySource("test", Map.of("baton.connect-string", servers)));
+                .addFirst(
+                        new MapPropertySource("test", Map.of("baton.connect-string", servers, "baton.scope", "shop")));
         context.register(Application.class);
         context.registerBean(WithShedLock.class, () -> new WithShedLock(orders));
         context.refresh();

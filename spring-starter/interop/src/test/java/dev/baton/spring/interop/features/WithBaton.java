@@ -93,14 +93,14 @@ class WithBaton {
         // end::countDownLatch[]
     }
 
-    void counter() throws InterruptedException {
+    void counter() {
         // tag::counter[]
         long visitor = DistributedCounter.on(client, "/counters/visitors").addAndGet(1);
         // end::counter[]
         orders.show("visitor " + visitor);
     }
 
-    void ids() throws InterruptedException {
+    void ids() {
         // tag::ids[]
         IdAllocator numbers = IdAllocator.on(client, "/ids/orders", 1000);
         orders.show("order " + numbers.next());
@@ -115,7 +115,7 @@ class WithBaton {
         // end::rateLimiter[]
     }
 
-    void setting() throws InterruptedException {
+    void setting() {
         // tag::setting[]
         NodeValue<String> banner = NodeValue.on(client, "/settings/banner", DataCodec.utf8());
         banner.addListener(text -> orders.show(text.orElse("")));

@@ -109,7 +109,8 @@ class WithBatonTest {
         try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
             context.getEnvironment()
                     .getPropertySources()
-                    .addFirst(new MapPropertySource("test", Map.of("baton.connect-string", servers)));
+                    .addFirst(new MapPropertySource(
+                            "test", Map.of("baton.connect-string", servers, "baton.scope", "shop")));
             context.register(Application.class);
             context.registerBean(WithBaton.class, () -> new WithBaton(context.getBean(BatonClient.class), orders));
             context.refresh();

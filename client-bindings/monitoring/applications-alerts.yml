@@ -1,0 +1,22 @@
+# Alert rules for Prometheus, for applications that have JobMetrics. The Spring Boot starter registers them.
+#
+# All instances report the same value for a job. The rules take the smallest one, because an instance that has lost
+# its connection does not learn of new runs. If all instances are down there is no value, so also alert on "up".
+groups:
+  - name: baton-applications
+    rules:
+      # The meter counts from the first scheduled time that no success has followed, and is 0 during a pause. So one
+      # threshold fits all periods. Raise it for a job whose first run takes longer than this.
+      - alert: JobOverdue
+        expr: min by (job, path) (baton_job_overdue_seconds) > 900
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The job {{ $labels.path }} fails, hangs or does not start. Run baton jobs {{ $labels.path }}.
+      # Only NaN differs from itself, and min returns NaN only if all instances report it.
+      - alert: JobStateUnknown
+        expr: min by (job, path) (baton_job_overdue_seconds) != min by (job, path) (baton_job_overdue_seconds)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: No instance can read the state of the job {{ $labels.path }}. Check their connections and permissions.

@@ -1,0 +1,408 @@
+package dev.baton.bindings.jdbc;
+
+import dev.baton.client.error.ErrorContext;
+import dev.baton.recipes.ExclusiveHold;
+import dev.baton.recipes.FencedLease;
+import dev.baton.recipes.LockLostException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLTransientException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
+
+/**
+ * Uses fencing tokens to keep former lock holders out of a relational database. Raise the fence as the first statement
+ * of a transaction:
+ *
+ * <pre>{@code
+ * try (LockHandle lock = mutex.acquire(timeout); Connection connection = dataSource.getConnection()) {
+ *     connection.setAutoCommit(false);
+ *     JdbcFence.DEFAULT.raise(connection, lock);
+ *     ... // read and write
+ *     connection.commit();
+ * }
+ * }</pre>
+ *
+ * <p>The fence is a table with one row per recipe path. Raising it locks that row until the transaction ends and stores
+ * the lease's fencing token. A former holder's transaction therefore either finishes before the new holder's first read
+ * or is rejected. As a consequence, transactions under one lease run one at a time, and a paused holder's open
+ * transaction blocks its successor until the holder resumes or the database aborts the transaction.
+ *
+ * <p>Rows can be deleted at any time; see {@link #removeUnused}. A holder that finds no row asks the ensemble to
+ * {@linkplain ExclusiveHold#confirm() confirm} its lease, so do not use the fence on the client's callback thread.
+ *
+ * <p>The supported databases are PostgreSQL, MySQL 8, MariaDB 10.6 and H2 2.2, and later versions. Instances are
+ * immutable and thread-safe.
+ */
+public final class JdbcFence {
+    private static final String DEFAULT_TABLE = "baton_fence";
+    private static final Pattern TABLE_NAME = Pattern.compile("([A-Za-z_]\\w*\\.)?[A-Za-z_]\\w*");
+    private static final int PATH_COLUMN_LENGTH = 500;
+    private static final int DELETE_BATCH = 500;
+    private static final int ATTEMPTS = 5;
+    private static final String DUPLICATE_KEY = "23505";
+    private static final String ROW = " WHERE id = ? AND nesting = ?";
+
+    /** The token of a new row, which says nothing about earlier holders. Real tokens are positive. */
+    private static final long UNKNOWN = 0;
+
+    private static final long NO_ROW = -1;
+
+    /** The default fence, which uses the table {@code baton_fence} and a timeout of one minute. */
+    public static final JdbcFence DEFAULT = new JdbcFence(DEFAULT_TABLE, 60);
+
+    private final String table;
+    private final int timeoutSeconds;
+
+    private JdbcFence(String table, int timeoutSeconds) {
+        this.table = table;
+        this.timeoutSeconds = timeoutSeconds;
+    }
+
+    /**
+     * Returns a fence that uses a different table. All holders of a lock must use the same table.
+     *
+     * @param name an unquoted table name, optionally qualified with a schema
+     * @throws IllegalArgumentException if the name has any other form
+     */
+    public JdbcFence withTable(String name) {
+        if (!TABLE_NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException(
+                    "invalid table name '" + name + "': expected a name such as baton_fence or shop.baton_fence");
+        }
+        return new JdbcFence(name, timeoutSeconds);
+    }
+
+    /**
+     * Returns a fence with a different query timeout, which limits the wait for other transactions. The database's own
+     * lock timeout also applies; in H2, it is the only one that does.
+     *
+     * @param timeout between one second and one day; fractions of a second are ignored
+     * @throws IllegalArgumentException if the timeout is out of range
+     */
+    public JdbcFence withTimeout(Duration timeout) {
+        if (timeout.toSeconds() < 1 || timeout.compareTo(Duration.ofDays(1)) > 0) {
+            throw new IllegalArgumentException(
+                    "timeout is " + timeout.toString().substring("PT".length()).toLowerCase(Locale.ROOT)
+                            + "; it must be between 1s and 24h");
+        }
+        return new JdbcFence(table, (int) timeout.toSeconds());
+    }
+
+    /** Returns the name of the table. */
+    public String table() {
+        return table;
+    }
+
+    /**
+     * Fences the connection's transaction, which must not have read anything yet. Waits for open transactions under the
+     * same recipe, and then stores the lease's fencing token. Roll the transaction back if this method throws.
+     *
+     * @throws LockLostException if the lease belongs to a former holder
+     * @throws TokensRestartedException if the table contains a token that this ensemble did not issue
+     * @throws dev.baton.client.error.BatonException if the lease has to be confirmed and the ensemble does not respond,
+     *     or the thread is interrupted while waiting for it
+     * @throws IllegalStateException if the connection is in auto-commit mode, or the lease is not
+     *     {@linkplain FencedLease#exclusiveHolds() exclusive}
+     * @throws SQLException if the table is missing, or the wait times out
+     */
+    public void raise(Connection connection, FencedLease lease) throws SQLException {
+        raise(connection, lease, 0);
+    }
+
+    /**
+     * Fences a transaction that may run while its thread has suspended others under the same lease. This is for
+     * frameworks that support nested transactions. Each level locks its own row, so it does not wait for the outer
+     * levels and stays fenced if the database aborts them. Every holder of the recipe must call {@link #takeOver}
+     * before its first transaction, and {@link #prepareNested} before each nested one.
+     *
+     * @param nesting the number of suspended transactions under this lease
+     * @see #raise(Connection, FencedLease)
+     */
+    public void raise(Connection connection, FencedLease lease, int nesting) throws SQLException {
+        List<ExclusiveHold> holds = lease.exclusiveHolds();
+        if (connection.getAutoCommit()) {
+            throw new IllegalStateException("cannot fence " + lease + ": the connection is in auto-commit mode, so the"
+                    + " fence would be released before the next statement. Call setAutoCommit(false) first");
+        }
+        for (ExclusiveHold hold : holds) {
+            // Only the outermost transaction may insert its row. takeOver sees only committed rows, so it would not
+            // wait for a nested transaction that had inserted its own.
+            if (nesting == 0) {
+                lockOrInsert(connection, hold, 0);
+            } else {
+                lockIfPresent(connection, hold, nesting);
+            }
+            if (!store(connection, lease, hold, nesting)) {
+                throw new SQLTransientException("the row of " + hold.path() + " in " + table
+                        + " was removed while a nested transaction began; retry the transaction");
+            }
+        }
+    }
+
+    /**
+     * Raises the fence in a separate transaction. When this method returns, all fenced transactions of former holders
+     * have finished, and no new one can start. Call it first if you read outside the fenced transaction that writes. It
+     * throws the same exceptions as {@link #raise(Connection, FencedLease)}.
+     */
+    public void takeOver(DataSource database, FencedLease lease) throws SQLException {
+        for (ExclusiveHold hold : lease.exclusiveHolds()) {
+            inTransaction(database, connection -> {
+                lockOrInsert(connection, hold, 0);
+                store(connection, lease, hold, 0);
+                // Lock the rows of nested transactions too. A former holder's nested transaction can still be running
+                // if the database has aborted its outer transaction.
+                for (int nesting : nestedRows(connection, hold)) {
+                    lockIfPresent(connection, hold, nesting);
+                    store(connection, lease, hold, nesting);
+                }
+            });
+        }
+    }
+
+    /** Commits the rows that {@link #raise(Connection, FencedLease, int)} needs for a nested transaction. */
+    public void prepareNested(DataSource database, FencedLease lease, int nesting) throws SQLException {
+        for (ExclusiveHold hold : lease.exclusiveHolds()) {
+            inTransaction(database, connection -> lockOrInsert(connection, hold, nesting));
+        }
+    }
+
+    /**
+     * Deletes the rows that have not been used for at least {@code age}. Call it periodically, because every recipe
+     * path, such as each item of a queue, leaves a row behind. It skips rows that are in use, and any number of
+     * processes can run it concurrently.
+     *
+     * <p>Any age is safe, even zero: the next holder of a deleted row just needs one more request to the ensemble.
+     */
+    public void removeUnused(DataSource database, Duration age) throws SQLException {
+        long cutoff = System.currentTimeMillis() - age.toMillis();
+        List<Object[]> batch = new ArrayList<>();
+        do {
+            inTransaction(database, connection -> {
+                batch.clear();
+                String select = "SELECT id, nesting FROM " + table + " WHERE used_at <= ? LIMIT " + DELETE_BATCH
+                        + " FOR UPDATE SKIP LOCKED";
+                try (PreparedStatement statement = prepare(connection, select, cutoff);
+                        ResultSet rows = statement.executeQuery()) {
+                    while (rows.next()) {
+                        batch.add(new Object[] {rows.getString(1), rows.getInt(2)});
+                    }
+                }
+                for (Object[] key : batch) {
+                    execute(connection, "DELETE FROM " + table + ROW, key);
+                }
+            });
+        } while (batch.size() == DELETE_BATCH);
+    }
+
+    /**
+     * Creates the table if it does not exist. To create it with a migration tool instead, copy the script for your
+     * database from this jar: {@code dev/baton/bindings/jdbc/schema-postgresql.sql}, {@code schema-mysql.sql} or
+     * {@code schema-h2.sql}.
+     */
+    public void createTable(DataSource database) throws SQLException {
+        inTransaction(database, connection -> {
+            String script = resource(FenceDialect.of(connection).schema)
+                    .replaceAll("\\b" + DEFAULT_TABLE + "\\b", table)
+                    .replace("EXISTS " + DEFAULT_TABLE + "_used_at", "EXISTS " + table.replace('.', '_') + "_used_at");
+            for (String statement : script.strip().split(";", -1)) {
+                if (!statement.isEmpty()) {
+                    execute(connection, statement);
+                }
+            }
+        });
+    }
+
+    private void lockOrInsert(Connection connection, ExclusiveHold hold, int nesting) throws SQLException {
+        String onConflict = FenceDialect.of(connection).onConflict;
+        String insert = "INSERT INTO " + table + " (id, nesting, recipe_path, token, used_at) VALUES (?, ?, ?, ?, ?)";
+        for (int attempt = 1; ; attempt++) {
+            if (onConflict.isEmpty() && lockIfPresent(connection, hold, nesting)) {
+                return;
+            }
+            try {
+                long now = System.currentTimeMillis();
+                execute(connection, insert + onConflict, idOf(hold), nesting, shortPath(hold), UNKNOWN, now);
+                return;
+            } catch (SQLException e) {
+                // Another transaction has inserted the row first. In H2, that does not abort this transaction.
+                if (!onConflict.isEmpty() || !DUPLICATE_KEY.equals(e.getSQLState()) || attempt == ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private boolean lockIfPresent(Connection connection, ExclusiveHold hold, int nesting) throws SQLException {
+        String update = "UPDATE " + table + " SET used_at = ?" + ROW;
+        return execute(connection, update, System.currentTimeMillis(), idOf(hold), nesting) > 0;
+    }
+
+    /** Stores the token in a row that this transaction has locked. Returns false if the row does not exist. */
+    private boolean store(Connection connection, FencedLease lease, ExclusiveHold hold, int nesting)
+            throws SQLException {
+        long token = hold.fencingToken();
+        long stored = storedToken(connection, hold, nesting);
+        if (stored == NO_ROW) {
+            return false;
+        }
+        if (stored > token) {
+            // A larger stored token means that this holder is stale, unless the ensemble confirms the hold, in which
+            // case the tokens have restarted. If the lease has expired, there is no need to ask.
+            RuntimeException rejection = lease.isHeld() && hold.confirm()
+                    ? new TokensRestartedException(hold, stored, table)
+                    : stale(hold, "the table " + table + " has the newer token " + stored);
+            rejection.fillInStackTrace();
+            throw rejection;
+        }
+        // A newly inserted row does not prove that there is no later holder, whose row may have been deleted, so ask
+        // the ensemble. The row is already locked, so anyone who acquires the lock afterwards waits for this
+        // transaction.
+        if (stored == UNKNOWN && !hold.confirm()) {
+            RuntimeException rejection = stale(hold, "its znode no longer exists");
+            rejection.fillInStackTrace();
+            throw rejection;
+        }
+        if (stored < token) {
+            execute(connection, "UPDATE " + table + " SET token = ?" + ROW, token, idOf(hold), nesting);
+        }
+        return true;
+    }
+
+    private static LockLostException stale(ExclusiveHold hold, String why) {
+        return new LockLostException(
+                new ErrorContext("fence", hold.path(), 0), "token " + hold.fencingToken() + " is stale: " + why);
+    }
+
+    private long storedToken(Connection connection, ExclusiveHold hold, int nesting) throws SQLException {
+        // A plain SELECT would pin InnoDB's snapshot now, before the transaction has waited for its other rows.
+        String select = "SELECT token FROM " + table + ROW + " FOR UPDATE";
+        try (PreparedStatement statement = prepare(connection, select, idOf(hold), nesting);
+                ResultSet row = statement.executeQuery()) {
+            return row.next() ? row.getLong(1) : NO_ROW;
+        }
+    }
+
+    private List<Integer> nestedRows(Connection connection, ExclusiveHold hold) throws SQLException {
+        String select = "SELECT nesting FROM " + table + " WHERE id = ? AND nesting > 0 ORDER BY nesting";
+        List<Integer> levels = new ArrayList<>();
+        try (PreparedStatement statement = prepare(connection, select, idOf(hold));
+                ResultSet rows = statement.executeQuery()) {
+            while (rows.next()) {
+                levels.add(rows.getInt(1));
+            }
+        }
+        return levels;
+    }
+
+    /**
+     * Hashes the path, because it may be too long for a key and must not be compared with a case-insensitive collation.
+     */
+    private static String idOf(ExclusiveHold hold) {
+        try {
+            byte[] path = hold.path().getBytes(StandardCharsets.UTF_8);
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(path));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("SHA-256 is not available in this JDK", e);
+        }
+    }
+
+    /** Returns a human-readable path for anyone who inspects the table. */
+    private static String shortPath(ExclusiveHold hold) {
+        String path = hold.path();
+        return path.substring(0, Math.min(path.length(), PATH_COLUMN_LENGTH));
+    }
+
+    private int execute(Connection connection, String sql, Object... parameters) throws SQLException {
+        try (PreparedStatement statement = prepare(connection, sql, parameters)) {
+            return statement.executeUpdate();
+        }
+    }
+
+    private PreparedStatement prepare(Connection connection, String sql, Object... parameters) throws SQLException {
+        PreparedStatement statement = connection.prepareStatement(sql);
+        try {
+            // H2 would apply a query timeout to all later statements on the connection. Its own lock timeout is short
+            // anyway.
+            if (FenceDialect.of(connection) != FenceDialect.H2) {
+                statement.setQueryTimeout(timeoutSeconds);
+            }
+            for (int i = 0; i < parameters.length; i++) {
+                statement.setObject(i + 1, parameters[i]);
+            }
+            return statement;
+        } catch (SQLException | RuntimeException e) {
+            statement.close();
+            throw e;
+        }
+    }
+
+    @FunctionalInterface
+    private interface Work {
+        void run(Connection connection) throws SQLException;
+    }
+
+    /** Runs work in a new transaction, and retries it if it conflicts with another one. */
+    private static void inTransaction(DataSource database, Work work) throws SQLException {
+        try (Connection connection = database.getConnection()) {
+            boolean autoCommit = connection.getAutoCommit();
+            connection.setAutoCommit(false);
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    work.run(connection);
+                    connection.commit();
+                    connection.setAutoCommit(autoCommit);
+                    return;
+                } catch (Throwable failure) {
+                    boolean retry = attempt < ATTEMPTS && isConflict(failure);
+                    try {
+                        connection.rollback();
+                        connection.setAutoCommit(autoCommit && !retry);
+                    } catch (SQLException e) {
+                        failure.addSuppressed(e);
+                        retry = false;
+                    }
+                    if (!retry) {
+                        throw failure;
+                    }
+                }
+            }
+        }
+    }
+
+    /**
+     * Recognizes deadlocks and serialization failures (class 40), and the duplicate key with which PostgreSQL fails one
+     * of two concurrent {@code CREATE TABLE IF NOT EXISTS}.
+     */
+    private static boolean isConflict(Throwable failure) {
+        String state = failure instanceof SQLException e ? e.getSQLState() : null;
+        return state != null && (state.startsWith("40") || state.equals(DUPLICATE_KEY));
+    }
+
+    private static String resource(String name) {
+        try (InputStream in = Objects.requireNonNull(JdbcFence.class.getResourceAsStream(name), name)) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "JdbcFence[" + table + "]";
+    }
+}

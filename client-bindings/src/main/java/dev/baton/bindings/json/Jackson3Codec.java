@@ -1,0 +1,102 @@
+package dev.baton.bindings.json;
+
+import dev.baton.client.DataCodec;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
+
+/**
+ * A thread-safe JSON codec based on Jackson 3; for Jackson 2, use {@link JacksonCodec}. Both codecs throw the same
+ * exceptions. The mapper's settings apply, and the defaults differ between the two versions: Jackson 3 ignores unknown
+ * properties but rejects a missing number.
+ *
+ * @param <T> the type of the value
+ */
+@SuppressWarnings("exports") // an application that uses this class requires Jackson itself
+public final class Jackson3Codec<T> implements DataCodec<T> {
+    private final ObjectWriter writer;
+    private final ObjectReader reader;
+    private final JavaType type;
+
+    private Jackson3Codec(ObjectMapper mapper, JavaType type) {
+        this.type = type;
+        writer = mapper.writerFor(type);
+        reader = mapper.readerFor(type);
+    }
+
+    /** Creates a codec for a class. */
+    public static <T> Jackson3Codec<T> of(ObjectMapper mapper, Class<T> type) {
+        return new Jackson3Codec<>(mapper, mapper.constructType(type));
+    }
+
+    /** Creates a codec for a generic type: {@code of(mapper, new TypeReference<List<Order>>() {})}. */
+    public static <T> Jackson3Codec<T> of(ObjectMapper mapper, TypeReference<T> type) {
+        return new Jackson3Codec<>(mapper, mapper.constructType(type.getType()));
+    }
+
+    /**
+     * Serializes a value to JSON.
+     *
+     * @throws IllegalArgumentException if Jackson cannot serialize the value
+     */
+    @Override
+    public byte[] encode(T value) {
+        try {
+            return writer.writeValueAsBytes(value);
+        } catch (JacksonException e) {
+            throw new IllegalArgumentException(
+                    "cannot serialize the value as " + type + ": " + e.getOriginalMessage(), e);
+        }
+    }
+
+    /**
+     * Deserializes a value from JSON.
+     *
+     * @throws UncheckedIOException if the bytes cannot be deserialized; the message names the property but contains no
+     *     data
+     */
+    @Override
+    public T decode(byte[] bytes) {
+        T value;
+        try {
+            value = reader.readValue(bytes);
+        } catch (JacksonException e) {
+            // Jackson's message may quote the data.
+            throw new UncheckedIOException(
+                    "cannot parse " + bytes.length + " bytes as JSON for " + type + placeOf(e),
+                    new IOException(e.getClass().getName()));
+        }
+        if (value == null) {
+            throw new UncheckedIOException(new IOException("expected a value of " + type + ", but found JSON null"));
+        }
+        return value;
+    }
+
+    /**
+     * Returns the location of the error, using only the type's own property names. Unknown properties and map keys are
+     * data, so they are omitted.
+     */
+    private static String placeOf(JacksonException error) {
+        if (error instanceof UnrecognizedPropertyException unknown) {
+            return ": unknown property, expected one of " + unknown.getKnownPropertyIds();
+        }
+        StringBuilder place = new StringBuilder();
+        for (JacksonException.Reference step : error.getPath()) {
+            boolean named = step.getPropertyName() != null && !(step.from() instanceof Map);
+            place.append(place.isEmpty() ? "" : ".").append(named ? step.getPropertyName() : "*");
+        }
+        return place.isEmpty() ? "" : ": invalid value at " + place;
+    }
+
+    @Override
+    public String toString() {
+        return "Jackson3Codec[" + type + "]";
+    }
+}

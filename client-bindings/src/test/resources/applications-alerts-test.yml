@@ -1,0 +1,38 @@
+# Tests of monitoring/applications-alerts.yml for "promtool test rules". Each series has one value a minute.
+rule_files: [../../../monitoring/applications-alerts.yml]
+evaluation_interval: 1m
+tests:
+  - name: a job fails beside a healthy one, and then succeeds
+    interval: 1m
+    input_series:
+      - {series: 'baton_job_overdue_seconds{job="shop",instance="1",path="/jobs/report"}', values: 0+60x20 0x10}
+      - {series: 'baton_job_overdue_seconds{job="shop",instance="2",path="/jobs/report"}', values: 0+60x20 0x10}
+      - {series: 'baton_job_overdue_seconds{job="shop",instance="1",path="/jobs/clean-up"}', values: 0x30}
+    promql_expr_test:
+      - {expr: &firing 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 15m, exp_samples: []}
+      - {expr: *firing, eval_time: 18m, exp_samples: [{labels: '{alertname="JobOverdue"}', value: 1}]}
+      - {expr: *firing, eval_time: 23m, exp_samples: []}
+  - name: a monthly job and a paused job have not run for weeks
+    interval: 1m
+    input_series:
+      - {series: 'baton_job_last_success_age_seconds{job="shop",path="/jobs/monthly"}', values: 2000000+60x30}
+      - {series: 'baton_job_overdue_seconds{job="shop",path="/jobs/monthly"}', values: 0x30}
+      - {series: 'baton_job_last_success_age_seconds{job="shop",path="/jobs/paused"}', values: 2000000+60x30}
+      - {series: 'baton_job_overdue_seconds{job="shop",path="/jobs/paused"}', values: 0x30}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 30m, exp_samples: []}
+  - name: one instance has lost its connection, and one has never had one
+    interval: 1m
+    input_series:
+      - {series: 'baton_job_overdue_seconds{job="shop",instance="1",path="/jobs/report"}', values: 0+60x30}
+      - {series: 'baton_job_overdue_seconds{job="shop",instance="2",path="/jobs/report"}', values: NaN+0x30}
+      - {series: 'baton_job_overdue_seconds{job="shop",instance="3",path="/jobs/report"}', values: 0x30}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 30m, exp_samples: []}
+  - name: no instance can read the state
+    interval: 1m
+    input_series:
+      - {series: 'baton_job_overdue_seconds{job="shop",instance="1",path="/jobs/report"}', values: NaN+0x30}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 14m, exp_samples: []}
+      - {expr: *firing, eval_time: 17m, exp_samples: [{labels: '{alertname="JobStateUnknown"}', value: 1}]}

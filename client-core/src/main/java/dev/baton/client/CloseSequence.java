@@ -1,0 +1,100 @@
+package dev.baton.client;
+
+import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.transport.BackgroundThreads;
+import dev.baton.client.transport.SessionDriver;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+
+/**
+ * Closes a client in an order that is safe for lock holders. Closing the session hands its locks to other clients, so
+ * the lease is withdrawn first, then the recipes stop their work, and only then is the session closed. Thread-safe.
+ */
+final class CloseSequence {
+    private static final Logger LOG = SafeLogger.of(CloseSequence.class);
+
+    private final SessionDriver driver;
+    private final Duration timeout;
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+    // guarded by this
+    private final Set<Supplier<CompletableFuture<?>>> steps = new LinkedHashSet<>();
+    private volatile boolean started;
+
+    CloseSequence(SessionDriver driver, Duration timeout) {
+        this.driver = driver;
+        this.timeout = timeout;
+    }
+
+    Duration timeout() {
+        return timeout;
+    }
+
+    boolean isStarted() {
+        return started;
+    }
+
+    /** Adds a step to run before the session is closed. It does not run if closing has already started. */
+    synchronized ListenerRegistration add(Supplier<CompletableFuture<?>> step) {
+        steps.add(step);
+        return () -> remove(step);
+    }
+
+    private synchronized void remove(Supplier<CompletableFuture<?>> step) {
+        steps.remove(step);
+    }
+
+    /** Starts closing if it has not started yet. The future completes when the client is closed. */
+    CompletableFuture<Void> start() {
+        synchronized (this) {
+            if (started) {
+                return closed;
+            }
+            started = true;
+        }
+        driver.execute(this::stopRecipes);
+        return closed;
+    }
+
+    private void stopRecipes() {
+        List<Supplier<CompletableFuture<?>>> due;
+        synchronized (this) {
+            due = List.copyOf(steps);
+        }
+        List<CompletableFuture<?>> stopping = new ArrayList<>();
+        for (Supplier<CompletableFuture<?>> step : due) {
+            try {
+                stopping.add(step.get());
+            } catch (Throwable e) {
+                LOG.warn("a recipe failed to stop before the session was closed", e);
+            }
+        }
+        CompletableFuture<Void> stopped = CompletableFuture.allOf(stopping.toArray(new CompletableFuture<?>[0]));
+        if (driver.state().isFinal()) {
+            stopped.complete(null); // the session is already gone, so do not wait for the recipes
+        } else if (!stopped.isDone()) {
+            var timer =
+                    BackgroundThreads.afterNanos(timeout.toNanos(), () -> driver.execute(() -> stopWaiting(stopped)));
+            stopped.whenComplete((done, error) -> timer.cancel(false));
+        }
+        stopped.whenComplete((done, error) -> driver.closeAsync().thenRun(() -> closed.complete(null)));
+    }
+
+    private void stopWaiting(CompletableFuture<Void> stopped) {
+        if (stopped.complete(null)) {
+            LOG.warn(
+                    "closing session 0x{} although a task or listener under one of its locks has not returned within"
+                            + " {} ms, so it can overlap with the next holder. Make it react to interrupts, or raise"
+                            + " the close timeout",
+                    Long.toHexString(driver.sessionId()),
+                    timeout.toMillis());
+        }
+    }
+}

@@ -1,0 +1,511 @@
+package dev.baton.client;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.baton.client.error.Applied;
+import dev.baton.client.error.ErrorContext;
+import dev.baton.client.error.RequestInterruptedException;
+import dev.baton.client.event.ConnectionStateListener;
+import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.Futures;
+import dev.baton.client.internal.LoopTasks;
+import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.SerialWorker;
+import dev.baton.client.transport.BackgroundThreads;
+import dev.baton.client.transport.SessionDriver;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The client facilities that recipes and caches are built on: the event loop, timers, the callback thread, worker
+ * threads and the session lease. Applications need this class only to implement their own recipes.
+ *
+ * <p><b>Threading model.</b> A recipe confines its state to the client's event loop. Calls enter the loop through
+ * {@link #call} or {@link #execute}; replies and watch events from {@link #client()} and timers from {@link #schedule}
+ * already run there. The loop is shared with other clients, so code on it must be fast and must never block. Run user
+ * code off the loop with {@link #callback}, {@link #offload} or {@link #newWorker}.
+ *
+ * <p>A recipe that uses another recipe passes {@link #client()} to it. The inner recipe then completes its futures and
+ * calls its listeners on the loop instead of the callback thread.
+ *
+ * <p>Unless noted otherwise, the methods of this class may be called from any thread.
+ */
+@Incubating
+public final class RecipeContext {
+    private static final Logger LOG = SafeLogger.of(RecipeContext.class);
+    private static final Duration FOREVER = Duration.ofDays(10_000);
+
+    /** A scheduled task. */
+    @FunctionalInterface
+    @Incubating
+    public interface Timer {
+        /** A timer with nothing to cancel, useful as the initial value of a field. */
+        Timer NONE = () -> {};
+
+        /**
+         * Cancels the task. When called on the event loop, guarantees that a task scheduled for the loop will not
+         * start.
+         */
+        void cancel();
+    }
+
+    private final @Nullable BatonClient client;
+    private final Executor loop;
+    private final BooleanSupplier onLoop;
+    private final Executor callbackThread;
+
+    /** Whether the recipe is used by another recipe, so that its results stay on the loop. */
+    private final boolean nested;
+
+    private RecipeContext(
+            @Nullable BatonClient client,
+            Executor loop,
+            BooleanSupplier onLoop,
+            Executor callbackThread,
+            boolean nested) {
+        this.client = client;
+        this.loop = loop;
+        this.onLoop = onLoop;
+        this.callbackThread = callbackThread;
+        this.nested = nested;
+    }
+
+    /** Returns the context for a recipe that was created with this client. */
+    public static RecipeContext of(BatonClient client) {
+        SessionDriver driver = client.driver;
+        boolean nested = client.requests.caller() == Caller.LIBRARY;
+        return new RecipeContext(
+                client.view(Caller.LIBRARY),
+                driver::execute,
+                driver::isOnLoop,
+                nested ? driver::execute : driver::runCallback,
+                nested);
+    }
+
+    /**
+     * Returns a context without a client, for a recipe that only combines application-provided locks. Worker threads
+     * stand in for the event loop and the callback thread. Methods that need a client throw an
+     * {@link IllegalStateException}.
+     */
+    public static RecipeContext withoutClient() {
+        LoopTasks tasks = new LoopTasks();
+        Executor worker = new SerialWorker(BackgroundThreads::background);
+        Executor loop = task -> {
+            if (tasks.isCurrent()) {
+                tasks.run(task);
+            } else {
+                worker.execute(() -> tasks.run(task));
+            }
+        };
+        return new RecipeContext(null, loop, tasks::isCurrent, new SerialWorker(BackgroundThreads::background), false);
+    }
+
+    /**
+     * Returns the client for the recipe's own requests. Its futures and watchers run on the event loop, in the order in
+     * which the server sent them, so user callbacks cannot delay them. Its requests have their own in-flight limit and
+     * fail immediately when they reach it, regardless of the {@link OverloadPolicy}.
+     */
+    public BatonClient client() {
+        if (client == null) {
+            throw new IllegalStateException("this context has no client");
+        }
+        return client;
+    }
+
+    /**
+     * Returns a view of {@link #client()} for the requests of one call. Once the call is abandoned, requests that have
+     * not been sent yet fail with a {@link CancellationException}. Requests already sent complete as usual.
+     *
+     * @param abandoned tells whether the call has been abandoned; runs on the event loop
+     */
+    public BatonClient clientUntil(BooleanSupplier abandoned) {
+        return client().until(abandoned);
+    }
+
+    /**
+     * Returns the context of the client that owns the session, without a view's namespace and timeout. Use it for
+     * background work that all recipes of a client {@linkplain #shared share}.
+     */
+    public RecipeContext root() {
+        return of(client().owner.view(Caller.LIBRARY));
+    }
+
+    // ---- the event loop ----
+
+    /**
+     * Submits a task to the event loop. If the caller is on the loop, the task runs only after this method has
+     * returned. Tasks stay in order with the calling thread's other tasks and requests, and still run after the client
+     * is closed.
+     */
+    public void execute(Runnable task) {
+        loop.execute(task);
+    }
+
+    /** Runs a task immediately if the caller is on the event loop, and like {@link #execute} otherwise. */
+    public void runOnLoop(Runnable task) {
+        if (onLoop.getAsBoolean()) {
+            task.run();
+        } else {
+            loop.execute(task);
+        }
+    }
+
+    /** Throws an {@link IllegalStateException} unless the caller is on the event loop. */
+    public void checkOnLoop() {
+        if (!onLoop.getAsBoolean()) {
+            throw new IllegalStateException("recipe state was accessed outside the client's event loop");
+        }
+    }
+
+    /** Runs a task on the event loop after a delay. */
+    @CanIgnoreReturnValue
+    public Timer schedule(Duration delay, Runnable task) {
+        return scheduleNanos(nanos(delay), task);
+    }
+
+    /** Runs a task on the event loop after a delay in nanoseconds. */
+    @CanIgnoreReturnValue
+    public Timer scheduleNanos(long delayNanos, Runnable task) {
+        // The timer may already have handed the task to the loop when it is cancelled, so the task also checks a flag.
+        AtomicBoolean cancelled = new AtomicBoolean();
+        ScheduledFuture<?> timer = BackgroundThreads.afterNanos(
+                delayNanos,
+                () -> execute(() -> {
+                    if (!cancelled.get()) {
+                        task.run();
+                    }
+                }));
+        return () -> {
+            cancelled.set(true);
+            timer.cancel(false);
+        };
+    }
+
+    /** Runs a task on the event loop if a future has not completed within a timeout. */
+    public void onTimeout(CompletableFuture<?> future, Duration timeout, Runnable task) {
+        Timer timer = schedule(timeout, task);
+        future.whenComplete((value, error) -> timer.cancel());
+    }
+
+    /** Returns a duration in nanoseconds, capped at about 27 years so that adding it to a clock cannot overflow. */
+    public static long nanos(Duration time) {
+        return time.compareTo(FOREVER) > 0 ? FOREVER.toNanos() : time.toNanos();
+    }
+
+    /**
+     * Returns the instance of a class that all recipes of this client share. Must be called on the event loop.
+     *
+     * @param factory creates the instance on the first call
+     */
+    public <T> T shared(Class<T> type, Supplier<T> factory) {
+        checkOnLoop();
+        return type.cast(client().sharedByRecipes.computeIfAbsent(type, absent -> factory.get()));
+    }
+
+    // ---- calls ----
+
+    /** Starts a call whose result needs no cleanup; see {@link #call(Supplier, Consumer)}. */
+    public <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> work) {
+        return call(work, unused -> {});
+    }
+
+    /**
+     * Starts work on the event loop and returns the future to hand to the recipe's user. That future completes on the
+     * callback thread, and fails if the work throws an exception.
+     *
+     * <p>If the user cancels or completes that future, or is interrupted while blocking on it, the work's own future is
+     * cancelled on the loop. The work is started regardless, so work that must always finish should return a copy of
+     * its future.
+     *
+     * @param undo cleans up, on the loop, a result that arrives after the user has given up, such as an acquired lock
+     */
+    public <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> work, Consumer<? super T> undo) {
+        return start(new CompletableFuture<>(), work, undo);
+    }
+
+    /**
+     * Starts a chain of requests like {@link #call(Supplier)}. Once the call is cancelled, the chain sends nothing
+     * more, not even a request that is waiting for a connection, so it must not include any cleanup.
+     *
+     * @param requests must send all requests through the client passed to it
+     */
+    public <T> CompletableFuture<T> call(Function<BatonClient, CompletableFuture<T>> requests) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        return start(result, () -> requests.apply(clientUntil(result::isCancelled)), unused -> {});
+    }
+
+    private <T> CompletableFuture<T> start(
+            CompletableFuture<T> result, Supplier<CompletableFuture<T>> work, Consumer<? super T> undo) {
+        Runnable start = () -> {
+            CompletableFuture<T> running = Futures.futureOf(work);
+            running.whenComplete((value, error) -> {
+                if (error != null) {
+                    result.completeExceptionally(CallbackFuture.unwrapped(error));
+                } else if (!result.complete(value)) {
+                    undo.accept(value);
+                }
+            });
+            result.whenComplete((value, error) -> {
+                if (!running.isDone()) {
+                    runOnLoop(() -> running.cancel(false));
+                }
+            });
+        };
+        if (nested) {
+            runOnLoop(start);
+            return result;
+        }
+        CompletableFuture<T> forUser =
+                CallbackFuture.of(result, callbackThread, late -> execute(() -> undo.accept(late)));
+        execute(start);
+        return forUser;
+    }
+
+    /** Returns a future for the user that mirrors a long-lived future. Cancelling it does not affect the original. */
+    public <T> CompletableFuture<T> observe(CompletableFuture<T> shared) {
+        CompletableFuture<T> copy = Futures.copyOf(shared);
+        return nested ? copy : CallbackFuture.of(copy, callbackThread, unused -> {});
+    }
+
+    // ---- blocking ----
+
+    /** Throws an {@link IllegalStateException} on the event loop and on the callback thread, which must not block. */
+    public void checkMayBlock() {
+        if (client != null) {
+            client.refuseOnCallbackThread();
+        }
+    }
+
+    /** Returns whether the caller is the event loop or the callback thread of the client, which must not block. */
+    public boolean isCallbackThread() {
+        return client != null && client.driver.isCallbackThread();
+    }
+
+    /**
+     * Makes a call that waits for other clients, and blocks until it completes. An interrupt cancels the call. If the
+     * call has already succeeded by then, this method returns its result and leaves the interrupt flag set.
+     *
+     * @throws InterruptedException if the thread is interrupted; if it was interrupted on entry, the call is not made
+     */
+    public <T> T await(Supplier<CompletableFuture<T>> call) throws InterruptedException {
+        checkMayBlock();
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        return Futures.await(call.get());
+    }
+
+    /**
+     * Blocks like {@link #await}, for a call that has no lasting effect if it is cancelled.
+     *
+     * @throws RequestInterruptedException if the thread is interrupted; the flag stays set
+     */
+    public <T> T awaitRead(String operation, @Nullable String path, Supplier<CompletableFuture<T>> call) {
+        return awaitRequest(operation, path, Applied.NO, call);
+    }
+
+    /**
+     * Blocks like {@link #await} for a call that changes data.
+     *
+     * @throws RequestInterruptedException if the thread is interrupted; the flag stays set. The outcome is unknown,
+     *     unless the flag was set before, in which case the call is not made
+     */
+    public <T> T awaitWrite(String operation, @Nullable String path, Supplier<CompletableFuture<T>> call) {
+        return awaitRequest(operation, path, Applied.UNKNOWN, call);
+    }
+
+    /**
+     * Blocks like {@link #awaitWrite}, for a call that finishes earlier work, such as an acknowledgement. If the
+     * interrupt flag is already set, the call is still made and the flag stays set.
+     */
+    public <T> T awaitDespiteInterrupt(String operation, String path, Supplier<CompletableFuture<T>> call) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            return awaitWrite(operation, path, call);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private <T> T awaitRequest(
+            String operation, @Nullable String path, Applied ifInterrupted, Supplier<CompletableFuture<T>> call) {
+        checkMayBlock();
+        if (Thread.interrupted()) {
+            throw interrupted(operation, path, Applied.NO);
+        }
+        try {
+            return Futures.await(call.get());
+        } catch (InterruptedException e) {
+            throw interrupted(operation, path, ifInterrupted);
+        }
+    }
+
+    /** Restores the interrupt flag, and returns the exception for an interrupted request. */
+    public RequestInterruptedException interrupted(String operation, @Nullable String path, Applied applied) {
+        Thread.currentThread().interrupt();
+        var error = new RequestInterruptedException(
+                new ErrorContext(operation, path, client == null ? 0 : client.lastZxid()), applied);
+        error.fillInStackTrace();
+        return error;
+    }
+
+    // ---- off the loop ----
+
+    /** Runs a user's listener on the callback thread, after all earlier callbacks, and logs any exception it throws. */
+    public void callback(Runnable listener) {
+        callbackThread.execute(() -> {
+            try {
+                listener.run();
+            } catch (Throwable e) {
+                LOG.warn("a listener threw an exception", e);
+            }
+        });
+    }
+
+    /** Runs user code, or a long computation, on a worker thread. The result completes on the event loop. */
+    public <T extends @Nullable Object> CompletableFuture<T> offload(Callable<T> code) {
+        return offload(code, new CompletableFuture<>());
+    }
+
+    /**
+     * Runs code like {@link #offload(Callable)}, and stops it when {@code stop} completes. If the code is running at
+     * that point, it is interrupted, and the result is still whatever it returns or throws. If it has not started, it
+     * never runs and the result is cancelled.
+     */
+    public <T extends @Nullable Object> CompletableFuture<T> offload(Callable<T> code, CompletableFuture<?> stop) {
+        InterruptibleCall<T> call = new InterruptibleCall<>(code);
+        stop.whenComplete((value, error) -> call.stop());
+        CompletableFuture<T> result = new CompletableFuture<>();
+        BackgroundThreads.background(() -> {
+            try {
+                T value = call.run();
+                execute(() -> result.complete(value));
+            } catch (Throwable e) {
+                execute(() -> result.completeExceptionally(e));
+            }
+        });
+        return result;
+    }
+
+    /** Returns a new executor that runs tasks on worker threads, one at a time and in order. The tasks may block. */
+    public Executor newWorker() {
+        return new SerialWorker(BackgroundThreads::background);
+    }
+
+    /**
+     * Runs a task on a worker thread after a delay in nanoseconds, even if the event loop is stalled. Intended for
+     * watchdogs that must act before a lease expires.
+     */
+    @CanIgnoreReturnValue
+    public Timer scheduleOffLoop(long delayNanos, Runnable task) {
+        ScheduledFuture<?> timer = BackgroundThreads.afterNanos(delayNanos, () -> BackgroundThreads.background(task));
+        return () -> timer.cancel(false);
+    }
+
+    // ---- the session ----
+
+    /**
+     * Returns the {@link System#nanoTime()} at which the session lease expires. Until then, the leader cannot have
+     * expired the session. The result is in the past if there is no session or the client is closing.
+     */
+    public long leaseExpiryNanos() {
+        return client().leaseExpiryNanos();
+    }
+
+    /**
+     * Keeps the session lease from running out during the next third of the session timeout. Only committed writes
+     * extend the lease, so a recipe that holds or waits for something calls this every sixth of the timeout. All
+     * recipes of a session share the renewals.
+     */
+    public void renewLease() {
+        client().driver.renewLease();
+    }
+
+    /**
+     * Makes the client's server catch up with the current leader, so that later reads include all earlier commits. Use
+     * it instead of {@code sync} wherever a recipe acts on what it reads: a deposed leader of Apache ZooKeeper answers
+     * a {@code sync} from its outdated state. The request costs a write, changes nothing, needs no permissions, and is
+     * retried like a read.
+     *
+     * @param path the znode that the caller is about to read, for error messages
+     */
+    public CompletableFuture<Void> quorumSync(String path) {
+        return client().quorumSyncAsync(path);
+    }
+
+    /**
+     * Adds a listener for future connection state changes. It runs on the event loop, before the application's
+     * listeners.
+     */
+    public ListenerRegistration addStateListener(ConnectionStateListener listener) {
+        return client().driver.addRecipeListener(listener);
+    }
+
+    /**
+     * Adds a listener that runs on the event loop after a server has accepted additional credentials. Servers send no
+     * events for znodes that a client may not read, so a cache must read again at that point.
+     */
+    public ListenerRegistration addAuthListener(Runnable listener) {
+        Queue<Runnable> listeners = client().authListeners;
+        listeners.add(listener);
+        return () -> listeners.remove(listener);
+    }
+
+    /**
+     * Adds a shutdown step that runs on the event loop when the application closes the client, while the session is
+     * still open. The client waits for the step's future for up to the close timeout. The step may never run if the
+     * client {@linkplain #isClosing is already closing}.
+     */
+    public ListenerRegistration beforeClose(Supplier<CompletableFuture<?>> step) {
+        return client().closing.add(step);
+    }
+
+    /**
+     * Keeps a closing client's session open, for up to the close timeout, while user code runs under one of its locks.
+     */
+    public void delayCloseUntil(CompletableFuture<?> workStopped) {
+        if (client != null) {
+            ListenerRegistration step = beforeClose(() -> workStopped);
+            workStopped.whenComplete((done, error) -> step.close());
+        }
+    }
+
+    /** Returns how long a closing client waits for the steps of {@link #beforeClose}. */
+    public Duration closeTimeout() {
+        return client().closing.timeout();
+    }
+
+    /** Returns whether the application has started to close the client. */
+    public boolean isClosing() {
+        return client().closing.isStarted();
+    }
+
+    /** Returns the size in bytes of the largest reply that the client accepts. */
+    public int maxFrameBytes() {
+        return client().maxFrameBytes();
+    }
+
+    /** Returns a path as the server sees it, with the client's chroot and namespace. */
+    public String serverPath(String path) {
+        return client().requests.chroot().toServer(path);
+    }
+
+    /** Returns a key that identifies a znode across all views of one client, regardless of their roots and timeouts. */
+    public Object nodeKey(String path) {
+        return List.of(client().owner, serverPath(path));
+    }
+}

@@ -1,0 +1,147 @@
+package dev.baton.client.internal;
+
+import dev.baton.data.Acl;
+import dev.baton.wire.path.ZnodePath;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Validates the arguments of the public API. Each method returns its argument, or throws an
+ * {@link IllegalArgumentException} that names the argument, its value, and what is allowed. A null causes a
+ * {@link NullPointerException}.
+ */
+public final class Arguments {
+    private Arguments() {}
+
+    /** Accepts the path of any znode, including the root. */
+    public static String anyPath(String path) {
+        String defect = ZnodePath.defectOf(Objects.requireNonNull(path, "path"));
+        if (defect != null) {
+            throw invalid("path", path, defect + "; expected an absolute path such as /orders/17");
+        }
+        return path;
+    }
+
+    /** Accepts a path that a recipe can use, which is any but the root. */
+    public static String path(String path) {
+        if (anyPath(path).equals(ZnodePath.ROOT)) {
+            throw invalid("path", path, "a recipe cannot use the root; expected a path such as /locks/orders");
+        }
+        return path;
+    }
+
+    /** Accepts a name that the application chooses for a znode. */
+    public static String name(String what, String name) {
+        return segment(what, notBlank(what, name));
+    }
+
+    /** Accepts everything that can be one segment of a path. Other clients may have created a znode with a blank name. */
+    public static String segment(String what, String name) {
+        if (Objects.requireNonNull(name, what).isEmpty()
+                || name.indexOf('/') >= 0
+                || ZnodePath.defectOf("/" + name) != null) {
+            throw invalid(
+                    what,
+                    name,
+                    "it must be one segment of a path: not empty, not '.' or '..', and without '/' and"
+                            + " characters that paths do not allow, such as control characters and emoji");
+        }
+        return name;
+    }
+
+    /** Accepts a string that is not blank. */
+    public static String notBlank(String what, String text) {
+        if (Objects.requireNonNull(text, what).isBlank()) {
+            throw invalid(what, text, "it must not be blank");
+        }
+        return text;
+    }
+
+    /** Returns an immutable copy of a non-empty list of strings, none of which may be blank. */
+    public static List<String> notBlank(String what, List<String> texts) {
+        if (texts.isEmpty()) {
+            throw new IllegalArgumentException("at least one " + what + " is required");
+        }
+        texts.forEach(text -> notBlank(what, text));
+        return List.copyOf(texts);
+    }
+
+    /** Accepts a positive timeout, however long. */
+    public static Duration positive(Duration timeout) {
+        return positive("timeout", timeout);
+    }
+
+    /** Accepts a positive duration, however long. */
+    public static Duration positive(String what, Duration value) {
+        if (Objects.requireNonNull(value, what).isNegative() || value.isZero()) {
+            throw outOfRange(what, Durations.format(value), "be positive");
+        }
+        return value;
+    }
+
+    /** Accepts zero or a positive duration, however long. */
+    public static Duration notNegative(String what, Duration value) {
+        if (Objects.requireNonNull(value, what).isNegative()) {
+            throw outOfRange(what, Durations.format(value), "not be negative");
+        }
+        return value;
+    }
+
+    /** Accepts a duration within inclusive bounds. */
+    public static Duration between(String what, Duration value, Duration min, Duration max) {
+        if (Objects.requireNonNull(value, what).compareTo(min) < 0 || value.compareTo(max) > 0) {
+            throw outOfRange(
+                    what,
+                    Durations.format(value),
+                    "be between " + Durations.format(min) + " and " + Durations.format(max));
+        }
+        return value;
+    }
+
+    /** Accepts a number within inclusive bounds. */
+    public static int between(String what, int value, int min, int max) {
+        if (value < min || value > max) {
+            throw outOfRange(what, value, "be between " + min + " and " + max);
+        }
+        return value;
+    }
+
+    /** Accepts a number that is not below a minimum. */
+    public static int atLeast(String what, int value, int min) {
+        return (int) atLeast(what, (long) value, min);
+    }
+
+    /** Accepts a number that is not below a minimum. */
+    public static long atLeast(String what, long value, int min) {
+        if (value < min) {
+            throw outOfRange(what, value, "be at least " + min);
+        }
+        return value;
+    }
+
+    /** Accepts a number from 0 to 1. */
+    public static double fraction(String what, double value) {
+        if (Double.isNaN(value) || value < 0 || value > 1) {
+            throw outOfRange(what, value, "be between 0 and 1");
+        }
+        return value;
+    }
+
+    /** Returns an immutable copy of an ACL that the client can encode. */
+    public static List<Acl> acl(List<Acl> acl) {
+        List<Acl> copy = List.copyOf(acl);
+        for (Acl entry : copy) {
+            Objects.requireNonNull(entry.id(), "an ACL entry has no id");
+        }
+        return copy;
+    }
+
+    private static IllegalArgumentException invalid(String what, String text, String reason) {
+        return new IllegalArgumentException("invalid " + what + " '" + text + "': " + reason);
+    }
+
+    private static IllegalArgumentException outOfRange(String what, Object value, String rule) {
+        return new IllegalArgumentException(what + " is " + value + "; it must " + rule);
+    }
+}

@@ -1,0 +1,134 @@
+package dev.baton.client.internal;
+
+import dev.baton.client.error.BatonException;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Combinators for futures that keep failures unwrapped and pass a cancellation on to the work behind them. */
+public final class Futures {
+    private Futures() {}
+
+    /** Returns the result of a call. If the call throws, for example because of user code, returns a failed future. */
+    public static <T> CompletableFuture<T> futureOf(Supplier<CompletableFuture<T>> call) {
+        try {
+            return call.get();
+        } catch (Throwable e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Forwards the outcome of one future to another, unwrapping failures. Cancellation does not reach the source. */
+    public static <T> void forward(CompletableFuture<T> from, CompletableFuture<T> to) {
+        from.whenComplete((value, error) -> {
+            if (error == null) {
+                to.complete(value);
+            } else {
+                to.completeExceptionally(CallbackFuture.unwrapped(error));
+            }
+        });
+    }
+
+    /** Returns a future that mirrors the source, with failures unwrapped. */
+    public static <T> CompletableFuture<T> unwrapFailures(CompletableFuture<T> source) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        forward(source, result);
+        return result;
+    }
+
+    /**
+     * Applies a function to the result of a call. Unlike with {@code thenApply}, cancelling the result cancels the
+     * call.
+     *
+     * @param undo cleans up a result of the call that arrives too late, such as an acquired lock
+     */
+    public static <T, R> CompletableFuture<R> mapped(
+            CompletableFuture<T> call, Function<T, R> function, Consumer<R> undo) {
+        return cancelling(call, call.thenApply(function), undo);
+    }
+
+    /** Like {@link #mapped(CompletableFuture, Function, Consumer)}, for a result that needs no cleanup. */
+    public static <T, R> CompletableFuture<R> mapped(CompletableFuture<T> call, Function<T, R> function) {
+        return mapped(call, function, unused -> {});
+    }
+
+    /**
+     * Runs one call after another. Unlike {@code thenCompose}, a cancellation reaches the call that is running. If the
+     * first call succeeds just as the result is cancelled, the second one starts and is cancelled immediately.
+     */
+    public static <T, R> CompletableFuture<R> composed(
+            CompletableFuture<T> first, Function<T, CompletableFuture<R>> second) {
+        CompletableFuture<R> result = new CompletableFuture<>();
+        result.whenComplete((value, error) -> first.cancel(false));
+        forward(
+                first.thenCompose(value -> {
+                    CompletableFuture<R> next = second.apply(value);
+                    result.whenComplete((done, error) -> next.cancel(false));
+                    return next;
+                }),
+                result);
+        return result;
+    }
+
+    /**
+     * Returns a copy of a long-lived future. Unlike {@link CompletableFuture#copy()}, the original forgets the copy when
+     * that is cancelled, so a caller that polls with a timeout does not fill the heap.
+     */
+    public static <T> CompletableFuture<T> copyOf(CompletableFuture<T> shared) {
+        CompletableFuture<T> copy = new CompletableFuture<>();
+        forward(shared.applyToEither(copy, Function.identity()), copy);
+        return copy;
+    }
+
+    /** Returns a future that mirrors a dependent stage of a call. Cancelling it cancels the call. */
+    public static <R> CompletableFuture<R> cancelling(
+            CompletableFuture<?> call, CompletableFuture<R> stage, Consumer<R> undo) {
+        CompletableFuture<R> result = new CompletableFuture<>();
+        stage.whenComplete((value, error) -> {
+            if (error != null) {
+                result.completeExceptionally(CallbackFuture.unwrapped(error));
+            } else if (!result.complete(value)) {
+                undo.accept(value);
+            }
+        });
+        result.whenComplete((value, error) -> {
+            if (error != null) {
+                call.cancel(false);
+            }
+        });
+        return result;
+    }
+
+    /**
+     * Waits for a future, and throws its failure unwrapped, with the stack of the caller. An interrupt cancels the
+     * future. If it has succeeded by then, the caller gets the result with the interrupt flag set, since dropping the
+     * result could lose a lock or an item.
+     */
+    public static <T> T await(CompletableFuture<T> future) throws InterruptedException {
+        CompletableFuture<T> source = CallbackFuture.awaited(future);
+        try {
+            return source.get();
+        } catch (InterruptedException e) {
+            if (source.cancel(false) || source.isCompletedExceptionally()) {
+                throw e;
+            }
+            T result = source.join();
+            Thread.currentThread().interrupt();
+            return result;
+        } catch (ExecutionException e) {
+            throw failureOf(e);
+        }
+    }
+
+    /** Returns the exception that a blocking call throws for a failed future. */
+    public static RuntimeException failureOf(ExecutionException failure) {
+        Throwable cause = CallbackFuture.unwrapped(Objects.requireNonNull(failure.getCause()));
+        if (cause instanceof BatonException error) {
+            error.fillInStackTrace();
+        }
+        return cause instanceof RuntimeException error ? error : new IllegalStateException("unexpected failure", cause);
+    }
+}

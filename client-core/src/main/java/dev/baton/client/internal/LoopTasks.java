@@ -1,0 +1,51 @@
+package dev.baton.client.internal;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Runs the tasks of one client to completion. A task that submits another one is never re-entered by it: the follow-up
+ * runs after the task has returned, and before the event loop turns to the next reply, event or call.
+ *
+ * <p>The owner must call {@link #run} from one thread at a time. Any thread may call {@link #isCurrent}.
+ */
+public final class LoopTasks {
+    private static final Logger LOG = SafeLogger.of(LoopTasks.class);
+
+    private final Deque<Runnable> followUps = new ArrayDeque<>();
+
+    // The thread that is running a task. Need not be volatile: threads only compare it with themselves, and each thread
+    // always sees its own writes.
+    private @Nullable Thread runner;
+
+    /** Returns whether the calling thread is running one of these tasks. */
+    public boolean isCurrent() {
+        return runner == Thread.currentThread();
+    }
+
+    /** Runs a task and its follow-ups, and logs what they throw. Inside another task, this adds a follow-up. */
+    public void run(Runnable task) {
+        if (isCurrent()) {
+            followUps.add(task);
+            return;
+        }
+        runner = Thread.currentThread();
+        try {
+            for (Runnable next = task; next != null; next = followUps.poll()) {
+                runGuarded(next);
+            }
+        } finally {
+            runner = null;
+        }
+    }
+
+    private static void runGuarded(Runnable task) {
+        try {
+            task.run();
+        } catch (Throwable e) {
+            LOG.error("a task failed on the event loop", e);
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package dev.baton.client.session;
+
+import dev.baton.wire.op.Multi;
+import dev.baton.wire.op.OpRequest;
+import dev.baton.wire.op.Sync;
+import dev.baton.wire.path.ZnodePath;
+
+/**
+ * Decides when to renew the {@link LeaderLease}. A renewal is a sync followed, after its reply, by a
+ * {@link QuorumCheck}. It serves all recipes of the session and runs only while one of them asks for it.
+ *
+ * <p>Regular renewals are one reporting period apart, so that each one proves that the previous one was reported. That
+ * costs three writes per session timeout and keeps the remaining lease between one third and two thirds of the timeout.
+ * If the application writes frequently, its writes keep the lease long enough and no renewals are sent.
+ */
+final class LeaseRenewal {
+    private static final long NEVER = Keepalive.NEVER;
+
+    /** No renewal is needed while more than this fraction of the timeout remains. */
+    private static final double SUFFICIENT_FRACTION = 0.4;
+
+    /** An extra renewal is needed when only this fraction remains, which is just below what regular renewals leave. */
+    private static final double LOW_FRACTION = 0.3;
+
+    /** The fraction of the timeout that must pass before an extra renewal or the retry of a rejected one. */
+    private static final double RETRY_DELAY_FRACTION = 0.05;
+
+    private enum Phase {
+        IDLE,
+        SYNCING,
+        SYNCED,
+        CHECKING
+    }
+
+    private final OpRequest sync = new Sync.Request(ZnodePath.ROOT);
+    private final OpRequest check = new Multi.Request(QuorumCheck.REQUEST.ops());
+    private final LeaderLease lease;
+    private Phase phase = Phase.IDLE;
+    private long wantedUntilNanos = -1;
+    private long nextRegularNanos;
+    private long notBeforeNanos;
+
+    /** Whether the current or the last renewal is a regular one. */
+    private boolean regular;
+
+    private boolean failing;
+
+    LeaseRenewal(LeaderLease lease) {
+        this.lease = lease;
+    }
+
+    /** Keeps renewals running until the given time. */
+    void wantedUntil(long nanos) {
+        wantedUntilNanos = nanos;
+    }
+
+    /** Starts a new connection. The requests of an unfinished renewal were dropped with the previous one. */
+    void connected() {
+        phase = Phase.IDLE;
+        regular = true;
+        failing = false;
+        nextRegularNanos = 0;
+        notBeforeNanos = 0;
+    }
+
+    /** Returns when to send the {@link #nextRequest}, or {@link Keepalive#NEVER}. */
+    long dueNanos() {
+        if (phase != Phase.IDLE) {
+            // Send the check as soon as the sync is answered, but no sooner: only a write sent after that reply is
+            // certain to travel behind the follower's report.
+            return phase == Phase.SYNCED ? 0 : NEVER;
+        }
+        // After an idle period, the first renewal extends the lease only from the time of an earlier ping, so the lease
+        // may run out before the next regular renewal. An extra renewal bridges that gap.
+        long extraDueNanos = Math.max(notBeforeNanos, lease.expiryNanos() - fractionOfTimeout(LOW_FRACTION));
+        long due = failing ? notBeforeNanos : Math.min(regularDueNanos(), extraDueNanos);
+        return due <= wantedUntilNanos ? due : NEVER;
+    }
+
+    private long regularDueNanos() {
+        // Postpone a regular renewal if the application's writes have kept the lease long enough, but not after an
+        // extra renewal. The regular one would then come too late as well and need another extra one, and so on.
+        return regular
+                ? Math.max(nextRegularNanos, lease.expiryNanos() - fractionOfTimeout(SUFFICIENT_FRACTION))
+                : nextRegularNanos;
+    }
+
+    /** Returns the request that is due. */
+    OpRequest nextRequest(long nowNanos) {
+        if (phase == Phase.SYNCED) {
+            phase = Phase.CHECKING;
+            return check;
+        }
+        phase = Phase.SYNCING;
+        regular = nowNanos >= regularDueNanos();
+        return sync;
+    }
+
+    /** Returns whether an operation belongs to a renewal. */
+    @SuppressWarnings("ReferenceEquality") // the machine sends equal requests for other purposes
+    boolean owns(Operation operation) {
+        return operation.request() == sync || operation.request() == check;
+    }
+
+    /**
+     * Handles the reply to the sync or the check of a renewal.
+     *
+     * @param accepted whether the reply counts towards the lease
+     */
+    void answered(boolean accepted, long nowNanos, SessionOutbox out) {
+        if (phase == Phase.SYNCING && accepted) {
+            phase = Phase.SYNCED;
+            if (regular) {
+                // Schedule the next renewal from the time of this reply, not from the send time. The next sync shows
+                // that the follower has reported this one to the leader only if it is sent a full reporting period
+                // after this reply.
+                nextRegularNanos = nowNanos + lease.reportingPeriodNanos();
+            }
+            return;
+        }
+        // Warn only about the first of a series of rejections.
+        if (!accepted && !failing) {
+            out.add(new SessionOutput.Trace(
+                    true,
+                    "the server rejected the " + (phase == Phase.SYNCING ? "sync" : "transaction")
+                            + " that renews the session lease; locks and leaderships are suspended when the lease"
+                            + " runs out. Check whether the ensemble is overloaded or throttles this client"));
+        }
+        failing = !accepted;
+        phase = Phase.IDLE;
+        notBeforeNanos = nowNanos + fractionOfTimeout(RETRY_DELAY_FRACTION);
+    }
+
+    private long fractionOfTimeout(double fraction) {
+        return (long) (lease.timeoutNanos() * fraction);
+    }
+}

@@ -1,0 +1,294 @@
+package dev.baton.client.session;
+
+import static dev.baton.client.session.MachineRig.MILLI;
+import static dev.baton.client.session.MachineRig.TIMEOUT_MILLIS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.baton.client.event.ConnectionState;
+import dev.baton.client.session.MachineRig.Probe;
+import dev.baton.client.session.MachineRig.Sent;
+import dev.baton.data.ErrorCode;
+import dev.baton.wire.op.Multi;
+import dev.baton.wire.op.MultiResult;
+import dev.baton.wire.op.OpCode;
+import dev.baton.wire.op.SetData;
+import dev.baton.wire.op.Sync;
+import dev.baton.wire.session.ConnectResponse;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests which replies extend the session lease, and when the machine renews it. */
+class LeaseTest {
+    private static final long TIMEOUT = TIMEOUT_MILLIS * MILLI;
+
+    private final MachineRig rig = MachineRig.connected("a", "b");
+    private final long initialExpiry = expiry();
+
+    private int renewals;
+    private long shortestLease = Long.MAX_VALUE;
+
+    @Test
+    void openingTheSessionStartsTheLease() {
+        assertThat(initialExpiry).isEqualTo(rig.now + TIMEOUT);
+    }
+
+    @Test
+    void aSyncAndThenAWriteProveWhatWasAnsweredAReportingPeriodEarlier() {
+        long readAt = readAndWaitForTheReport();
+        sync();
+        assertThat(expiry()).isEqualTo(initialExpiry);
+        write();
+        assertThat(expiry()).isEqualTo(readAt + TIMEOUT);
+    }
+
+    @Test
+    void twoWritesDoTheSame() {
+        long readAt = readAndWaitForTheReport();
+        write();
+        assertThat(expiry()).isEqualTo(initialExpiry);
+        write();
+        assertThat(expiry()).isEqualTo(readAt + TIMEOUT);
+    }
+
+    /** A deposed leader of Apache ZooKeeper answers them without a quorum. */
+    @Test
+    void syncsNeverExtendTheLease() {
+        readAndWaitForTheReport();
+        write();
+        sync();
+        sync();
+        assertThat(expiry()).isEqualTo(initialExpiry);
+    }
+
+    @Test
+    void aRequestThatTheServerMayNotHaveReportedYetDoesNotCount() {
+        rig.pass(1_000);
+        read();
+        rig.pass(TIMEOUT_MILLIS / 3 - 1);
+        rig.pong(5);
+        write();
+        write();
+        assertThat(expiry()).isEqualTo(initialExpiry);
+    }
+
+    /** While the leader's messages stall, a follower gets no pings and reports nothing, but forwards requests. */
+    @Test
+    void aWriteThatMayHaveOvertakenTheReportDoesNotCount() {
+        long readAt = readAndWaitForTheReport();
+        rig.set("/x");
+        rig.set("/x");
+        rig.pass(500);
+        answer(rig.nextSent());
+        answer(rig.nextSent());
+        assertThat(expiry()).isEqualTo(initialExpiry);
+        write();
+        assertThat(expiry()).isEqualTo(readAt + TIMEOUT);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"NO_AUTH", "NO_NODE", "THROTTLED_OP", "NOT_READ_ONLY", "BAD_ARGUMENTS"})
+    void anErrorProvesNothing(ErrorCode error) {
+        readAndWaitForTheReport();
+        sync();
+        rig.set("/x");
+        rig.refuse(rig.nextSent(), 6, error);
+        assertThat(expiry()).isEqualTo(initialExpiry);
+    }
+
+    /** The header of a failed transaction says OK, even if the reason is that the leader has expired the session. */
+    @ParameterizedTest
+    @CsvSource({"NO_AUTH, true", "NO_NODE, true", "OK, true", "SESSION_EXPIRED, false", "BAD_ARGUMENTS, false"})
+    void aFailedTransactionCountsOnlyIfTheLeaderFoundTheSession(ErrorCode firstResult, boolean counts) {
+        long readAt = readAndWaitForTheReport();
+        sync();
+        rig.submit("multi", QuorumCheck.REQUEST, "/");
+        rig.reply(rig.nextSent(), 6, new Multi.Response(List.of(MultiResult.error(firstResult.code()))));
+        assertThat(expiry()).isEqualTo(counts ? readAt + TIMEOUT : initialExpiry);
+    }
+
+    @Test
+    void anEmptyTransactionProvesNothing() {
+        readAndWaitForTheReport();
+        sync();
+        rig.submit("multi", new Multi.Request(List.of()), "/");
+        rig.reply(rig.nextSent(), 6, new Multi.Response(List.of()));
+        assertThat(expiry()).isEqualTo(initialExpiry);
+    }
+
+    /** A deposed leader resumes sessions too, and the previous server may never report what it has answered. */
+    @Test
+    void onANewConnectionOnlyTheResumptionCountsAndOnlyAfterAWrite() {
+        readAndWaitForTheReport();
+        sync();
+        rig.reconnect();
+        long resumedAt = rig.now;
+        read();
+        sync();
+        assertThat(expiry()).isEqualTo(initialExpiry);
+        write();
+        assertThat(expiry()).isEqualTo(resumedAt + TIMEOUT);
+    }
+
+    /** A new leader starts from the timeout with which the session was opened, and the current one from the last. */
+    @ParameterizedTest
+    @ValueSource(ints = {TIMEOUT_MILLIS / 2, TIMEOUT_MILLIS * 2})
+    void theShortestTimeoutThatAnyServerGrantedCounts(int grantedMillis) {
+        rig.down("cut");
+        rig.awaitDial();
+        rig.up();
+        rig.answerHandshake(new ConnectResponse(0, grantedMillis, MachineRig.SESSION, MachineRig.PASSWORD, false));
+        write();
+        assertThat(expiry()).isEqualTo(rig.now + Math.min(TIMEOUT_MILLIS, grantedMillis) * MILLI);
+    }
+
+    /** The server may close the session and admit another client long before its reply arrives. */
+    @Test
+    void closingEndsTheLease() {
+        rig.close();
+        assertThat(rig.machine.state()).isEqualTo(ConnectionState.CONNECTED);
+        assertThat(expiry()).isZero();
+    }
+
+    @Test
+    void aQuorumCheckIsRetriedLikeARead() {
+        Probe check = rig.submit("check", QuorumCheck.REQUEST, "/");
+        rig.nextSent();
+        rig.reconnect();
+        answer(rig.nextSent());
+        assertThat(check.result()).isInstanceOf(Multi.Response.class);
+    }
+
+    @Test
+    void aSessionThatNeitherHoldsNorWaitsSendsOnlyPings() {
+        run(3 * TIMEOUT_MILLIS, false, 0);
+        assertThat(renewals).isZero();
+
+        run(TIMEOUT_MILLIS, true, 0);
+        run(TIMEOUT_MILLIS / 2, false, 0);
+        renewals = 0;
+        run(3 * TIMEOUT_MILLIS, false, 0);
+        assertThat(renewals).isZero();
+    }
+
+    @Test
+    void threeWritesPerTimeoutKeepAlmostAThirdOfItWheneverTheHoldingStarts() {
+        for (int idleMillis = 0; idleMillis < 2 * TIMEOUT_MILLIS; idleMillis += TIMEOUT_MILLIS / 21) {
+            LeaseTest session = new LeaseTest();
+            session.run(idleMillis, false, 0);
+            session.run(100, true, 0);
+            session.shortestLease = Long.MAX_VALUE;
+            session.run(2 * TIMEOUT_MILLIS, true, 0);
+            session.renewals = 0;
+            session.run(10 * TIMEOUT_MILLIS, true, 0);
+
+            assertThat(session.renewals).as("after %d ms", idleMillis).isBetween(29, 30);
+            assertThat(session.shortestLease).as("after %d ms", idleMillis).isGreaterThan(TIMEOUT * 29 / 100);
+        }
+    }
+
+    @Test
+    void frequentWritesOfTheApplicationReplaceRenewals() {
+        run(10 * TIMEOUT_MILLIS, true, TIMEOUT_MILLIS / 20);
+        assertThat(renewals).isZero();
+        assertThat(shortestLease).isGreaterThan(TIMEOUT / 3);
+    }
+
+    @Test
+    void aRenewalThatLostItsConnectionStartsAgain() {
+        run(TIMEOUT_MILLIS, false, 0);
+        rig.step(new SessionInput.RenewLease());
+        answer(rig.nextSent());
+        assertThat(rig.nextSent().op()).isEqualTo(OpCode.MULTI);
+
+        rig.reconnect();
+        run(100, true, 0);
+
+        assertThat(expiry() - rig.now).isGreaterThan(TIMEOUT / 2);
+    }
+
+    @Test
+    void rejectedRenewalsAreReportedOnceAndRetriedAfterAPause() {
+        run(TIMEOUT_MILLIS, false, 0);
+        for (int attempt = 0; attempt < 3; attempt++) {
+            rig.step(new SessionInput.RenewLease());
+            answer(rig.nextSent());
+            rig.refuse(rig.nextSent(), 6, ErrorCode.THROTTLED_OP);
+            assertThat(rig.sent).isEmpty();
+            rig.pass(TIMEOUT_MILLIS / 20);
+        }
+        assertThat(rig.log).containsOnlyOnce("warn");
+        assertThat(rig.machine.state()).isEqualTo(ConnectionState.CONNECTED);
+    }
+
+    /**
+     * Plays a server that answers within a few milliseconds.
+     *
+     * @param holding whether a recipe asks for renewals
+     * @param writeMillis the time between two writes of the application; 0 for none
+     */
+    private void run(int millis, boolean holding, int writeMillis) {
+        int stepMillis = 10;
+        for (int elapsed = 0; elapsed < millis; elapsed += stepMillis) {
+            if (holding && elapsed % (TIMEOUT_MILLIS / 6) < stepMillis) {
+                rig.step(new SessionInput.RenewLease());
+            }
+            if (writeMillis > 0 && elapsed % writeMillis < stepMillis) {
+                rig.set("/x");
+            }
+            rig.pass(stepMillis);
+            shortestLease = Math.min(shortestLease, expiry() - rig.now);
+            if (rig.machine.isPingOutstanding()) {
+                rig.pong(5);
+            }
+            for (int due = rig.sent.size(); due > 0; due--) {
+                Sent request = rig.nextSent();
+                renewals += request.op() == OpCode.MULTI ? 1 : 0;
+                answer(request);
+            }
+        }
+    }
+
+    private long expiry() {
+        return rig.machine.leaseExpiryNanos();
+    }
+
+    /** Returns when the read was sent. */
+    private long readAndWaitForTheReport() {
+        rig.pass(1_000);
+        long readAt = rig.now;
+        read();
+        rig.pass(TIMEOUT_MILLIS / 3 + 1);
+        rig.pong(5);
+        return readAt;
+    }
+
+    private void read() {
+        rig.get("/x");
+        rig.reply(rig.nextSent(), 5, MachineRig.data());
+    }
+
+    private void sync() {
+        rig.submit("sync", new Sync.Request("/"), "/");
+        answer(rig.nextSent());
+    }
+
+    private void write() {
+        rig.set("/x");
+        answer(rig.nextSent());
+    }
+
+    private void answer(Sent request) {
+        rig.reply(
+                request,
+                6,
+                switch (request.op()) {
+                    case SYNC -> new Sync.Response("/");
+                    case MULTI -> MachineRig.CHECKED;
+                    default -> new SetData.Response(MachineRig.stat(6));
+                });
+    }
+}

@@ -1,0 +1,276 @@
+package dev.baton.recipes.internal.contention;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.CreateOptions;
+import dev.baton.client.CreateResult;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.error.NoAuthException;
+import dev.baton.client.error.NoNodeException;
+import dev.baton.client.error.NodeExistsException;
+import dev.baton.client.error.UnimplementedException;
+import dev.baton.client.internal.CallbackFuture;
+import dev.baton.data.CreateMode;
+import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.NodeCleaner;
+import dev.baton.recipes.internal.node.NodeCleaner.Fingerprint;
+import dev.baton.recipes.internal.node.Requests;
+import dev.baton.recipes.internal.statemachine.NodeFailure;
+import dev.baton.wire.path.ZnodePath;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parent of one participant's znode, and its ancestors up to the root of the recipe's client.
+ *
+ * <p>Creates for znodes that may be missing are pipelined directly ahead of the participant's own create, so a new lock
+ * name takes one round trip. Znodes that are expected to exist are skipped, so a fixed name takes no additional
+ * request. A wrong guess costs only a failed write or a second round trip. When the last local participant has left,
+ * the {@link NodeCleaner} takes over the znodes that this client created.
+ *
+ * <p>Confined to the event loop.
+ */
+final class ParentPath {
+    static final int REMEMBERED_MAX = 4_096;
+
+    /**
+     * How long another client's parent is expected to exist after its last use: a little less than its creator waits
+     * before deleting it.
+     */
+    private static final long RECENT_NANOS = NodeCleaner.IDLE.toNanos() * 2 / 3;
+
+    /** A parent that already existed this many times in a row is probably persistent, or in constant use. */
+    private static final int FOUND_LASTING = 2;
+
+    private static final CreateOptions CONTAINER = CreateOptions.of(CreateMode.CONTAINER);
+    private static final byte[] NO_DATA = {};
+
+    /** What the client knows about one znode. */
+    private static final class Node {
+        final String serverPath;
+
+        /** The number of participants under the znode, plus the number of creates for it that are in flight. */
+        int users;
+
+        /** Whether participants are its children, as opposed to further descendants. */
+        boolean isParent;
+
+        /** Whether the znode exists, or will when the server has processed the requests that were sent so far. */
+        boolean expected;
+
+        int timesFound;
+
+        /**
+         * Whether the client lacks permission to create the znode. The server checks that before it checks whether the
+         * znode exists.
+         */
+        boolean denied;
+
+        long lastUsedNanos;
+
+        /** Null unless this client has created the znode, or may have. */
+        @Nullable
+        Fingerprint claim;
+
+        Node(String serverPath) {
+            this.serverPath = serverPath;
+        }
+
+        /**
+         * Returns whether the znode is expected to exist no matter how long ago it was used. A direct parent qualifies
+         * once it has repeatedly been found to exist. A higher ancestor does not: it is only created along with a new
+         * lock name, where a failed create is cheaper than the second round trip that a wrong guess would cost.
+         */
+        boolean isLasting() {
+            return denied || (isParent && timesFound >= FOUND_LASTING);
+        }
+    }
+
+    /** The znodes of all participants of a client, by their path on the server. */
+    private static final class OfClient {
+        final Map<String, Node> inUse = new HashMap<>();
+
+        /** Unused znodes that other clients created, least recently used first. */
+        final Map<String, Node> remembered = new LinkedHashMap<>();
+    }
+
+    private final BatonClient client;
+    private final OfClient all;
+    private final NodeCleaner cleaner;
+    private final boolean persistent;
+
+    /** The parent first, and then its ancestors. */
+    private final List<String> paths = new ArrayList<>(4);
+
+    private final List<Node> nodes = new ArrayList<>(4);
+
+    /** Whether the latest attempt sent creates for all znodes, so that repeating it would not help. */
+    private boolean triedAll;
+
+    private boolean sendAll;
+
+    /**
+     * Whether a create failed for a transient reason. The client's request window may be too small for all the creates,
+     * so sending them together again could fail forever.
+     */
+    private boolean oneByOne;
+
+    private boolean left;
+
+    /**
+     * @param persistent whether the parent must remain when it has no participants, in which case nothing is ever
+     *     deleted
+     */
+    ParentPath(RecipeContext context, String parent, boolean persistent) {
+        this.client = context.client();
+        this.all = context.shared(OfClient.class, OfClient::new);
+        this.cleaner = NodeCleaner.of(context);
+        this.persistent = persistent;
+        for (String path = parent; !path.equals(ZnodePath.ROOT); path = ZnodePath.parent(path)) {
+            paths.add(path);
+            nodes.add(use(context.serverPath(path), nodes.isEmpty()));
+        }
+    }
+
+    private Node use(String serverPath, boolean isParent) {
+        Node node = all.inUse.get(serverPath);
+        if (node == null) {
+            node = all.remembered.remove(serverPath);
+            if (node == null) {
+                node = new Node(serverPath);
+            } else if (!node.isLasting() && System.nanoTime() - node.lastUsedNanos > RECENT_NANOS) {
+                node.expected = false;
+            }
+            // Cancel any pending cleanup of the znode. If the cleaner has already sent the delete, keep returns null,
+            // and our create follows that delete on the same connection.
+            node.claim = cleaner.keep(serverPath);
+            node.expected |= node.claim != null && !node.claim.equals(Fingerprint.UNCERTAIN);
+            all.inUse.put(serverPath, node);
+        }
+        node.isParent |= isParent;
+        node.users++;
+        return node;
+    }
+
+    private void release(Node node) {
+        if (--node.users > 0) {
+            return;
+        }
+        all.inUse.remove(node.serverPath);
+        if (node.claim != null && node.isParent) {
+            cleaner.deleteWhenFree(node.serverPath, node.claim);
+        } else if (node.claim != null) {
+            cleaner.deleteLater(node.serverPath, node.claim, 0);
+        } else if (node.expected) {
+            node.lastUsedNanos = System.nanoTime();
+            all.remembered.put(node.serverPath, node);
+            if (all.remembered.size() > REMEMBERED_MAX) {
+                all.remembered.remove(all.remembered.keySet().iterator().next());
+            }
+        }
+    }
+
+    /**
+     * Ends the participant's use of the znodes.
+     *
+     * @param childStays whether the participant's znode remains until the closing client has closed its session. The
+     *     parents are then left to the server, because trying to delete them would only delay the next holder
+     */
+    void leave(boolean childStays) {
+        left = true;
+        for (Node node : nodes) {
+            node.claim = childStays ? null : node.claim;
+            release(node);
+        }
+    }
+
+    /**
+     * Sends creates for the znodes that may be missing. The participant's own create must follow immediately, and only
+     * its reply matters: a failure here, such as a missing permission, is harmless if the parent exists.
+     */
+    void createAhead() {
+        int sent = 0;
+        // Stop at the first znode that is expected to exist, because then its ancestors do too.
+        while (!oneByOne && sent < nodes.size() && (sendAll || !nodes.get(sent).expected)) {
+            sent++;
+        }
+        for (int level = sent - 1; level >= 0; level--) {
+            var unused = create(level, optionsOf(level));
+        }
+        triedAll = sent == nodes.size();
+        sendAll = false;
+    }
+
+    /** Prepares the next attempt after the participant's create has found no parent. */
+    CompletableFuture<?> repair() {
+        if (!triedAll && !oneByOne) {
+            // Most likely an expected znode has just been removed, so send all creates next time.
+            sendAll = true;
+            return CompletableFuture.completedFuture(this);
+        }
+        return ensure(0);
+    }
+
+    /** Creates a znode and its missing ancestors one by one, and reports why if that is not possible. */
+    private CompletableFuture<?> ensure(int level) {
+        return ensureOne(level)
+                .exceptionallyCompose(
+                        error -> CallbackFuture.unwrapped(error) instanceof NoNodeException && level + 1 < nodes.size()
+                                ? ensure(level + 1).thenCompose(done -> ensureOne(level))
+                                : CompletableFuture.failedFuture(error));
+    }
+
+    @SuppressWarnings("NullAway") // a CompletableFuture<Void> completes with null
+    private CompletableFuture<Void> ensureOne(int level) {
+        if (left) {
+            // The participant has left, so nobody would clean up a znode created now.
+            return CompletableFuture.completedFuture(null);
+        }
+        // The parents of the topmost znode are the chroot or the namespace, which the client never deletes.
+        boolean top = level == nodes.size() - 1;
+        CreateOptions options = top ? optionsOf(level).withParents() : optionsOf(level);
+        CreateOptions fallback = top ? CreateOptions.DEFAULT.withParents() : CreateOptions.DEFAULT;
+        return Requests.unlessExists(
+                client,
+                paths.get(level),
+                create(level, options)
+                        .exceptionallyCompose(
+                                error -> CallbackFuture.unwrapped(error) instanceof UnimplementedException && !left
+                                        ? create(level, fallback)
+                                        : CompletableFuture.failedFuture(error)));
+    }
+
+    private CreateOptions optionsOf(int level) {
+        return persistent && level == 0 ? CreateOptions.DEFAULT : CONTAINER;
+    }
+
+    private CompletableFuture<CreateResult> create(int level, CreateOptions options) {
+        Node node = nodes.get(level);
+        node.expected = true;
+        // Count the request as a user of the znode, because the participant may give up before the reply arrives.
+        node.users++;
+        CompletableFuture<CreateResult> request = client.createAsync(paths.get(level), NO_DATA, options);
+        request.whenComplete((created, wrapped) -> {
+            Throwable error = wrapped == null ? null : CallbackFuture.unwrapped(wrapped);
+            if (error == null) {
+                node.timesFound = 0;
+                node.denied = false;
+                node.claim = persistent ? null : Fingerprint.of(created.stat());
+            } else if (error instanceof NodeExistsException) {
+                node.timesFound = Math.min(FOUND_LASTING, node.timesFound + 1);
+            } else if (error instanceof NoAuthException) {
+                node.denied = true;
+            } else if (!persistent && Failures.failureOf(error) == NodeFailure.OUTCOME_UNKNOWN) {
+                node.claim = Fingerprint.UNCERTAIN;
+            } else if (Failures.failureOf(error) == NodeFailure.TRANSIENT) {
+                oneByOne = true;
+            }
+            release(node);
+        });
+        return request;
+    }
+}

@@ -1,0 +1,49 @@
+package dev.baton.recipes.internal.node;
+
+import dev.baton.client.internal.Durations;
+import dev.baton.client.internal.FailureLog;
+import java.time.Duration;
+import org.slf4j.Logger;
+
+/**
+ * Compares this instance's clock with the server's, for recipes that act on times from other instances. The protocol has
+ * no request for the time, but the leader stamps each znode with it. Thread-safe.
+ */
+public final class ClockCheck {
+    private static final long TOLERANCE_MILLIS = 5_000;
+
+    private final FailureLog warnings;
+    private final String consequence;
+
+    /**
+     * Creates a check for one recipe.
+     *
+     * @param consequence what a wrong clock does to the recipe, for the warning
+     */
+    public ClockCheck(Logger log, String path, String consequence) {
+        this.warnings = new FailureLog(log, path);
+        this.consequence = consequence;
+    }
+
+    /**
+     * Returns the server's clock minus this instance's, and logs a warning, unless they agree to within five seconds.
+     * The result is the smallest offset that explains the timestamp, so that a slow reply is not mistaken for a wrong
+     * clock.
+     *
+     * @param stampMillis a timestamp recorded by the server
+     * @param beforeMillis a reading of this instance's clock from before that, or 0 if there is none
+     * @param afterMillis a reading from after that
+     * @return the offset in milliseconds, or 0 if the clocks agree
+     */
+    public long serverOffset(long stampMillis, long beforeMillis, long afterMillis) {
+        long offset = stampMillis - Math.max(beforeMillis, Math.min(afterMillis, stampMillis));
+        if (Math.abs(offset) <= TOLERANCE_MILLIS) {
+            return 0;
+        }
+        warnings.warn("the clock of this instance is at least "
+                + Durations.format(Duration.ofSeconds(Math.abs(offset) / 1_000))
+                + (offset < 0 ? " ahead of" : " behind") + " the server's, so " + consequence
+                + "; synchronize the clocks");
+        return offset;
+    }
+}

@@ -1,0 +1,209 @@
+package dev.baton.recipes.queue;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.NodeData;
+import dev.baton.client.Transaction;
+import dev.baton.client.error.ErrorContext;
+import dev.baton.client.error.NoNodeException;
+import dev.baton.client.internal.CallbackFuture;
+import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.Requests;
+import dev.baton.recipes.node.MalformedValueException;
+import dev.baton.wire.path.ZnodePath;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A queue's dead letters. Each is a single znode, so it can be created or deleted in the same transaction that deletes
+ * or creates its item. Its data is a header with the attempts and the error, followed by the item's data. Confined to
+ * the event loop.
+ */
+final class DeadLetterStore<T> {
+    static final long BYTES_MAX = 64L << 20;
+
+    private static final int HEADER_BYTES = 2 * Integer.BYTES;
+    private static final int SEQUENCE_DIGITS = 10;
+
+    // The transaction that moves an item has five operations, each with a header and a name, and one ACL.
+    private static final int OPERATIONS = 5;
+    private static final int OPERATION_BYTES = 90;
+    private static final int ACL_BYTES = 256;
+    private static final int ERROR_BYTES_MIN = 200;
+
+    /**
+     * The name of a dead letter. It includes the size, so that a listing is enough to enforce the limits.
+     *
+     * @param token the token of the last claim, which sorts dead letters and tells those with the same item name apart
+     */
+    private record Name(String item, long token, int bytes) {
+        static @Nullable Name parse(String name) {
+            ItemNote fields = ItemNote.parse(name);
+            return fields == null ? null : new Name(fields.item(), fields.incarnation(), (int) fields.dueMillis());
+        }
+
+        String text() {
+            return new ItemNote(item, token, bytes).name();
+        }
+    }
+
+    private record Content(int attempts, String error, byte[] item) {
+        byte[] encode() {
+            byte[] text = error.getBytes(StandardCharsets.UTF_8);
+            return ByteBuffer.allocate(HEADER_BYTES + text.length + item.length)
+                    .putInt(attempts)
+                    .putInt(text.length)
+                    .put(text)
+                    .put(item)
+                    .array();
+        }
+
+        static Content decode(byte @Nullable [] stored) {
+            byte[] data = stored == null ? new byte[0] : stored;
+            ByteBuffer in = ByteBuffer.wrap(data);
+            int length = data.length < HEADER_BYTES ? -1 : in.getInt(Integer.BYTES);
+            if (length < 0 || length > data.length - HEADER_BYTES) {
+                return new Content(0, "the dead letter is corrupt", data);
+            }
+            return new Content(
+                    in.getInt(0),
+                    new String(data, HEADER_BYTES, length, StandardCharsets.UTF_8),
+                    Arrays.copyOfRange(data, HEADER_BYTES + length, data.length));
+        }
+    }
+
+    private final WorkQueue<T> queue;
+    private final BatonClient client;
+    private final String path;
+
+    DeadLetterStore(WorkQueue<T> queue) {
+        this.queue = queue;
+        this.client = queue.client;
+        this.path = queue.layout.deadPath;
+    }
+
+    /** Returns how much of a frame an item must leave free, so that it can become a dead letter and be requeued. */
+    static int reserveBytes(QueueLayout layout) {
+        return OPERATIONS * (layout.parentBytes() + OPERATION_BYTES) + ACL_BYTES + ERROR_BYTES_MIN;
+    }
+
+    /**
+     * Returns the operation that creates a dead letter, or empty if there is no room. Concurrent consumers can exceed
+     * the limits by the number of items that they hold.
+     */
+    CompletableFuture<Optional<Transaction>> creation(String item, long token, Attempts attempts, byte[] data) {
+        int room = queue.context.maxFrameBytes() - reserveBytes(queue.layout) + ERROR_BYTES_MIN - data.length;
+        String error = Attempts.truncate(attempts.lastError(), Math.max(0, Math.min(room, Attempts.ERROR_BYTES_MAX)));
+        byte[] letter = new Content(attempts.count(), error, data).encode();
+        Transaction creation = client.transaction().create(pathOf(new Name(item, token, letter.length)), letter);
+        return QueueLayout.list(client, path).thenCompose(listing -> {
+            if (listing.isEmpty()) {
+                return Requests.ensureExists(client, path, new byte[0], QueueLayout.PARENT)
+                        .thenApply(done -> Optional.of(creation));
+            }
+            List<Name> names = parse(listing.get().names());
+            boolean full = names.size() >= queue.options.maxDeadLetters()
+                    || names.stream().mapToLong(Name::bytes).sum() + letter.length > BYTES_MAX;
+            return CompletableFuture.completedFuture(full ? Optional.empty() : Optional.of(creation));
+        });
+    }
+
+    CompletableFuture<List<DeadLetter<T>>> list(BatonClient view) {
+        List<DeadLetter<T>> letters = new ArrayList<>();
+        return names(view, null)
+                .thenCompose(names -> Batches.forEach(
+                        names,
+                        name -> view.getDataAsync(pathOf(name))
+                                .thenAccept(node -> letters.add(letterOf(name, node)))
+                                .exceptionally(error -> Failures.ignoring(NoNodeException.class, error))))
+                .thenApply(done -> List.copyOf(letters));
+    }
+
+    private DeadLetter<T> letterOf(Name name, NodeData node) {
+        Content content = Content.decode(node.data());
+        return new DeadLetter<>(
+                name.item(),
+                content.attempts(),
+                content.error(),
+                Instant.ofEpochMilli(node.stat().ctime()),
+                () -> valueOf(content.item(), Failures.context("decode", pathOf(name), client)));
+    }
+
+    private T valueOf(byte[] item, ErrorContext context) {
+        try {
+            List<byte[]> values = ItemCodec.decode(item);
+            if (values.isEmpty()) {
+                throw new IOException("the item has no value");
+            }
+            return ItemCodec.valueOf(values.get(0), queue.codec, context);
+        } catch (IOException e) {
+            throw Failures.withStackTrace(new MalformedValueException(context, "the dead letter is corrupt", e));
+        }
+    }
+
+    /** Requeues the dead letters with the given id, or all of them if it is null, and returns their number. */
+    CompletableFuture<Integer> requeue(BatonClient view, @Nullable String id) {
+        return forEach(
+                view,
+                id,
+                name -> view.getDataAsync(pathOf(name)).thenCompose(node -> {
+                    // Keep the name up to the sequence number, because it encodes the priority or due time.
+                    String prefix =
+                            name.item().substring(0, Math.max(0, name.item().length() - SEQUENCE_DIGITS));
+                    QueueWriter.Entry entry = new QueueWriter.Entry(
+                            prefix.startsWith(WorkQueue.PREFIX) ? prefix : WorkQueue.PREFIX,
+                            Content.decode(node.data()).item());
+                    return queue.writer.putAfter(view.transaction().delete(pathOf(name)), view, entry);
+                }));
+    }
+
+    /** Deletes the dead letters with the given id, or all of them if it is null, and returns their number. */
+    CompletableFuture<Integer> purge(BatonClient view, @Nullable String id) {
+        return forEach(view, id, name -> view.deleteAsync(pathOf(name)));
+    }
+
+    /** Processes the dead letters one by one, counting those that no other client removed first. */
+    private CompletableFuture<Integer> forEach(
+            BatonClient view, @Nullable String id, Function<Name, CompletableFuture<?>> change) {
+        return names(view, id).thenCompose(names -> {
+            CompletableFuture<Integer> count = CompletableFuture.completedFuture(0);
+            for (Name name : names) {
+                count = count.thenCompose(done -> change.apply(name)
+                        .thenApply(changed -> done + 1)
+                        .exceptionallyCompose(error -> CallbackFuture.unwrapped(error) instanceof NoNodeException
+                                ? CompletableFuture.completedFuture(done)
+                                : CompletableFuture.failedFuture(error)));
+            }
+            return count;
+        });
+    }
+
+    private CompletableFuture<List<Name>> names(BatonClient view, @Nullable String id) {
+        CompletableFuture<Void> synced = Requests.syncUnlessReadOnly(view, path);
+        return QueueLayout.names(view, path)
+                .thenCombine(
+                        synced,
+                        (names, done) -> parse(names).stream()
+                                .filter(name -> id == null || name.item().equals(id))
+                                .sorted(Comparator.comparingLong(Name::token))
+                                .toList());
+    }
+
+    private static List<Name> parse(List<String> names) {
+        return names.stream().map(Name::parse).filter(Objects::nonNull).toList();
+    }
+
+    private String pathOf(Name name) {
+        return ZnodePath.child(path, name.text());
+    }
+}

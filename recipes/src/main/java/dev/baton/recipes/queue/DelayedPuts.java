@@ -1,0 +1,107 @@
+package dev.baton.recipes.queue;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.CreateResult;
+import dev.baton.client.error.NoNodeException;
+import dev.baton.client.internal.CallbackFuture;
+import dev.baton.wire.path.ZnodePath;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Adds items whose delay is not part of their name. Confined to the event loop.
+ *
+ * <p>The delay must exist as soon as the item does, but the item's name is known only from the reply. The transaction
+ * therefore creates a marker, which belongs to the item with the same czxid, and the producer then replaces the marker
+ * with a note named after the item. While there are markers, consumers compare czxids before claiming an item, and
+ * complete the replacement if the producer has crashed.
+ */
+final class DelayedPuts {
+    private static final Duration PRODUCERS_TURN = Duration.ofSeconds(1);
+
+    /** Producers also sweep occasionally, because all consumers may be Curator clients, which do not. */
+    private static final int PUTS_PER_SWEEP = 256;
+
+    private final WorkQueue<?> queue;
+    private final BatonClient client;
+    private final QueueLayout layout;
+
+    DelayedPuts(WorkQueue<?> queue) {
+        this.queue = queue;
+        this.client = queue.client;
+        this.layout = queue.layout;
+    }
+
+    /** Adds an item and returns its name. */
+    CompletableFuture<String> put(BatonClient view, QueueWriter.Entry entry, long dueMillis) {
+        ItemNote marker = ItemNote.marker(dueMillis);
+        long beforeMillis = queue.dueTimeCheck.nowMillis();
+        return create(view, entry, marker).thenCompose(created -> {
+            String item = ZnodePath.name(created.path());
+            queue.dueTimeCheck.compareForDelay(created.path(), beforeMillis);
+            if (ThreadLocalRandom.current().nextInt(PUTS_PER_SWEEP) == 0) {
+                var unused = queue.reader.sweep();
+            }
+            return view.existsAsync(layout.path)
+                    .thenCompose(parent -> parent.isPresent()
+                                    && parent.get().czxid() < created.stat().czxid()
+                            ? replace(view, marker, item, parent.get().czxid())
+                            : view.deleteAsync(layout.pathOf(marker)))
+                    .handle((done, error) -> item); // on failure, the marker still delays the item
+        });
+    }
+
+    private CompletableFuture<CreateResult> create(BatonClient view, QueueWriter.Entry entry, ItemNote marker) {
+        // The marker comes first, so that consumers get its event before that of the item.
+        return queue.writer
+                .putAfter(view.transaction().create(layout.pathOf(marker), null), view, entry)
+                .exceptionallyCompose(error -> {
+                    if (!(CallbackFuture.unwrapped(error) instanceof NoNodeException missing)
+                            || missing.opIndex() != 0) {
+                        return CompletableFuture.failedFuture(error);
+                    }
+                    return queue.writer
+                            .createParents(() -> layout.createMissing(view))
+                            .thenCompose(done -> create(view, entry, marker));
+                });
+    }
+
+    private CompletableFuture<Void> replace(BatonClient view, ItemNote marker, String item, long incarnation) {
+        return view.transaction()
+                .check(ZnodePath.child(layout.path, item))
+                .create(layout.pathOf(new ItemNote(item, incarnation, marker.dueMillis())), null)
+                .delete(layout.pathOf(marker))
+                .commitAsync()
+                .thenRun(() -> {})
+                .exceptionallyCompose(error ->
+                        CallbackFuture.unwrapped(error) instanceof NoNodeException missing && missing.opIndex() == 0
+                                ? view.deleteAsync(layout.pathOf(marker))
+                                : CompletableFuture.failedFuture(error));
+    }
+
+    /** Finds out whether one of the markers belongs to an item, and if so, tells the index. */
+    CompletableFuture<Void> matchMarkers(String item, QueueIndex index) {
+        if (!index.hasUnmatchedMarkers()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return Batches.forEach(
+                        index.unreadMarkers(),
+                        marker -> client.existsAsync(layout.pathOf(marker))
+                                .thenAccept(stat -> stat.ifPresent(found -> index.markerRead(marker, found.czxid()))))
+                .thenCompose(done -> client.existsAsync(ZnodePath.child(layout.path, item)))
+                .thenAccept(stat -> {
+                    ItemNote marker = stat.isEmpty()
+                            ? null
+                            : index.matchMarker(item, stat.get().czxid());
+                    if (marker != null) {
+                        queue.context.schedule(PRODUCERS_TURN, () -> {
+                            if (queue.reader.isCurrent(index)
+                                    && index.delaysOf(item).contains(marker)) {
+                                var unused = replace(client, marker, item, index.incarnation());
+                            }
+                        });
+                    }
+                });
+    }
+}

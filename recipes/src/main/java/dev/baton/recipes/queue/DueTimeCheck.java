@@ -1,0 +1,60 @@
+package dev.baton.recipes.queue;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.internal.SafeLogger;
+import dev.baton.recipes.internal.node.ClockCheck;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * Warns if the clock of a producer or consumer is wrong in a queue with due times. Each relies on its own clock, so one
+ * that is hours off would otherwise silently hold items back or deliver them early. Confined to the event loop.
+ */
+final class DueTimeCheck {
+    private static final long INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private final BatonClient client;
+    private final boolean enabled;
+    private final LongSupplier localMillis;
+    private final ClockCheck clock;
+    private long nextCheckNanos = System.nanoTime();
+
+    DueTimeCheck(BatonClient client, String path, boolean enabled, LongSupplier localMillis) {
+        this.localMillis = localMillis;
+        this.client = client;
+        this.enabled = enabled;
+        this.clock = new ClockCheck(SafeLogger.of(WorkQueue.class), path, "items may become due too early or too late");
+    }
+
+    /** Returns a check for a queue without due times, which sends no requests. */
+    static DueTimeCheck none(BatonClient client, String path) {
+        return new DueTimeCheck(client, path, false, () -> System.currentTimeMillis());
+    }
+
+    /** Returns the time by this instance's clock. */
+    long nowMillis() {
+        return localMillis.getAsLong();
+    }
+
+    /**
+     * Compares the creation time of a znode with this instance's clock, at most once a minute.
+     *
+     * @param beforeMillis a reading of this instance's clock from before the creation, or 0 if there is none
+     */
+    void compareWith(String node, long beforeMillis) {
+        if (enabled) {
+            compareForDelay(node, beforeMillis);
+        }
+    }
+
+    /** Compares the clocks regardless of the queue's order, because one of its items has a delay. */
+    void compareForDelay(String node, long beforeMillis) {
+        long now = System.nanoTime();
+        if (now - nextCheckNanos >= 0) {
+            nextCheckNanos = now + INTERVAL_NANOS;
+            var unused = client.existsAsync(node)
+                    .thenAccept(stat ->
+                            stat.ifPresent(found -> clock.serverOffset(found.ctime(), beforeMillis, nowMillis())));
+        }
+    }
+}

@@ -1,0 +1,292 @@
+package dev.baton.recipes.queue;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The names of a queue's items, with those that are free and due kept in order. Each change takes logarithmic time, so
+ * the order stays exact without listing a long queue again. Not thread-safe.
+ */
+final class QueueIndex {
+    private static final long UNREAD = 0;
+
+    private record Scheduled(long dueMillis, String item) {}
+
+    private final long incarnation;
+    private final Set<String> items = new HashSet<>();
+    private final Set<String> claims = new HashSet<>();
+
+    /** The items that this client is taking or holds. */
+    private final Set<String> reserved = new HashSet<>();
+
+    /** The items that this client could not read. They must not block the ones behind them. */
+    private final Set<String> deferred = new HashSet<>();
+
+    /** The items that are due and in none of the other sets. */
+    private final NavigableSet<String> free;
+
+    /** The items that become free when they are due. */
+    private final NavigableSet<Scheduled> scheduled =
+            new TreeSet<>(Comparator.comparingLong(Scheduled::dueMillis).thenComparing(Scheduled::item));
+
+    private final Map<String, Scheduled> scheduledByItem = new HashMap<>();
+    private final Map<String, List<ItemNote>> notesByItem = new HashMap<>();
+
+    /** Notes left over from an earlier queue at this path. */
+    private final Set<ItemNote> outdatedNotes = new HashSet<>();
+
+    /** The markers whose item is not known, with their czxids. */
+    private final Map<ItemNote, Long> unmatchedMarkers = new LinkedHashMap<>();
+
+    private final Map<ItemNote, String> matchedMarkers = new HashMap<>();
+    private long nowMillis;
+
+    /**
+     * Builds the index from a listing. For a long listing, the sorting is too slow for the event loop.
+     *
+     * @param incarnation the czxid of the queue's znode, or 0 if it does not exist
+     */
+    QueueIndex(
+            Comparator<String> order,
+            long incarnation,
+            Collection<String> listedItems,
+            Collection<String> listedClaims,
+            Collection<ItemNote> listedNotes,
+            long nowMillis) {
+        this.free = new TreeSet<>(order);
+        this.incarnation = incarnation;
+        this.nowMillis = nowMillis;
+        listedNotes.forEach(note -> setNote(note, true));
+        items.addAll(listedItems);
+        claims.addAll(listedClaims);
+        listedItems.forEach(this::update);
+    }
+
+    /** Carries over this client's local state from the index being replaced. */
+    void inherit(QueueIndex former) {
+        former.reserved.forEach(name -> setReserved(name, true));
+        former.deferred.forEach(this::defer);
+    }
+
+    long incarnation() {
+        return incarnation;
+    }
+
+    void setItem(String name, boolean exists) {
+        if (!exists) {
+            deferred.remove(name);
+        }
+        set(items, name, exists);
+    }
+
+    void setClaim(String name, boolean exists) {
+        set(claims, name, exists);
+    }
+
+    void setReserved(String name, boolean isReserved) {
+        set(reserved, name, isReserved);
+    }
+
+    /** Hides an item until {@link #restoreDeferred}. */
+    void defer(String name) {
+        set(deferred, name, items.contains(name));
+    }
+
+    void restoreDeferred() {
+        List.copyOf(deferred).forEach(name -> set(deferred, name, false));
+    }
+
+    boolean isFree(String name) {
+        return free.contains(name);
+    }
+
+    boolean isClaimed(String name) {
+        return claims.contains(name);
+    }
+
+    boolean isReserved(String name) {
+        return reserved.contains(name);
+    }
+
+    /** Returns whether an item exists, is due and has no claim, whatever this client is doing with it. */
+    boolean isClaimable(String name) {
+        return items.contains(name) && !claims.contains(name) && dueMillis(name) <= nowMillis;
+    }
+
+    int claimCount() {
+        return claims.size();
+    }
+
+    /** Frees the items that have become due. */
+    void advanceTo(long newNowMillis) {
+        boolean backwards = newNowMillis < nowMillis;
+        nowMillis = newNowMillis;
+        if (backwards) {
+            List.copyOf(free).forEach(this::update);
+        }
+        while (!scheduled.isEmpty() && scheduled.first().dueMillis() <= nowMillis) {
+            update(scheduled.first().item());
+        }
+    }
+
+    /** Returns the free item at a position, counted from 0, or null if there are not that many. */
+    @Nullable
+    String freeAt(int position) {
+        if (position < free.size()) {
+            int skipped = 0;
+            for (String name : free) {
+                if (skipped++ == position) {
+                    return name;
+                }
+            }
+        }
+        return null;
+    }
+
+    List<String> firstFree(int count) {
+        return free.stream().limit(count).toList();
+    }
+
+    /** Returns the item that becomes due next. */
+    @Nullable
+    String firstScheduled() {
+        return scheduled.isEmpty() ? null : scheduled.first().item();
+    }
+
+    long dueMillis(String name) {
+        long due = QueueOrder.dueMillis(name);
+        for (ItemNote note : notesByItem.getOrDefault(name, List.of())) {
+            due = Math.max(due, note.dueMillis());
+        }
+        return due;
+    }
+
+    // ---- notes ----
+
+    void setNote(ItemNote note, boolean exists) {
+        if (note.isMarker()) {
+            setMarker(note, exists);
+        } else if (note.incarnation() == incarnation) {
+            setNote(note.item(), note, exists);
+        } else if (exists) {
+            outdatedNotes.add(note);
+        } else {
+            outdatedNotes.remove(note);
+        }
+    }
+
+    private void setMarker(ItemNote marker, boolean exists) {
+        if (!exists) {
+            unmatchedMarkers.remove(marker);
+            String item = matchedMarkers.remove(marker);
+            if (item != null) {
+                setNote(item, marker, false);
+            }
+        } else if (!matchedMarkers.containsKey(marker)) {
+            unmatchedMarkers.putIfAbsent(marker, UNREAD);
+        }
+    }
+
+    private void setNote(String item, ItemNote note, boolean exists) {
+        List<ItemNote> notes = notesByItem.computeIfAbsent(item, absent -> new ArrayList<>(2));
+        notes.remove(note);
+        if (exists) {
+            notes.add(note);
+        } else if (notes.isEmpty()) {
+            notesByItem.remove(item);
+        }
+        update(item);
+    }
+
+    boolean hasAttempts(String item) {
+        return notesByItem.getOrDefault(item, List.of()).contains(ItemNote.attempts(item, incarnation));
+    }
+
+    List<ItemNote> delaysOf(String item) {
+        return notesByItem.getOrDefault(item, List.of()).stream()
+                .filter(ItemNote::isDelay)
+                .toList();
+    }
+
+    boolean hasUnmatchedMarkers() {
+        return !unmatchedMarkers.isEmpty();
+    }
+
+    List<ItemNote> unreadMarkers() {
+        return unmatchedMarkers.entrySet().stream()
+                .filter(entry -> entry.getValue() == UNREAD)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    void markerRead(ItemNote marker, long czxid) {
+        unmatchedMarkers.replace(marker, czxid);
+    }
+
+    /**
+     * Finds the marker with the item's czxid, records it as that item's delay and returns it. Returns null if there is
+     * none.
+     */
+    @Nullable
+    ItemNote matchMarker(String item, long czxid) {
+        for (Map.Entry<ItemNote, Long> entry : unmatchedMarkers.entrySet()) {
+            if (entry.getValue() == czxid) {
+                ItemNote marker = entry.getKey();
+                unmatchedMarkers.remove(marker);
+                matchedMarkers.put(marker, item);
+                setNote(item, marker, true);
+                return marker;
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether there are notes for this item although it does not exist. */
+    boolean isOrphaned(String item) {
+        return notesByItem.containsKey(item) && !items.contains(item);
+    }
+
+    /** Returns whether a {@link NoteSweeper} would find something to delete. */
+    boolean hasOrphans() {
+        return !outdatedNotes.isEmpty()
+                || !items.containsAll(notesByItem.keySet())
+                || unmatchedMarkers.keySet().stream()
+                        .anyMatch(marker -> items.isEmpty() || marker.isLongOverdue(nowMillis));
+    }
+
+    private void set(Set<String> names, String name, boolean member) {
+        if (member ? names.add(name) : names.remove(name)) {
+            update(name);
+        }
+    }
+
+    private void update(String name) {
+        Scheduled former = scheduledByItem.remove(name);
+        if (former != null) {
+            scheduled.remove(former);
+        }
+        if (!items.contains(name) || claims.contains(name) || reserved.contains(name) || deferred.contains(name)) {
+            free.remove(name);
+            return;
+        }
+        long due = dueMillis(name);
+        if (due <= nowMillis) {
+            free.add(name);
+        } else {
+            free.remove(name);
+            Scheduled entry = new Scheduled(due, name);
+            scheduled.add(entry);
+            scheduledByItem.put(name, entry);
+        }
+    }
+}

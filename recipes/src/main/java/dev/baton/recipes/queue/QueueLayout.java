@@ -1,0 +1,216 @@
+package dev.baton.recipes.queue;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.CreateOptions;
+import dev.baton.client.NodeChildren;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.Transaction;
+import dev.baton.client.error.NoNodeException;
+import dev.baton.client.error.NodeExistsException;
+import dev.baton.client.internal.CallbackFuture;
+import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.Requests;
+import dev.baton.wire.path.ZnodePath;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The znodes of a work queue. Curator treats every child of the queue's znode as an item, so everything else is kept
+ * beside it. Confined to the event loop, except for the paths.
+ *
+ * <pre>
+ * path/queue-...              items
+ * path-claims/queue-...       claims, see ItemClaim
+ * path-state/0..7/queue-...   attempts and delays, see ItemNote
+ * path-state/waiters/...      tickets, see WaitingLine
+ * path-dead/queue-...         see DeadLetterStore
+ * </pre>
+ */
+final class QueueLayout {
+    static final String CLAIMS = "-claims";
+    static final String STATE = "-state";
+    static final String DEAD = "-dead";
+    static final String WAITERS = "waiters";
+
+    /**
+     * Options for the parents. They are not containers, because Curator consumers create the claims' parent only at
+     * startup, and stop if it disappears.
+     */
+    static final CreateOptions PARENT = CreateOptions.DEFAULT.withParents();
+
+    /**
+     * Notes are sharded because an item's notes total up to four times the length of its name, and each listing must
+     * fit into one reply.
+     */
+    private static final int SHARD_BITS = 3;
+
+    private static final List<String> SHARDS =
+            IntStream.range(0, 1 << SHARD_BITS).mapToObj(Integer::toString).toList();
+
+    final String path;
+    final String claimPath;
+    final String statePath;
+    final String waitersPath;
+    final String deadPath;
+
+    private final BatonClient client;
+    private @Nullable CompletableFuture<Void> created;
+
+    QueueLayout(BatonClient client, String path, String claimPath) {
+        this.client = client;
+        this.path = path;
+        this.claimPath = claimPath;
+        this.statePath = path + STATE;
+        this.waitersPath = ZnodePath.child(statePath, WAITERS);
+        this.deadPath = path + DEAD;
+    }
+
+    String pathOf(ItemNote note) {
+        return shardOf(note.item()) + "/" + note.name();
+    }
+
+    String shardOf(String item) {
+        // The multiplication spreads names that differ only in their last digits.
+        return statePath + "/" + SHARDS.get((item.hashCode() * 0x9E37_79B9) >>> (Integer.SIZE - SHARD_BITS));
+    }
+
+    /** Returns the note at a path, or null if the path belongs to something else. */
+    @Nullable
+    ItemNote noteAt(String node) {
+        ItemNote note = ItemNote.parse(ZnodePath.name(node));
+        return note != null && pathOf(note).equals(node) ? note : null;
+    }
+
+    CompletableFuture<List<ItemNote>> listNotes() {
+        List<ItemNote> notes = new ArrayList<>();
+        return Batches.forEach(
+                        SHARDS, shard -> listNotes(statePath + "/" + shard).thenAccept(notes::addAll))
+                .thenApply(done -> notes);
+    }
+
+    CompletableFuture<List<ItemNote>> listNotes(String shard) {
+        return names(client, shard)
+                .thenApply(names -> names.stream()
+                        .map(ItemNote::parse)
+                        .filter(Objects::nonNull)
+                        .toList());
+    }
+
+    /** Deletes notes, ignoring those that another client has already deleted. */
+    CompletableFuture<Void> delete(List<ItemNote> notes) {
+        return Batches.forEach(
+                notes,
+                note -> client.deleteAsync(pathOf(note))
+                        .exceptionally(error -> Failures.ignoring(NoNodeException.class, error)));
+    }
+
+    /** Lists a znode that may not exist. Any other error, such as a missing permission, is passed on. */
+    static CompletableFuture<Optional<NodeChildren>> list(BatonClient client, String node) {
+        return client.getChildrenAsync(node).thenApply(Optional::of).exceptionally(error -> {
+            Failures.ignoring(NoNodeException.class, error);
+            return Optional.empty();
+        });
+    }
+
+    static CompletableFuture<List<String>> names(BatonClient client, String node) {
+        return list(client, node)
+                .thenApply(found -> found.map(NodeChildren::names).orElse(List.of()));
+    }
+
+    /** Creates the parents of claims, notes and tickets, unless they are known to exist. */
+    CompletableFuture<Void> ensureParents() {
+        if (created == null || created.isCompletedExceptionally()) {
+            created = createMissing(client);
+        }
+        return created;
+    }
+
+    /** Reports that a request has found one of the parents missing. */
+    void parentIsMissing() {
+        if (created != null && created.isDone()) {
+            created = null;
+        }
+    }
+
+    /**
+     * Creates the missing parents. It reads first and then uses a single transaction, because all consumers of a new
+     * queue get here at the same time.
+     */
+    CompletableFuture<Void> createMissing(BatonClient view) {
+        return view.existsAsync(claimPath)
+                .thenCombine(list(view, statePath), (claims, state) -> {
+                    Transaction missing = view.transaction();
+                    missing = claims.isPresent() ? missing : missing.create(claimPath, new byte[0]);
+                    missing = state.isPresent() ? missing : missing.create(statePath, describe());
+                    List<String> children = new ArrayList<>(SHARDS);
+                    children.add(WAITERS);
+                    state.ifPresent(found -> children.removeAll(found.names()));
+                    for (String child : children) {
+                        missing = missing.create(statePath + "/" + child, new byte[0]);
+                    }
+                    return missing;
+                })
+                .thenCompose(missing -> missing.size() == 0
+                        ? CompletableFuture.<Void>completedFuture(null)
+                        : missing.commitAsync()
+                                .thenRun(() -> {})
+                                .exceptionallyCompose(error -> creationFailed(view, error)));
+    }
+
+    private CompletableFuture<Void> creationFailed(BatonClient view, Throwable wrapped) {
+        Throwable error = CallbackFuture.unwrapped(wrapped);
+        if (error instanceof NoNodeException) {
+            return Requests.ensureExists(view, claimPath, new byte[0], PARENT)
+                    .thenCompose(done -> Requests.ensureExists(view, statePath, describe(), PARENT))
+                    .thenCompose(done -> createMissing(view));
+        }
+        return error instanceof NodeExistsException ? createMissing(view) : CompletableFuture.failedFuture(error);
+    }
+
+    /** Returns the data of the state znode, from which tools learn the claim path. */
+    private byte[] describe() {
+        return (path + "\n" + claimPath).getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Looks up the claim path that the queue's consumers use, for tools that are not configured with it. */
+    CompletableFuture<String> findClaimPath(BatonClient view) {
+        if (!claimPath.equals(path + CLAIMS)) {
+            return CompletableFuture.completedFuture(claimPath);
+        }
+        return view.getDataAsync(statePath)
+                .thenApply(state -> claimPathOf(path, state.text()))
+                .exceptionally(error -> {
+                    Failures.ignoring(NoNodeException.class, error);
+                    return claimPath;
+                });
+    }
+
+    /** Returns the claim path that a state znode describes, for a client whose chroot may differ from the writer's. */
+    private static String claimPathOf(String queue, String description) {
+        String[] paths = description.split("\n", -1);
+        if (paths.length == 2 && ZnodePath.defectOf(paths[1]) == null) {
+            if (queue.endsWith(paths[0])) {
+                return queue.substring(0, queue.length() - paths[0].length()) + paths[1];
+            }
+            if (paths[0].endsWith(queue)) {
+                String root = paths[0].substring(0, paths[0].length() - queue.length());
+                if (paths[1].startsWith(root + "/")) {
+                    return paths[1].substring(root.length());
+                }
+            }
+        }
+        return queue + CLAIMS;
+    }
+
+    /** Returns the length in bytes of the longest parent path, as the server sees it. */
+    int parentBytes() {
+        String longest = claimPath.length() > statePath.length() ? claimPath : statePath;
+        return RecipeContext.of(client).serverPath(longest).getBytes(StandardCharsets.UTF_8).length;
+    }
+}

@@ -1,0 +1,388 @@
+package dev.baton.recipes.queue;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.CreateOptions;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.RecipeContext.Timer;
+import dev.baton.client.Transaction;
+import dev.baton.client.error.Applied;
+import dev.baton.client.error.BatonException;
+import dev.baton.client.error.NoNodeException;
+import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.FailureLog;
+import dev.baton.client.internal.SafeLogger;
+import dev.baton.data.CreateMode;
+import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.Requests;
+import dev.baton.recipes.internal.statemachine.NodeFailure;
+import dev.baton.wire.path.ZnodePath;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps consumers from racing for the same item. Each call that wants an item has a ticket, which is an ephemeral
+ * sequential znode, and the n-th ticket gets the n-th free item. A claim deletes its ticket in the same transaction,
+ * and new tickets and items are appended at the end, so the pairing is stable and clients agree on it even if some of
+ * them lag behind.
+ *
+ * <p>Tickets are only an optimization. The claim alone decides who holds an item, so it is safe to ignore the ticket of
+ * an unresponsive client. Confined to the event loop.
+ */
+final class WaitingLine {
+    /** The result of {@link #position} while no item may be offered. */
+    static final int NOT_YET = -1;
+
+    private static final CreateOptions TICKET = CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL);
+    private static final int SEQUENCE_DIGITS = 10;
+    private static final int OWN_TICKETS_MAX = 64;
+    private static final int LOST_RACES_MAX = 3;
+    private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(5);
+
+    /** How long an item waits for the client whose turn it is. */
+    private static final long TURN_NANOS = Duration.ofMillis(500).toNanos();
+
+    /** How long an unused ticket is kept, so that polling with short timeouts does not cause writes on every call. */
+    private static final long LINGER_NANOS = Duration.ofMillis(100).toNanos();
+
+    /** How long after another client's claim this client keeps using tickets, even when items are free. */
+    private static final long CONTENTION_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private static final class Ticket {
+        final String name;
+        final boolean own;
+
+        /** The item that this client is claiming with the ticket. */
+        @Nullable
+        String item;
+
+        boolean ignored;
+        int overtaken;
+        int lostRaces;
+
+        Ticket(String name, boolean own) {
+            this.name = name;
+            this.own = own;
+        }
+
+        boolean isIdle() {
+            return own && item == null && !ignored;
+        }
+
+        String owner() {
+            return name.substring(0, name.indexOf('-') + 1);
+        }
+    }
+
+    private final RecipeContext context;
+    private final BatonClient client;
+    private final QueueLayout layout;
+    private final Runnable serve;
+    private final FailureLog failureLog;
+    private final String owner = Long.toHexString(UUID.randomUUID().getLeastSignificantBits()) + "-";
+    private final NavigableMap<String, Ticket> tickets =
+            new TreeMap<>(Comparator.comparing(WaitingLine::sequenceOf).thenComparing(Comparator.naturalOrder()));
+
+    private long ticketsRequested;
+    private int creating;
+    private boolean closed;
+
+    // These are all deadlines, as System.nanoTime() values.
+    private long contendedUntil = System.nanoTime();
+    private long disabledUntil = contendedUntil;
+    private long claimEventsUntil = contendedUntil;
+    private long lingerUntil;
+    private long turnUntil;
+
+    private boolean lingering;
+    private @Nullable Ticket awaited;
+    private @Nullable String awaitedItem;
+    private Timer timer = Timer.NONE;
+    private long timerNanos;
+
+    /** @param serve lets the reader offer items and call {@link #adjust} */
+    WaitingLine(RecipeContext context, QueueLayout layout, Runnable serve) {
+        this.context = context;
+        this.client = context.client();
+        this.layout = layout;
+        this.serve = serve;
+        this.failureLog = new FailureLog(SafeLogger.of(WorkQueue.class), layout.waitersPath);
+    }
+
+    private static String sequenceOf(String name) {
+        return name.substring(Math.max(0, name.length() - SEQUENCE_DIGITS));
+    }
+
+    private static boolean isInFuture(long deadlineNanos) {
+        return deadlineNanos - System.nanoTime() > 0;
+    }
+
+    // ---- what the reader observes ----
+
+    void listed(List<String> names) {
+        tickets.keySet().retainAll(new HashSet<>(names));
+        names.forEach(this::add);
+        claimEventsUntil = System.nanoTime();
+    }
+
+    void add(String name) {
+        tickets.computeIfAbsent(name, absent -> new Ticket(name, name.startsWith(owner)));
+    }
+
+    /**
+     * Records that a ticket was deleted.
+     *
+     * @param claims the number of claimed items
+     */
+    void remove(String name, int claims) {
+        if (tickets.remove(name) != null && isInFuture(claimEventsUntil)) {
+            // In a busy queue, a stalled client's item would fall far behind before its turn times out. So also ignore
+            // a ticket once it has been overtaken more often than there are consumers.
+            int consumers = tickets.size() + claims + 1;
+            for (Ticket earlier : tickets.headMap(name).values()) {
+                earlier.ignored |= !earlier.own && ++earlier.overtaken > consumers + 2;
+            }
+        }
+    }
+
+    /**
+     * Reports the first watch event of a claim transaction. Until the last one arrives, the ticket may be gone while
+     * the item still looks free, which would shift all later pairs.
+     */
+    void claimBegins() {
+        claimEventsUntil = System.nanoTime() + TURN_NANOS;
+    }
+
+    /** Reports the last watch event of a claim transaction. */
+    void claimEnds(boolean own) {
+        claimEventsUntil = System.nanoTime();
+        if (!own) {
+            contendedUntil = claimEventsUntil + CONTENTION_NANOS;
+        }
+    }
+
+    // ---- offers ----
+
+    /** Returns the index, among the free items, of the one that this client may claim next, or {@link #NOT_YET}. */
+    int position() {
+        if (isInFuture(claimEventsUntil)) {
+            return NOT_YET;
+        }
+        int ahead = 0;
+        for (Ticket ticket : tickets.values()) {
+            if (ticket.isIdle()) {
+                return ahead;
+            }
+            // Our other tickets do not count, because the items we are claiming with them no longer count as free.
+            ahead += ticket.own || ticket.ignored ? 0 : 1;
+        }
+        // We have no idle ticket. Without competition, or while tickets cannot be created, take the first item without
+        // one.
+        boolean needsTicket = ahead > 0 || creating > 0 || isInFuture(contendedUntil);
+        return needsTicket && !isInFuture(disabledUntil) ? NOT_YET : 0;
+    }
+
+    /** Assigns the first idle ticket, if there is one, to the item at {@link #position}. */
+    void reserve(String item) {
+        tickets.values().stream().filter(Ticket::isIdle).findFirst().ifPresent(ticket -> ticket.item = item);
+    }
+
+    /** Appends the deletion of an item's ticket, if it has one, to the transaction that claims the item. */
+    Transaction redeem(String item, Transaction claim) {
+        Ticket ticket = ticketOf(item);
+        return ticket == null ? claim : claim.delete(ZnodePath.child(layout.waitersPath, ticket.name));
+    }
+
+    void unreserve(String item, boolean lostRace) {
+        if (lostRace) {
+            contendedUntil = System.nanoTime() + CONTENTION_NANOS;
+        }
+        Ticket ticket = ticketOf(item);
+        if (ticket != null) {
+            ticket.item = null;
+            // The other clients are probably ignoring this ticket, so it would race for every item from now on. Replace
+            // it.
+            if (lostRace && ++ticket.lostRaces >= LOST_RACES_MAX) {
+                delete(ticket);
+            }
+        }
+    }
+
+    private @Nullable Ticket ticketOf(String item) {
+        return tickets.values().stream()
+                .filter(ticket -> item.equals(ticket.item))
+                .findFirst()
+                .orElse(null);
+    }
+
+    // ---- this client's tickets ----
+
+    /**
+     * Creates and deletes tickets so that each waiting call has one, and ignores clients that miss their turn.
+     *
+     * @param current whether the reader's view is up to date
+     * @param firstFree the first item that is free and due
+     */
+    void adjust(int calls, boolean current, @Nullable String firstFree) {
+        if (client.state().isFinal()) {
+            timer.cancel();
+            return;
+        }
+        List<Ticket> idle = tickets.values().stream().filter(Ticket::isIdle).toList();
+        deleteSurplus(idle.subList(Math.min(calls, idle.size()), idle.size()));
+        if (calls == 0 || !current) {
+            awaited = null;
+            return;
+        }
+        if (isInFuture(disabledUntil)) {
+            wakeAt(disabledUntil);
+        } else {
+            for (int i = idle.size() + creating; i < Math.min(calls, OWN_TICKETS_MAX); i++) {
+                create();
+            }
+        }
+        if (isInFuture(claimEventsUntil)) {
+            wakeAt(claimEventsUntil);
+        } else {
+            watchTurn(firstFree);
+        }
+    }
+
+    private void deleteSurplus(List<Ticket> surplus) {
+        if (!lingering) {
+            lingerUntil = System.nanoTime() + LINGER_NANOS;
+        }
+        lingering = !surplus.isEmpty() && !closed && isInFuture(lingerUntil);
+        if (lingering) {
+            wakeAt(lingerUntil);
+        } else {
+            surplus.forEach(this::delete);
+        }
+    }
+
+    private void watchTurn(@Nullable String firstFree) {
+        Ticket first = firstFree == null
+                ? null
+                : tickets.values().stream()
+                        .filter(ticket -> !ticket.own && !ticket.ignored)
+                        .findFirst()
+                        .orElse(null);
+        if (first != awaited || (firstFree != null && !firstFree.equals(awaitedItem))) {
+            awaited = first;
+            awaitedItem = firstFree;
+            turnUntil = System.nanoTime() + TURN_NANOS;
+        }
+        if (first == null) {
+            return;
+        }
+        if (!isInFuture(turnUntil)) {
+            // The client whose turn it is has not claimed its item in time, so ignore all its tickets. It has stalled,
+            // or has died and its session has not expired yet.
+            tickets.values().forEach(ticket -> ticket.ignored |= ticket.owner().equals(first.owner()));
+        }
+        wakeAt(turnUntil);
+    }
+
+    private void wakeAt(long deadlineNanos) {
+        if (timer == Timer.NONE || deadlineNanos - timerNanos < 0) {
+            timer.cancel();
+            timerNanos = deadlineNanos;
+            timer = context.scheduleNanos(Math.max(1, deadlineNanos - System.nanoTime()), () -> {
+                timer = Timer.NONE;
+                serve.run();
+            });
+        }
+    }
+
+    private void create() {
+        creating++;
+        layout.ensureParents()
+                .thenCompose(done -> client.createAsync(nextPath(), null, TICKET))
+                .whenComplete((created, wrapped) -> {
+                    creating--;
+                    if (wrapped == null) {
+                        created(created.path());
+                    } else {
+                        creationFailed(CallbackFuture.unwrapped(wrapped));
+                    }
+                });
+    }
+
+    private void creationFailed(Throwable error) {
+        if (error instanceof NoNodeException) {
+            layout.parentIsMissing();
+        } else {
+            failureLog.failed(
+                    "cannot join the line of waiting consumers, so this consumer may race with them for items", error);
+            boolean refused = Failures.failureOf(error) == NodeFailure.REFUSED;
+            disabledUntil =
+                    System.nanoTime() + Duration.ofSeconds(refused ? 60 : 1).toNanos();
+            recoverAfter(error);
+        }
+        context.execute(serve);
+    }
+
+    /**
+     * Returns the path for a new ticket. The counter keeps names unique even after the sequence number reaches its
+     * limit.
+     */
+    private String nextPath() {
+        return layout.waitersPath + "/" + owner + ticketsRequested++ + "-";
+    }
+
+    /** Returns whether a call that begins now would have to create a ticket. */
+    boolean needsTicket(boolean itemsAreFree) {
+        return !closed && !isInFuture(disabledUntil) && (!itemsAreFree || isInFuture(contendedUntil));
+    }
+
+    /**
+     * Appends the creation of a ticket to a transaction. The caller reports the outcome to {@link #created} or
+     * {@link #recoverAfter}.
+     */
+    Transaction join(Transaction transaction) {
+        return transaction.create(nextPath(), null, TICKET);
+    }
+
+    void created(String path) {
+        add(ZnodePath.name(path));
+        context.execute(serve);
+    }
+
+    /** Looks for a ticket whose creation had an unknown outcome, so that it gets used or deleted. */
+    void recoverAfter(Throwable error) {
+        if (!(error instanceof BatonException known) || known.applied() != Applied.UNKNOWN) {
+            return;
+        }
+        String parent = layout.waitersPath;
+        var unused = Requests.retry(
+                        client,
+                        CLEANUP_TIMEOUT,
+                        () -> Requests.afterQuorumSync(true, client, parent, () -> QueueLayout.names(client, parent)))
+                .thenAccept(names -> names.stream()
+                        .filter(name -> name.startsWith(owner))
+                        .forEach(name -> created(ZnodePath.child(parent, name))));
+    }
+
+    private void delete(Ticket ticket) {
+        ticket.ignored = true;
+        String path = ZnodePath.child(layout.waitersPath, ticket.name);
+        Requests.retry(client, CLEANUP_TIMEOUT, () -> client.deleteAsync(path)).whenComplete((done, error) -> {
+            tickets.remove(ticket.name);
+            if (error != null && !(error instanceof NoNodeException)) {
+                failureLog.failed(
+                        "cannot delete a consumer's ticket; it remains until the session expires or is closed", error);
+            }
+        });
+    }
+
+    /** From now on, {@link #adjust} deletes unused tickets immediately. */
+    void close() {
+        closed = true;
+        timer.cancel();
+    }
+}

@@ -1,0 +1,140 @@
+package dev.baton.recipes.scheduler;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
+import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.NodeUpdate;
+import dev.baton.recipes.internal.node.NodeUpdate.WriteIdentity;
+import dev.baton.recipes.internal.node.NodeWatch;
+import dev.baton.recipes.internal.statemachine.NodeSnapshot;
+import dev.baton.recipes.node.MalformedValueException;
+import dev.baton.recipes.scheduler.JobState.Mode;
+import java.io.IOException;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and changes the state of one job for an operator, without the job's lock. Thread-safe. */
+final class JobControl {
+    /** The name of the znode with the {@link JobState}. */
+    static final String STATE = "state";
+
+    /** The name of the parent of the instances' ephemeral znodes. */
+    static final String INSTANCES = "instances";
+
+    private final RecipeContext context;
+    private final BatonClient client;
+    private final String path;
+    private final String node;
+    private final boolean scheduledHere;
+
+    /** @param scheduledHere whether the job is known to exist, although its first write may still be in flight */
+    JobControl(RecipeContext context, String path, boolean scheduledHere) {
+        this.context = context;
+        this.client = context.client();
+        this.path = path;
+        this.node = path + "/" + STATE;
+        this.scheduledHere = scheduledHere;
+    }
+
+    CompletableFuture<JobStatus> statusAsync() {
+        return context.call(() -> NodeWatch.readEvenIfReadOnlyAsync(client, node)
+                .thenApply(snapshot -> stateOf("status", snapshot).toStatus(path)));
+    }
+
+    CompletableFuture<JobStatus> pauseAsync() {
+        return changeMode("pause", state -> state.withMode(Mode.PAUSED));
+    }
+
+    CompletableFuture<JobStatus> resumeAsync() {
+        return changeMode("resume", state -> state.control().mode() == Mode.PAUSED ? state.resumed() : state);
+    }
+
+    private CompletableFuture<JobStatus> changeMode(String verb, UnaryOperator<JobState> change) {
+        NodeUpdate.Change ifDifferent = new NodeUpdate.Change() {
+            @Override
+            public byte @Nullable [] apply(NodeSnapshot present) {
+                JobState before = stateOf(verb, present);
+                JobState after = change.apply(before);
+                return after.equals(before) ? null : JobJson.write(after);
+            }
+
+            /** Another mode proves nothing: an operator may have reverted this change, and a retry would undo that. */
+            @Override
+            public @Nullable Boolean isAppliedIn(NodeSnapshot later) {
+                return apply(later) == null ? Boolean.TRUE : null;
+            }
+        };
+        return update(
+                verb,
+                ifDifferent,
+                WriteIdentity.DISTINCT,
+                result -> stateOf(verb, result.after()).toStatus(path));
+    }
+
+    CompletableFuture<Boolean> runNowAsync() {
+        return update("runNow", new RunRequest(), WriteIdentity.DISTINCT, NodeUpdate.Result::written);
+    }
+
+    private <T> CompletableFuture<T> update(
+            String verb, NodeUpdate.Change change, WriteIdentity identity, Function<NodeUpdate.Result, T> answer) {
+        return context.call(() -> {
+            CompletableFuture<NodeUpdate.Result> update =
+                    NodeUpdate.runAsync(client, verb, node, change, identity, client.operationTimeout());
+            CompletableFuture<T> result = update.thenApply(answer);
+            // cancellation does not propagate by itself
+            result.whenComplete((value, error) -> update.cancel(false));
+            return result;
+        });
+    }
+
+    private JobState stateOf(String verb, NodeSnapshot snapshot) {
+        if (!snapshot.exists()) {
+            if (scheduledHere) {
+                return JobState.NEW;
+            }
+            throw new NoSuchJobException(Failures.context(verb, path, client));
+        }
+        try {
+            return JobJson.read(snapshot.bytes());
+        } catch (IOException e) {
+            throw new MalformedValueException(
+                    Failures.context(verb, node, client), "the znode does not contain the state of a job", e);
+        }
+    }
+
+    /** Stores a request for a manual run exactly once, even if the run has started before a lost reply is resolved. */
+    private final class RunRequest implements NodeUpdate.Change {
+        private final String id = UUID.randomUUID().toString();
+
+        /** The request ids in the state on which the last write was based. */
+        private List<String> earlier = List.of();
+
+        @Override
+        public byte @Nullable [] apply(NodeSnapshot present) {
+            JobState state = stateOf("runNow", present);
+            earlier = state.control().requestIds();
+            return state.control().runRequested() ? null : JobJson.write(state.requested(id));
+        }
+
+        @Override
+        public @Nullable Boolean isAppliedIn(NodeSnapshot later) {
+            List<String> ids;
+            try {
+                ids = JobJson.read(later.bytes()).control().requestIds();
+            } catch (IOException e) {
+                return null;
+            }
+            if (ids.contains(id)) {
+                return true;
+            }
+            // The list keeps only the latest ids. A missing id proves that our write failed only if the list still
+            // reaches back to before that write.
+            boolean complete = earlier.isEmpty() ? ids.size() < JobState.REQUEST_IDS_MAX : ids.contains(earlier.get(0));
+            return complete ? Boolean.FALSE : null;
+        }
+    }
+}

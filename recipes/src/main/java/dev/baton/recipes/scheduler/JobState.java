@@ -1,0 +1,183 @@
+package dev.baton.recipes.scheduler;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A job's state, shared by all instances. It is stored in one znode, and every write is conditional on the version that
+ * was read, so a pause and the start of a run are always ordered even though an operator does not take the job's lock.
+ * Immutable.
+ *
+ * @param cursorMillis the last scheduled time that was handled; no time up to it starts another run
+ * @param running the run in progress, or null
+ * @param history the earlier runs, latest first
+ */
+record JobState(
+        long cursorMillis,
+        @Nullable JobRun running,
+        List<JobRun> history,
+        Control control,
+        Plan plan,
+        Progress progress) {
+
+    /** The state of a job whose schedule no instance has started yet. */
+    static final JobState NEW = new JobState(0, null, List.of()).withMode(Mode.STARTING);
+
+    private static final int HISTORY_MAX = 50;
+
+    static final int REQUEST_IDS_MAX = 16;
+
+    /** Determines whether scheduled times start runs. */
+    enum Mode {
+        ACTIVE,
+        PAUSED,
+        /**
+         * The job is new or has been resumed, and the next instance moves the cursor to the current time. An operator
+         * cannot do that, because only a lock holder compares its clock with the server's.
+         */
+        STARTING
+    }
+
+    /**
+     * What operators have asked for.
+     *
+     * @param runRequested whether a manual run is waiting to start
+     * @param requestIds identify the latest requests for a manual run, newest first, so that a client can recognize its
+     *     own after a lost reply
+     */
+    record Control(Mode mode, boolean runRequested, List<String> requestIds) {
+        Control {
+            requestIds = List.copyOf(requestIds);
+        }
+    }
+
+    /**
+     * The schedule in effect.
+     *
+     * @param schedule its description; empty if no instance has recorded one
+     * @param nextMillis its first time that has not been handled; 0 if unknown, {@link Long#MAX_VALUE} if there is none
+     */
+    record Plan(String schedule, long nextMillis) {}
+
+    /**
+     * The data needed for monitoring. It is kept separately from the history, which drops a success after 50 failures.
+     *
+     * @param createdMillis when an instance first wrote the state, or 0
+     * @param unmetMillis the first handled time that has not been followed by a successful run, or 0
+     */
+    record Progress(long createdMillis, @Nullable JobRun lastSuccess, long unmetMillis) {}
+
+    JobState {
+        history = List.copyOf(history);
+    }
+
+    /** Creates the state of an active job that has nothing but a cursor and runs. */
+    JobState(long cursorMillis, @Nullable JobRun running, List<JobRun> history) {
+        this(
+                cursorMillis,
+                running,
+                history,
+                new Control(Mode.ACTIVE, false, List.of()),
+                new Plan("", 0),
+                new Progress(0, null, 0));
+    }
+
+    JobState withCursor(long millis) {
+        return new JobState(millis, running, history, control, plan, progress);
+    }
+
+    JobState withHistory(List<JobRun> runs) {
+        return new JobState(cursorMillis, running, runs, control, plan, progress);
+    }
+
+    JobState withMode(Mode mode) {
+        return with(new Control(mode, control.runRequested(), control.requestIds()));
+    }
+
+    JobState withPlan(String schedule, long nextMillis) {
+        return new JobState(cursorMillis, running, history, control, new Plan(schedule, nextMillis), progress);
+    }
+
+    /** Records the time of creation, unless there is one. */
+    JobState createdBy(long nowMillis) {
+        return progress.createdMillis() != 0
+                ? this
+                : with(new Progress(nowMillis, progress.lastSuccess(), progress.unmetMillis()));
+    }
+
+    /** Returns the state after resuming. Times from before the pause no longer make the job overdue. */
+    JobState resumed() {
+        return withMode(Mode.STARTING).with(new Progress(progress.createdMillis(), progress.lastSuccess(), 0));
+    }
+
+    /** Returns the state with a manual run that is waiting to start. */
+    JobState requested(String id) {
+        return with(new Control(control.mode(), true, prepend(id, control.requestIds(), REQUEST_IDS_MAX)));
+    }
+
+    /** Returns the state in which the scheduled times from {@code firstMillis} to {@code lastMillis} are handled. */
+    JobState handled(long firstMillis, long lastMillis) {
+        long unmet = progress.unmetMillis() == 0 ? firstMillis : progress.unmetMillis();
+        return withCursor(lastMillis).with(new Progress(progress.createdMillis(), progress.lastSuccess(), unmet));
+    }
+
+    /** Returns the state with a current run. A manual run consumes the request in the same write. */
+    JobState started(JobRun run) {
+        Control after = run.manual() ? new Control(control.mode(), false, control.requestIds()) : control;
+        return new JobState(cursorMillis, run, history, after, plan, progress);
+    }
+
+    /** Returns the state without a current run, and with one more run in its history. */
+    JobState ended(JobRun run) {
+        Progress after = run.outcome() == JobOutcome.DONE ? new Progress(progress.createdMillis(), run, 0) : progress;
+        return new JobState(cursorMillis, null, prepend(run, history, HISTORY_MAX), control, plan, after);
+    }
+
+    /** Returns the state as applications see it. */
+    JobStatus toStatus(String path) {
+        boolean active = control.mode() == Mode.ACTIVE;
+        long next = active && plan.nextMillis() != Long.MAX_VALUE ? plan.nextMillis() : 0;
+        List<JobRun> runs = running == null ? history : prepend(running, history, HISTORY_MAX + 1);
+        return new JobStatus(
+                path,
+                plan.schedule(),
+                control.mode() == Mode.PAUSED,
+                control.runRequested(),
+                instant(progress.createdMillis()),
+                instant(next),
+                instant(dueSinceMillis(next)),
+                Optional.ofNullable(progress.lastSuccess()),
+                runs);
+    }
+
+    private long dueSinceMillis(long nextMillis) {
+        return switch (control.mode()) {
+            case ACTIVE -> progress.unmetMillis() != 0 ? progress.unmetMillis() : nextMillis;
+            case PAUSED -> 0;
+            // The schedule restarts only after the current run, so count from its start. Otherwise a hung run would
+            // never be overdue.
+            case STARTING -> running == null ? 0 : running.started().toEpochMilli();
+        };
+    }
+
+    private JobState with(Control changed) {
+        return new JobState(cursorMillis, running, history, changed, plan, progress);
+    }
+
+    private JobState with(Progress changed) {
+        return new JobState(cursorMillis, running, history, control, plan, changed);
+    }
+
+    private static Optional<Instant> instant(long millis) {
+        return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
+    }
+
+    private static <T> List<T> prepend(T first, List<T> others, int maxSize) {
+        List<T> all = new ArrayList<>(others);
+        all.add(0, first);
+        return all.subList(0, Math.min(all.size(), maxSize));
+    }
+}

@@ -1,0 +1,234 @@
+package dev.baton.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.DataCodec;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.error.ClientClosedException;
+import dev.baton.client.error.NoAuthException;
+import dev.baton.data.Acl;
+import dev.baton.data.Perms;
+import dev.baton.recipes.atomic.DistributedCounter;
+import dev.baton.recipes.atomic.IdempotentExecutor;
+import dev.baton.recipes.config.ConfigInstance;
+import dev.baton.recipes.config.ConfigStore;
+import dev.baton.recipes.config.ConfigUpdate;
+import dev.baton.recipes.lock.LockHandle;
+import dev.baton.recipes.lock.Mutex;
+import dev.baton.recipes.queue.SimpleQueue;
+import dev.baton.recipes.queue.WorkItem;
+import dev.baton.recipes.queue.WorkQueue;
+import dev.baton.recipes.queue.WorkQueueConsumer;
+import dev.baton.testing.FaultProxy;
+import dev.baton.testing.harness.BackEnd;
+import dev.baton.testing.harness.OnBackEnds;
+import dev.baton.wire.op.OpCode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.params.ParameterizedTest;
+
+/**
+ * Interrupts and cancellations that involve application code. The simulator's {@code AbortedCallsTest} aborts every
+ * recipe call after each of its requests.
+ */
+class InterruptsIT extends RecipeSuite {
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aTakeThatIsInterruptedDuringTheDeleteReturnsTheItem(BackEnd on) throws Exception {
+        FaultProxy link = link(on);
+        ReplyBlackhole delete = new ReplyBlackhole(link, OpCode.DELETE, path + "/qn-0000000000");
+        SimpleQueue<String> queue = closing(SimpleQueue.on(client(link, LONG_SESSION, delete), path, DataCodec.utf8()));
+        queue.put("item");
+        CompletableFuture<String> outcome = new CompletableFuture<>();
+        Thread taker = new Thread(() -> {
+            try {
+                outcome.complete(queue.take(LIMIT) + ", interrupted=" + Thread.interrupted());
+            } catch (InterruptedException e) {
+                outcome.complete("no item");
+            }
+        });
+        taker.start();
+        get(delete.begun);
+
+        taker.interrupt();
+        awaitChildren(on, path, 0);
+        delete.end();
+
+        assertThat(get(outcome)).isEqualTo("item, interrupted=true");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aCancelledRunLeavesTheQueueOfTheLock(BackEnd on) throws Exception {
+        LockHandle rival = closing(Mutex.on(client(on), path + "/locks/key").acquire(LIMIT));
+        var run = IdempotentExecutor.on(client(on), path)
+                .runAsync("key", Duration.ofHours(1), token -> CompletableFuture.completedFuture(bytes("")));
+        awaitChildren(on, path + "/locks/key", 2);
+
+        run.cancel(false);
+
+        awaitChildren(on, path + "/locks/key", 1);
+        assertHeld(rival);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aCancelledRunInterruptsItsTaskAndStoresWhatTheTaskStillReturns(BackEnd on) throws Exception {
+        IdempotentExecutor executor = IdempotentExecutor.on(client(on), path);
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        CompletableFuture<Void> interrupted = new CompletableFuture<>();
+        CompletableFuture<byte[]> result = new CompletableFuture<>();
+        var run = executor.runAsync("key", LIMIT, token -> {
+            waitForInterrupt(started, interrupted);
+            return result;
+        });
+        get(started);
+
+        run.cancel(false);
+        get(interrupted);
+        assertThat(Mutex.on(client(on), path + "/locks/key").tryAcquire()).isEmpty();
+        result.complete(bytes("receipt"));
+
+        await().atMost(LIMIT).until(() -> executor.getResult("key").isPresent());
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void closingTheClientInterruptsTheTaskOfARun(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        CompletableFuture<Void> interrupted = new CompletableFuture<>();
+        var run = IdempotentExecutor.on(client, path).runAsync("key", LIMIT, token -> {
+            waitForInterrupt(started, interrupted);
+            return new CompletableFuture<>();
+        });
+        get(started);
+
+        client.close();
+
+        get(interrupted);
+        assertThatThrownBy(() -> get(run)).hasCauseInstanceOf(ClientClosedException.class);
+    }
+
+    private static void waitForInterrupt(CompletableFuture<Void> started, CompletableFuture<Void> interrupted) {
+        try {
+            started.complete(null);
+            new CountDownLatch(1).await();
+        } catch (InterruptedException e) {
+            interrupted.complete(null);
+        }
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aHandlerThatRestoresItsInterruptFlagDoesNotStopTheConsumer(BackEnd on) throws Exception {
+        WorkQueue<String> queue = closing(WorkQueue.on(client(on), path, DataCodec.utf8()));
+        queue.putAll(List.of("bad", "good"));
+        CompletableFuture<Boolean> flagOfNextHandler = new CompletableFuture<>();
+
+        closing(queue.consume(item -> {
+            if (item.value().equals("bad")) {
+                Thread.currentThread().interrupt();
+                throw new IllegalStateException("interrupted");
+            }
+            flagOfNextHandler.complete(Thread.interrupted());
+        }));
+
+        assertThat(get(flagOfNextHandler)).isFalse();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aConsumerThatAnInterruptedThreadClosesStillInterruptsItsHandlers(BackEnd on) throws Exception {
+        WorkQueue<String> queue = closing(WorkQueue.on(client(on), path, DataCodec.utf8()));
+        queue.put("item");
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        CompletableFuture<Void> interrupted = new CompletableFuture<>();
+        WorkQueueConsumer consumer = queue.consume(item -> waitForInterrupt(started, interrupted));
+        get(started);
+
+        Thread.currentThread().interrupt();
+        consumer.close(Duration.ofMillis(10));
+
+        assertThat(Thread.interrupted()).isTrue();
+        get(interrupted);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void anItemWhoseAcknowledgementFailsIsReleased(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        WorkQueue<String> queue = closing(WorkQueue.on(client, path, DataCodec.utf8()));
+        queue.put("item");
+        WorkItem<String> item = queue.take(LIMIT);
+        client.setAcl(
+                path, List.of(new Acl(Perms.READ | Perms.ADMIN, Acl.OPEN.get(0).id())), -1);
+
+        assertThatThrownBy(item::ack).isInstanceOf(NoAuthException.class);
+
+        assertThat(queue.poll(LIMIT)).isPresent();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void anUpdateThatIsCancelledWhileItsFunctionRunsIsNotWritten(BackEnd on) throws Exception {
+        DistributedCounter counter = DistributedCounter.on(client(on), path);
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        CompletableFuture<Long> value = new CompletableFuture<>();
+        var update = counter.updateAndGetAsync(old -> {
+            started.complete(null);
+            return value.join();
+        });
+        get(started);
+
+        update.cancel(false);
+        value.complete(100L);
+
+        assertThat(counter.incrementAndGet()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void anApplierDoesNotInheritTheInterruptFlagOfItsLastCall(BackEnd on) throws Exception {
+        ConfigStore store = ConfigStore.on(client(on), path);
+        ConfigUpdate update = ConfigUpdate.of(Map.of("tax", "19"), "author", "reason");
+        store.publish(update);
+        List<Boolean> flags = new CopyOnWriteArrayList<>();
+        CompletableFuture<Void> secondIsQueued = new CompletableFuture<>();
+        closing(store.subscribe(ConfigInstance.of("a"), version -> {
+            flags.add(Thread.interrupted());
+            secondIsQueued.join();
+            Thread.currentThread().interrupt();
+        }));
+        await().atMost(LIMIT).until(() -> flags.size() == 1);
+
+        store.publish(update);
+        store.current(); // its reply follows the subscriber's read of the new version
+        store.current();
+        secondIsQueued.complete(null);
+
+        await().atMost(LIMIT).until(() -> flags.size() == 2);
+        assertThat(flags).containsExactly(false, false);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aCallbackDoesNotInheritTheInterruptFlagOfTheOneBefore(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        CompletableFuture<Boolean> flag = new CompletableFuture<>();
+
+        RecipeContext.of(client).callback(() -> {
+            RecipeContext.of(client).callback(() -> flag.complete(Thread.interrupted()));
+            Thread.currentThread().interrupt();
+        });
+
+        assertThat(get(flag)).isFalse();
+    }
+}

@@ -1,0 +1,104 @@
+package dev.baton.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.baton.client.AuthInfo;
+import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.error.OutcomeUnknownException;
+import dev.baton.data.Acl;
+import dev.baton.recipes.lock.LockHandle;
+import dev.baton.recipes.lock.Mutex;
+import dev.baton.testing.FaultProxy;
+import dev.baton.testing.harness.BackEnd;
+import dev.baton.testing.harness.OnBackEnds;
+import dev.baton.testing.harness.ServerProduct;
+import dev.baton.testing.harness.ServerSettings;
+import dev.baton.testing.harness.ServerUnderTest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests what renewing the session lease costs, and that it needs no permissions. */
+class LeaseRenewalIT extends RecipeSuite {
+    private static final int LOCKS = 500;
+
+    @ParameterizedTest
+    @OnBackEnds(slow = true, calm = true)
+    void manyIdleLocksNeedAsManyRequestsAsOne(BackEnd kind) throws Exception {
+        AtomicInteger requests = new AtomicInteger();
+        BatonClient client = closing(BatonClient.connect(ClientOptions.of(kind.connectString())
+                .withSessionTimeout(SHORT_SESSION)
+                .withRequestListener((operation, at, nanos, error) -> requests.incrementAndGet())));
+        List<CompletableFuture<LockHandle>> locks = new ArrayList<>();
+        for (int i = 0; i < LOCKS; i++) {
+            locks.add(Mutex.on(client, path + "/lock-" + i).acquireAsync(LIMIT));
+        }
+        for (CompletableFuture<LockHandle> lock : locks) {
+            get(lock);
+        }
+        // Each participant also begins to watch its znode, which takes longer on a busy machine.
+        pass(Duration.ofSeconds(1));
+        int before;
+        int periods = 0;
+        do {
+            before = requests.get();
+            pass(client.sessionTimeout());
+        } while (requests.get() != before && ++periods < 5);
+        // The session renews the lease itself, and LeaseTest counts those requests.
+        assertThat(requests).hasValue(before);
+        for (CompletableFuture<LockHandle> lock : locks) {
+            assertHeld(get(lock));
+        }
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(slow = true, simulated = false)
+    void aTestThatLosesTheReplyToAWriteDoesNotHitARenewal(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        BatonClient client = client(link, LONG_SESSION);
+        link.loseReply(1);
+
+        get(RecipeContext.of(client).quorumSync("/"));
+
+        assertThatThrownBy(() -> client.transaction().check("/").commit()).isInstanceOf(OutcomeUnknownException.class);
+    }
+
+    @Tag("extended")
+    @ParameterizedTest
+    @MethodSource("dev.baton.testing.harness.ServerProduct#tested")
+    void theLeaseIsRenewedUnderAChrootWithoutAnyPermissionOutsideOfIt(ServerProduct kind) throws Exception {
+        ServerUnderTest server = closing(kind.server(ServerSettings.forSuites()).start());
+        BatonClient admin = client(server.connectString(), LONG_SESSION);
+        admin.addAuth(AuthInfo.digest("super", "secret"));
+        admin.create("/app", null);
+        for (String outside : List.of("/", "/zookeeper", "/zookeeper/config")) {
+            admin.setAcl(outside, Acl.CREATOR_ALL);
+        }
+        BatonClient client = client(server.connectString() + "/app", SHORT_SESSION);
+        LockHandle lock = Mutex.on(client, "/lock").acquire(LIMIT);
+        admin.sync("/");
+        long zxid = admin.lastZxid();
+        long start = System.nanoTime();
+
+        pass(SHORT_SESSION.multipliedBy(3).dividedBy(2));
+
+        assertHeld(lock);
+        admin.sync("/");
+        long thirds = 3 * (System.nanoTime() - start) / SHORT_SESSION.toNanos();
+        assertThat(admin.lastZxid() - zxid).as("writes").isBetween(2L, 2 * thirds);
+    }
+
+    private static void pass(Duration time) {
+        long until = System.nanoTime() + time.toNanos();
+        await().atMost(LIMIT).until(() -> System.nanoTime() - until > 0);
+    }
+}

@@ -1,0 +1,95 @@
+package dev.baton.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.baton.client.BatonClient;
+import dev.baton.recipes.lock.CohortLock;
+import dev.baton.recipes.lock.DistributedSemaphore;
+import dev.baton.recipes.lock.LockOptions;
+import dev.baton.recipes.lock.LockOwner;
+import dev.baton.recipes.lock.LockTimeoutException;
+import dev.baton.recipes.lock.MultiLock;
+import dev.baton.recipes.lock.Mutex;
+import dev.baton.testing.FaultProxy;
+import dev.baton.testing.harness.BackEnd;
+import dev.baton.testing.harness.OnBackEnds;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.params.ParameterizedTest;
+
+/**
+ * A lock timeout's message says what was blocking the acquisition. The client waits only briefly for that information,
+ * so the tests retry if the server was too slow.
+ */
+class LockTimeoutIT extends RecipeSuite {
+    private static final Duration SOON = Duration.ofMillis(100);
+
+    private static void assertTimesOut(Callable<?> acquisition, String message) {
+        await().atMost(LIMIT)
+                .pollInSameThread()
+                .untilAsserted(() -> assertThatThrownBy(acquisition::call)
+                        .isInstanceOf(LockTimeoutException.class)
+                        .hasMessageFindingMatch(message));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void namesAForeignHolderAndCountsTheWaiters(BackEnd on) throws Exception {
+        LockOptions billing = LockOptions.DEFAULT.withOwner(LockOwner.of("billing", "pod-7"));
+        BatonClient other = client(on);
+        closing(Mutex.on(other, path + "/lock", billing).acquire(LIMIT));
+        var waiter = Mutex.on(other, path + "/lock").acquireAsync(Duration.ofHours(1));
+        awaitChildren(on, path + "/lock", 2);
+        closing(DistributedSemaphore.on(other, path + "/permits", 1, billing).acquire(LIMIT));
+        BatonClient client = client(on);
+
+        assertTimesOut(
+                () -> Mutex.on(client, path + "/lock").acquire(SOON),
+                "held by billing/pod-7 on host .* for at least \\d+ ms, 1 other is waiting");
+        assertTimesOut(
+                () -> DistributedSemaphore.on(client, path + "/permits", 1).acquire(SOON),
+                "1 requested, limit 1; the oldest permit is held by billing/pod-7");
+        assertTimesOut(() -> CohortLock.of(Mutex.on(client, path + "/lock"), 8).acquire(SOON), "held by billing/pod-7");
+        assertThat(waiter).isNotDone();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false, slow = true)
+    void tellsAThreadThatItWaitsForItself(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        closing(Mutex.on(client, path).acquire(LIMIT));
+
+        assertTimesOut(() -> Mutex.on(client, path).acquire(SOON), "held by the calling thread itself.*not reentrant");
+        assertTimesOut(
+                () -> MultiLock.of(List.of(Mutex.on(client, path))).acquire(SOON), "held by the calling thread itself");
+        CohortLock cohort = CohortLock.of(Mutex.on(client, path + "-cohort"), 8);
+        closing(cohort.acquire(LIMIT));
+        assertTimesOut(() -> cohort.acquire(SOON), "held by the calling thread itself");
+        assertTimesOut(() -> Mutex.on(client, path + "-cohort").acquire(SOON), "held by this process");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false, slow = true)
+    void doesNotMistakeAThreadOfTheSameNameForTheCaller(BackEnd on) throws Exception {
+        Mutex mutex = Mutex.on(client(on), path);
+        String name = Thread.currentThread().getName();
+        closing(get(CompletableFuture.supplyAsync(
+                () -> mutex.tryAcquire().orElseThrow(), task -> new Thread(task, name).start())));
+
+        assertTimesOut(() -> mutex.acquire(SOON), "held by this process, acquired on thread");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false, slow = true)
+    void saysThatThereIsNoConnection(BackEnd on) {
+        FaultProxy link = link(on);
+        link.refuse();
+        BatonClient client = client(link, LONG_SESSION);
+
+        assertTimesOut(() -> Mutex.on(client, path).acquire(SOON), "no connection to the ensemble");
+    }
+}

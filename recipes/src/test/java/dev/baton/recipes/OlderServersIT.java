@@ -1,0 +1,210 @@
+package dev.baton.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
+import dev.baton.client.CreateOptions;
+import dev.baton.client.DataCodec;
+import dev.baton.client.error.UnimplementedException;
+import dev.baton.client.event.WatchedEvent;
+import dev.baton.data.AddWatchMode;
+import dev.baton.data.CreateMode;
+import dev.baton.data.Stat;
+import dev.baton.data.WatcherType;
+import dev.baton.recipes.atomic.IdempotentExecutor;
+import dev.baton.recipes.barrier.DistributedBarrier;
+import dev.baton.recipes.group.ProcessGroup;
+import dev.baton.recipes.leader.LeaderLatch;
+import dev.baton.recipes.lock.DistributedSemaphore;
+import dev.baton.recipes.lock.LockHandle;
+import dev.baton.recipes.lock.Mutex;
+import dev.baton.recipes.queue.WorkQueue;
+import dev.baton.testing.harness.BackEnd;
+import dev.baton.testing.harness.OnBackEnds;
+import dev.baton.testing.harness.RealBackEnd;
+import dev.baton.wire.op.OpCode;
+import java.io.File;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The client on servers that lack features. The tests with a back end matter most when {@code .ci/test-zookeeper} runs
+ * them against an old release.
+ */
+class OlderServersIT extends RecipeSuite {
+    /** Unloading a second copy of Netty unregisters the native methods of the first one, which breaks all other tests. */
+    private static final List<ClassLoader> LOADERS = new CopyOnWriteArrayList<>();
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aTransactionReportsTheStatsOfItsCreates(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        client.create(path, null, CreateOptions.DEFAULT.withParents());
+
+        var result = client.transaction()
+                .create(path + "/a", bytes("data"))
+                .create(path + "/b-", null, CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL))
+                .commit();
+
+        for (int i = 0; i < 2; i++) {
+            Stat stored = client.exists(result.created(i).path()).orElseThrow();
+            assertThat(result.created(i).stat())
+                    .usingRecursiveComparison()
+                    .ignoringFields("ctime", "mtime")
+                    .isEqualTo(stored);
+        }
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void oneTimeWatchesDoNotReplaceAPersistentWatch(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        for (AddWatchMode mode : AddWatchMode.values()) {
+            String node = path + "/" + mode;
+            client.create(node, null, CreateOptions.DEFAULT.withParents());
+            List<WatchedEvent> always = new CopyOnWriteArrayList<>();
+            List<WatchedEvent> once = new CopyOnWriteArrayList<>();
+            closing(client.addWatch(node, mode, always::add));
+
+            client.getData(node, once::add);
+            client.setData(node, null);
+            client.setData(node, null);
+            client.exists(node, once::add);
+            client.removeWatches(node, WatcherType.DATA);
+            client.setData(node, null);
+
+            await().atMost(LIMIT).untilAsserted(() -> assertThat(always).hasSize(3));
+            assertThat(once).as("a change and the removal").hasSize(2);
+        }
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aClosedPersistentWatchIsRemovedFromTheServer(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+
+        client.addWatch(path, AddWatchMode.PERSISTENT, event -> {}).close();
+
+        await().atMost(LIMIT).until(() -> !client.checkWatches(path, WatcherType.ANY));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aSecondWatchModeWorksOrIsRefusedButNeverBreaksTheFirst(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        client.create(path, null, CreateOptions.DEFAULT.withParents());
+        List<WatchedEvent> events = new CopyOnWriteArrayList<>();
+        closing(client.addWatch(path, AddWatchMode.PERSISTENT_RECURSIVE, events::add));
+
+        try {
+            closing(client.addWatch(path, AddWatchMode.PERSISTENT, event -> {}));
+        } catch (UnimplementedException e) {
+            assertThat(e).hasMessageContaining("ZooKeeper 3.9");
+            assertThat(System.getProperty("baton.zookeeper.jars"))
+                    .as("an older server")
+                    .isNotNull();
+        }
+        client.create(path + "/child", null);
+
+        await().atMost(LIMIT)
+                .untilAsserted(
+                        () -> assertThat(events).extracting(WatchedEvent::path).contains(path + "/child"));
+    }
+
+    private BatonClient client(ClosingProxy proxy) {
+        return closing(BatonClient.connect(ClientOptions.of(proxy.connectString())
+                .withSessionTimeout(LONG_SESSION)
+                .withOperationTimeout(LIMIT)
+                .withBackoff(Duration.ofMillis(1), Duration.ofMillis(10))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void withoutContainersTheRecipesUsePersistentParents(boolean replies) throws Exception {
+        ClosingProxy proxy = closing(new ClosingProxy(RealBackEnd.BATON.oneMember(), OpCode.CREATE_CONTAINER, replies));
+        BatonClient client = client(proxy);
+
+        client.create(path + "/plain/node", null, CreateOptions.DEFAULT.withParents());
+        int closes = proxy.closes();
+        Mutex.on(client, path + "/lock").acquire(LIMIT).release();
+        DistributedSemaphore.on(client, path + "/permits", 2).acquire(LIMIT).release();
+        assertThat(closing(LeaderLatch.on(client, path + "/leader").start()).await(LIMIT))
+                .isTrue();
+        assertThat(closing(ProcessGroup.on(client, path + "/group").join("a", bytes("")))
+                        .awaitJoined(LIMIT))
+                .isTrue();
+        IdempotentExecutor.on(client, path + "/once")
+                .run("key", LIMIT, token -> CompletableFuture.completedFuture(bytes("")));
+        WorkQueue<String> queue = closing(WorkQueue.on(client, path + "/queue", DataCodec.utf8()));
+        queue.put("item");
+        queue.take(LIMIT).ack();
+
+        assertThatThrownBy(() -> client.create(path + "/container", null, CreateOptions.of(CreateMode.CONTAINER)))
+                .isInstanceOf(UnimplementedException.class)
+                .hasMessageContaining("container znodes");
+        assertThat(proxy.closes()).as("the client remembers what is missing").isEqualTo(closes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUnknownOperationFailsAloneAndLocksSurviveIt(boolean replies) throws Exception {
+        ClosingProxy proxy = closing(new ClosingProxy(RealBackEnd.BATON.oneMember(), OpCode.ADD_WATCH, replies));
+        BatonClient client = client(proxy);
+        LockHandle lock = closing(Mutex.on(client, path + "/lock").acquire(LIMIT));
+        DistributedBarrier barrier = DistributedBarrier.on(client, path + "/barrier");
+        barrier.setBarrier();
+
+        for (int i = 0; i < 10; i++) {
+            assertThatThrownBy(() -> barrier.await(LIMIT))
+                    .isInstanceOf(UnimplementedException.class)
+                    .hasMessageContaining("persistent watches");
+        }
+
+        assertHeld(lock);
+        assertThat(proxy.closes()).isLessThanOrEqualTo(4);
+    }
+
+    /** Uses a lock. The test loads this class, the client and the recipes again, with Caffeine hidden. */
+    public record LockUser(String servers, String path) implements Callable<Boolean> {
+        @Override
+        public Boolean call() throws InterruptedException {
+            try (BatonClient client = BatonClient.connect(servers)) {
+                return Mutex.on(client, path).tryAcquire(Duration.ofMinutes(1)).isPresent();
+            }
+        }
+    }
+
+    /** Caffeine loads its classes by name, so a minimized jar or a native image does not contain them. */
+    @Test
+    void aLockDoesNotNeedCaffeine() throws Exception {
+        List<URL> classPath = new ArrayList<>();
+        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+            if (!entry.contains("caffeine")) {
+                classPath.add(Path.of(entry).toUri().toURL());
+            }
+        }
+        // The loader stays open, since the client's event loop still loads classes while it shuts down.
+        var loader = new URLClassLoader(classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+        LOADERS.add(loader);
+        assertThatThrownBy(() -> loader.loadClass("com.github.benmanes.caffeine.cache.Caffeine"))
+                .isInstanceOf(ClassNotFoundException.class);
+        Callable<?> user = (Callable<?>) loader.loadClass(LockUser.class.getName())
+                .getConstructor(String.class, String.class)
+                .newInstance(RealBackEnd.BATON.connectString(), path);
+
+        assertThat(user.call()).isEqualTo(true);
+    }
+}

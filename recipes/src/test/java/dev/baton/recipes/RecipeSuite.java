@@ -1,0 +1,214 @@
+package dev.baton.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
+import dev.baton.client.NodeChildren;
+import dev.baton.client.RequestListener;
+import dev.baton.client.error.NoNodeException;
+import dev.baton.client.event.ConnectionState;
+import dev.baton.recipes.lock.LockHandle;
+import dev.baton.testing.FaultProxy;
+import dev.baton.testing.harness.BackEnd;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.ServiceLoader;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryNTimes;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * The common tools of the recipe suites: clients of both libraries, links that can break, and a separate path for each
+ * test. All of them close after the test.
+ */
+@Timeout(180)
+public abstract class RecipeSuite {
+    protected static final Duration LIMIT = Duration.ofSeconds(60);
+    protected static final Duration LONG_SESSION = Duration.ofSeconds(30);
+
+    /** A session timeout that is long enough for a busy machine to prove that it holds a lock. */
+    protected static final Duration SHORT_SESSION = Duration.ofSeconds(4);
+
+    /**
+     * The timeout for a session that a test is about to lose. Until then it must survive the stalls of a busy machine,
+     * which do not occur in the simulator.
+     */
+    protected static final Duration BRIEF_SESSION = Duration.ofSeconds(
+            ServiceLoader.load(BackEnd.class).stream().findAny().isPresent() ? 1 : 3);
+
+    protected final String path = "/recipe-" + UUID.randomUUID() + "/of/this/test";
+    private final List<AutoCloseable> open = new ArrayList<>();
+    private BatonClient observer;
+
+    @AfterEach
+    protected final void closeAll() throws Exception {
+        for (AutoCloseable each : open) {
+            each.close();
+        }
+    }
+
+    protected static <T> T get(CompletableFuture<T> future) throws Exception {
+        return future.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    /**
+     * Runs an action once on the callback thread of a client. A stage of a future would run on the test's thread if the
+     * reply arrives first.
+     */
+    protected static void runOnCallbackThread(BatonClient client, Runnable action) {
+        AtomicBoolean done = new AtomicBoolean();
+        client.addConnectionStateListener(state -> {
+            if (!done.getAndSet(true)) {
+                action.run();
+            }
+        });
+    }
+
+    protected static void assertHeld(LockHandle lock) {
+        assertHeld(lock::state, lock::isHeld);
+    }
+
+    /**
+     * Checks that the client can prove that it holds the lock. It waits only if the connection is broken for a moment.
+     */
+    private static void assertHeld(Supplier<LockState> state, BooleanSupplier isHeld) {
+        if (!isHeld.getAsBoolean()) {
+            assertThat(state.get()).isIn(LockState.HELD, LockState.SUSPENDED);
+            await("held again").atMost(LIMIT).until(isHeld::getAsBoolean);
+        }
+    }
+
+    protected static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    protected static String text(byte[] bytes) {
+        return new String(Objects.requireNonNull(bytes), StandardCharsets.UTF_8);
+    }
+
+    protected final <T extends AutoCloseable> T closing(T resource) {
+        open.add(0, resource);
+        return resource;
+    }
+
+    protected final BatonClient client(BackEnd on) {
+        return client(on.connectString(), LONG_SESSION);
+    }
+
+    protected final BatonClient client(FaultProxy link, Duration sessionTimeout) {
+        return client(link.connectString(), sessionTimeout);
+    }
+
+    protected final BatonClient client(FaultProxy link, Duration sessionTimeout, RequestListener listener) {
+        return closing(BatonClient.connect(ClientOptions.of(link.connectString())
+                .withSessionTimeout(sessionTimeout)
+                .withOperationTimeout(LIMIT)
+                .withRequestListener(listener)));
+    }
+
+    protected final BatonClient client(String servers, Duration sessionTimeout) {
+        return closing(BatonClient.connect(
+                ClientOptions.of(servers).withSessionTimeout(sessionTimeout).withOperationTimeout(LIMIT)));
+    }
+
+    protected final CuratorFramework curator(BackEnd on) {
+        CuratorFramework curator =
+                CuratorFrameworkFactory.newClient(on.connectString(), 30_000, 10_000, new RetryNTimes(100, 100));
+        curator.start();
+        return closing(curator);
+    }
+
+    /** Returns a link to one member. It closes after the clients that use it. */
+    protected final FaultProxy link(BackEnd on) {
+        FaultProxy link = FaultProxy.to(on.oneMember());
+        open.add(link);
+        return link;
+    }
+
+    /** Returns a client with a separate connection, which only checks the results. */
+    protected final BatonClient observer(BackEnd on) {
+        if (observer == null) {
+            observer = client(on);
+        }
+        return observer;
+    }
+
+    /** Breaks the link and keeps it down until the client has lost its session. */
+    protected final void loseSession(FaultProxy link, BatonClient client) {
+        long session = client.sessionId();
+        CompletableFuture<Void> lost = new CompletableFuture<>();
+        client.addConnectionStateListener(change -> {
+            if (change.state() == ConnectionState.LOST && change.oldSessionId() == session) {
+                lost.complete(null);
+            }
+        });
+        // a short session may already have expired, if the link was broken earlier or the machine is busy
+        if (client.sessionId() != session || session == 0) {
+            lost.complete(null);
+        }
+        link.refuse();
+        link.cut();
+        await("loss of the session").atMost(LIMIT).until(lost::isDone);
+        link.heal();
+    }
+
+    /**
+     * Waits until the client gets a reply. Retries the request, since a short session can expire first on a busy
+     * machine.
+     */
+    protected static void awaitAnswer(BatonClient client) {
+        await("an answer").atMost(LIMIT).ignoreExceptions().until(() -> {
+            get(client.syncAsync("/"));
+            return true;
+        });
+    }
+
+    /** Breaks the link and returns when the client has noticed that. The link stays broken. */
+    protected static void cut(FaultProxy link, BatonClient client) {
+        link.refuse();
+        link.cut();
+        await("break of the connection").atMost(LIMIT).until(() -> client.state() != ConnectionState.CONNECTED);
+    }
+
+    /**
+     * Returns the names of the children, or none if the parent does not exist. The server deletes parents that are
+     * empty containers.
+     */
+    protected final List<String> children(BackEnd on, String parent) throws Exception {
+        BatonClient looking = observer(on);
+        get(looking.syncAsync("/"));
+        return get(looking.getChildrenAsync(parent)
+                .thenApply(NodeChildren::names)
+                .exceptionally(RecipeSuite::noneWithoutParent));
+    }
+
+    private static List<String> noneWithoutParent(Throwable error) {
+        if (error instanceof NoNodeException || error.getCause() instanceof NoNodeException) {
+            return List.of();
+        }
+        throw new AssertionError(error);
+    }
+
+    protected final int childCount(BackEnd on, String parent) throws Exception {
+        return children(on, parent).size();
+    }
+
+    protected final void awaitChildren(BackEnd on, String parent, int count) {
+        await("children")
+                .atMost(LIMIT)
+                .untilAsserted(() -> assertThat(children(on, parent)).hasSize(count));
+    }
+}

@@ -1,0 +1,47 @@
+package dev.baton.recipes;
+
+import dev.baton.client.RequestListener;
+import dev.baton.client.error.BatonException;
+import dev.baton.testing.FaultProxy;
+import dev.baton.testing.FaultProxy.Direction;
+import dev.baton.wire.op.OpCode;
+import java.util.concurrent.CompletableFuture;
+
+/** Holds back all replies to a client, from the first request of one kind on. */
+public final class ReplyBlackhole implements RequestListener {
+    private final FaultProxy link;
+    private final OpCode request;
+    private final String node;
+
+    /** Completes when the client sends that request. */
+    public final CompletableFuture<Void> begun = new CompletableFuture<>();
+
+    private boolean due = true; // guarded by this
+
+    public ReplyBlackhole(FaultProxy link, OpCode request, String node) {
+        this.link = link;
+        this.request = request;
+        this.node = node;
+    }
+
+    @Override
+    public void onEnd(String operation, String path, long elapsedNanos, BatonException error) {
+        // only the start of a request matters
+    }
+
+    /** Resumes delivering replies, and stops holding them back. */
+    public synchronized void end() {
+        due = false;
+        link.heal();
+    }
+
+    @Override
+    public synchronized Pending onStart(String operation, String path) {
+        if (due && operation.equals(request.spec().userName()) && node.equals(path)) {
+            due = false;
+            link.hold(Direction.TO_CLIENT);
+            begun.complete(null);
+        }
+        return null;
+    }
+}

@@ -1,0 +1,202 @@
+package dev.baton.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.CreateOptions;
+import dev.baton.client.DataCodec;
+import dev.baton.client.error.Applied;
+import dev.baton.client.error.BatonException;
+import dev.baton.client.error.OutcomeUnknownException;
+import dev.baton.client.event.ConnectionState;
+import dev.baton.recipes.atomic.DistributedCounter;
+import dev.baton.recipes.barrier.DistributedBarrier;
+import dev.baton.recipes.barrier.DistributedCyclicBarrier;
+import dev.baton.recipes.queue.ItemOutcomeUnknownException;
+import dev.baton.recipes.queue.SimpleQueue;
+import dev.baton.recipes.queue.WorkItem;
+import dev.baton.recipes.queue.WorkQueue;
+import dev.baton.recipes.scheduler.DistributedScheduler;
+import dev.baton.recipes.scheduler.JobInspector;
+import dev.baton.recipes.scheduler.JobSpec;
+import dev.baton.recipes.scheduler.ScheduledJob;
+import dev.baton.testing.FaultProxy;
+import dev.baton.testing.harness.BackEnd;
+import dev.baton.testing.harness.OnBackEnds;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.curator.framework.CuratorFramework;
+import org.junit.jupiter.params.ParameterizedTest;
+
+/** After a write without a reply, a call neither claims that it has changed nothing, nor applies its change twice. */
+class UnknownOutcomeIT extends RecipeSuite {
+    private BatonClient connected(FaultProxy link) {
+        BatonClient client = client(link, LONG_SESSION);
+        awaitAnswer(client);
+        return client;
+    }
+
+    /** Starts a call, and returns when its write is applied. The reply is lost, and the link stays broken. */
+    private static <T> CompletableFuture<T> withLostReply(
+            FaultProxy link, Callable<CompletableFuture<T>> call, Callable<Boolean> isApplied) throws Exception {
+        link.refuse();
+        link.loseReply(1);
+        CompletableFuture<T> result = call.call();
+        await("the write").atMost(LIMIT).until(isApplied);
+        return result;
+    }
+
+    private static void assertOutcomeUnknown(CompletableFuture<?> call) {
+        assertThatThrownBy(() -> get(call))
+                .cause()
+                .isInstanceOfSatisfying(
+                        BatonException.class,
+                        error -> assertThat(error.applied())
+                                .as(error.getMessage())
+                                .isEqualTo(Applied.UNKNOWN));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void anAcknowledgementIsUnknownIfTheClientClosesBeforeItCanCheck(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        BatonClient client = connected(link);
+        WorkQueue<String> direct = closing(WorkQueue.on(client(kind), path, DataCodec.utf8()));
+        direct.put("a");
+        WorkItem<String> item = WorkQueue.on(client, path, DataCodec.utf8()).take(LIMIT);
+        awaitAnswer(client); // so that no other write is in flight
+        CompletableFuture<Void> ack = withLostReply(link, item::ackAsync, () -> get(direct.sizeAsync()) == 0);
+        cut(link, client);
+        client.close();
+        assertOutcomeUnknown(ack);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aRetryThatIsNeverSentDoesNotHideTheFirstAttempt(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        BatonClient client = connected(link);
+        observer(kind).create(path, null, CreateOptions.DEFAULT.withParents());
+        CompletableFuture<Void> set = withLostReply(
+                link,
+                DistributedBarrier.on(client, path + "/barrier")::setBarrierAsync,
+                () -> childCount(kind, path) == 1);
+        cut(link, client);
+        client.close();
+        assertOutcomeUnknown(set);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aSetIsNotRepeatedOverLaterChanges(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        BatonClient client = connected(link);
+        DistributedCounter counter = DistributedCounter.on(client, path);
+        DistributedCounter direct = DistributedCounter.on(client(kind), path);
+        direct.set(1);
+        CompletableFuture<Void> set =
+                withLostReply(link, () -> counter.setAsync(10), () -> get(direct.getAsync()) == 10);
+        assertThat(direct.incrementAndGet()).isEqualTo(11);
+        cut(link, client);
+        link.heal();
+        assertThatThrownBy(() -> get(set)).hasCauseInstanceOf(OutcomeUnknownException.class);
+        assertThat(direct.get()).isEqualTo(11);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aResumeIsNotRepeatedOverALaterPause(BackEnd kind) throws Exception {
+        ScheduledJob instance = closing(DistributedScheduler.on(client(kind), path, "instance")
+                .schedule(JobSpec.of("job", "0 3 29 2 *", ZoneOffset.UTC), run -> {}));
+        instance.pause();
+        get(instance.closeAsync()); // so that it writes nothing meanwhile
+        String job = path + "/job";
+        JobInspector operator = JobInspector.on(client(kind));
+        FaultProxy link = link(kind);
+        BatonClient client = connected(link);
+        var resume = withLostReply(
+                link,
+                () -> JobInspector.on(client).resumeAsync(job),
+                () -> !get(operator.statusAsync(job)).paused());
+        operator.pause(job);
+        cut(link, client);
+        link.heal();
+        assertOutcomeUnknown(resume);
+        assertThat(operator.status(job).paused()).isTrue();
+    }
+
+    /** The test drops the delete, and applies it by hand after the client has found the item in its new session. */
+    @ParameterizedTest
+    @OnBackEnds(slow = true, simulated = false)
+    void anItemIsNotLostIfTheDeleteOfAnEarlierSessionArrivesLate(BackEnd kind) throws Exception {
+        SimpleQueue.on(observer(kind), path, DataCodec.utf8()).put("a");
+        String item = path + "/" + children(kind, path).get(0);
+        CuratorFramework network = curator(kind);
+        FaultProxy link = link(kind);
+        CompletableFuture<Void> dropping = new CompletableFuture<>();
+        AtomicBoolean arrived = new AtomicBoolean();
+        BatonClient client = client(link, SHORT_SESSION, (operation, node, nanos, error) -> {
+            if (item.equals(node) && error == null) {
+                if (operation.equals("getData") && !dropping.isDone()) {
+                    link.blackHole();
+                    dropping.complete(null);
+                } else if (operation.equals("exists") && arrived.compareAndSet(false, true)) {
+                    delete(network, item);
+                }
+            }
+        });
+        var poll = SimpleQueue.on(client, path, DataCodec.utf8()).pollAsync(LIMIT);
+        get(dropping);
+        await("the read timeout").atMost(LIMIT).until(() -> client.state() != ConnectionState.CONNECTED);
+        loseSession(link, client);
+        assertThatThrownBy(() -> get(poll)).hasCauseInstanceOf(ItemOutcomeUnknownException.class);
+    }
+
+    private static void delete(CuratorFramework curator, String node) {
+        try {
+            curator.delete().forPath(node);
+        } catch (Exception e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** The arrival is conditional on the znode's version, so a new version keeps it from being counted later. */
+    @ParameterizedTest
+    @OnBackEnds(slow = true, simulated = false)
+    void withdrawingAnArrivalThatIsStillOnItsWayInvalidatesIt(BackEnd kind) throws Exception {
+        BatonClient direct = observer(kind);
+        DistributedCyclicBarrier.on(direct, path, 1).await(LIMIT);
+        int version = direct.getData(path).stat().version();
+        FaultProxy link = link(kind);
+        AtomicBoolean dropping = new AtomicBoolean();
+        AtomicBoolean dropped = new AtomicBoolean();
+        BatonClient client = client(link, LONG_SESSION, (operation, node, nanos, error) -> {
+            if (operation.equals("getData") && error == null && dropping.compareAndSet(false, true)) {
+                link.refuse();
+                link.cutAfterBytes(FaultProxy.Direction.TO_SERVER, 1);
+            } else if (operation.equals("setData") && error != null && error.applied() == Applied.UNKNOWN) {
+                dropped.set(true);
+            }
+        });
+        awaitAnswer(client);
+        Duration timeout = Duration.ofMillis(500);
+        var arrival = DistributedCyclicBarrier.on(client.withTimeout(timeout), path, 2)
+                .awaitAsync(timeout);
+        // Reconnect after the timeout, so that the client withdraws the arrival instead of retrying it.
+        await().pollDelay(timeout.multipliedBy(3)).until(() -> true);
+        link.heal();
+        BatonException error =
+                (BatonException) catchThrowable(() -> get(arrival)).getCause();
+        // On a busy machine, the timeout can expire before the arrival is sent.
+        if (dropped.get() && error.applied() == Applied.NO) {
+            direct.sync(path);
+            assertThat(direct.getData(path).stat().version()).isGreaterThan(version);
+        }
+    }
+}

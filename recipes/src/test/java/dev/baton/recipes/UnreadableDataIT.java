@@ -1,0 +1,139 @@
+package dev.baton.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.baton.client.AuthInfo;
+import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
+import dev.baton.client.CreateOptions;
+import dev.baton.client.cache.TreeCache;
+import dev.baton.client.error.NoAuthException;
+import dev.baton.client.stream.Freshness;
+import dev.baton.data.Acl;
+import dev.baton.recipes.config.ConfigInstance;
+import dev.baton.recipes.config.ConfigStore;
+import dev.baton.recipes.config.ConfigUpdate;
+import dev.baton.recipes.config.RolloutPlan;
+import dev.baton.recipes.config.RolloutResult;
+import dev.baton.recipes.group.GroupView;
+import dev.baton.recipes.group.ProcessGroup;
+import dev.baton.testing.harness.BackEnd;
+import dev.baton.testing.harness.OnBackEnds;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+
+/** Tests that caches and views do not mistake a missing permission for missing data. */
+class UnreadableDataIT extends RecipeSuite {
+    private static final AuthInfo OWNER = AuthInfo.digest("owner", "secret");
+
+    private BatonClient owner(BackEnd on) throws InterruptedException {
+        client(on).create(path, null, CreateOptions.DEFAULT.withParents());
+        return closing(BatonClient.connect(ClientOptions.of(on.connectString())
+                .withOperationTimeout(LIMIT)
+                .withAuth(OWNER)
+                .withAclProvider(any -> Acl.CREATOR_ALL)));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aCacheOfAProtectedTreeIsNeitherReadyNorEmpty(BackEnd on) throws Exception {
+        owner(on).create(path + "/secret", bytes("1"));
+        BatonClient client = client(on);
+        TreeCache cache = TreeCache.on(client, path + "/secret");
+
+        assertThatThrownBy(() -> cache.awaitReady(LIMIT)).isInstanceOf(NoAuthException.class);
+        assertThatThrownBy(() -> cache.get(path + "/secret/child")).isInstanceOf(NoAuthException.class);
+        assertThatThrownBy(cache::snapshot).isInstanceOf(NoAuthException.class);
+        assertThat(cache.freshness().level()).isNotEqualTo(Freshness.Level.LIVE);
+
+        client.addAuth(OWNER);
+        assertThat(cache.awaitReady(LIMIT)).isTrue();
+        assertThat(cache.get(path + "/secret")).isPresent();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aCacheNamesTheSubtreesThatItCannotRead(BackEnd on) throws Exception {
+        owner(on).create(path + "/secret", bytes("1"));
+        BatonClient client = client(on);
+        TreeCache cache = TreeCache.on(client, path);
+
+        assertThat(cache.awaitReady(LIMIT)).isTrue();
+        assertThatThrownBy(() -> cache.children(path + "/secret")).isInstanceOf(NoAuthException.class);
+        assertThat(cache.unreadable()).containsExactly(path + "/secret");
+        assertThat(cache.get(path + "/missing")).isEmpty();
+
+        client.addAuth(OWNER);
+        await().atMost(LIMIT).until(() -> cache.children(path).contains("secret"));
+        assertThat(cache.unreadable()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aViewOfUnreadableMembersIsNotReady(BackEnd on) throws Exception {
+        owner(on).create(path + "/member", bytes("1"));
+        BatonClient client = client(on);
+        GroupView view = ProcessGroup.on(client, path).view();
+
+        assertThat(view.awaitReady(Duration.ofMillis(300))).isFalse();
+
+        client.addAuth(OWNER);
+        assertThat(get(view.ready()).members()).hasSize(1);
+    }
+
+    /** The server sends no events for these znodes, so the copies have no other reason to read again. */
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void allCopiesFindWhatWasCreatedBeforeTheClientHadCredentials(BackEnd on) throws Exception {
+        BatonClient owner = owner(on);
+        BatonClient client = client(on);
+        var copies = LocalCopy.openAll(client, path);
+        for (int i = 0; i < 3; i++) { // lets the copies set their watches and find nothing
+            client.sync(path);
+            copies.get(LocalCopy.NEAR_CACHE).call();
+        }
+        LocalCopy.writeAll(owner, path, 1);
+        client.sync(path);
+
+        client.addAuth(OWNER);
+
+        LocalCopy.awaitAll(copies, 1);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void anUnreadableAcknowledgementIsNotASuccess(BackEnd on) throws Exception {
+        BatonClient owner = owner(on);
+        ConfigStore store = ConfigStore.on(client(on), path);
+        long first = store.publish(ConfigUpdate.of(Map.of("pool", "10"), "ann", "start"))
+                .number();
+        get(closing(store.subscribe(ConfigInstance.of("readable"), version -> {}))
+                .joined());
+        get(closing(ConfigStore.on(owner, path).subscribe(ConfigInstance.of("secret"), version -> {}))
+                .joined());
+
+        RolloutResult result = store.rollOut(
+                ConfigUpdate.of(Map.of("pool", "0"), "ann", "typo"),
+                RolloutPlan.percentages(LIMIT, 100).withSoakTime(Duration.ZERO));
+
+        assertThat(result.promoted()).isFalse();
+        assertThat(result.reason()).contains("permission", path + "/acks/secret");
+        assertThatThrownBy(() -> store.awaitApplied(first, 1, LIMIT)).isInstanceOf(NoAuthException.class);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void unreadableAcknowledgementsAreNotAnEmptyAudience(BackEnd on) throws Exception {
+        owner(on).create(path + "/acks", null);
+        ConfigStore store = ConfigStore.on(client(on), path);
+        long first = store.publish(ConfigUpdate.of(Map.of("pool", "10"), "ann", "start"))
+                .number();
+
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThatThrownBy(() -> store.awaitApplied(first, 1, Duration.ofMillis(1)))
+                        .isInstanceOf(NoAuthException.class));
+    }
+}

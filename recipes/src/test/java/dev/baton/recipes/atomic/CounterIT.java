@@ -1,0 +1,276 @@
+package dev.baton.recipes.atomic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.error.ClientClosedException;
+import dev.baton.client.error.DeadlineExceededException;
+import dev.baton.client.error.OutcomeUnknownException;
+import dev.baton.recipes.RecipeSuite;
+import dev.baton.recipes.node.MalformedValueException;
+import dev.baton.testing.FaultProxy;
+import dev.baton.testing.FaultProxy.Direction;
+import dev.baton.testing.harness.BackEnd;
+import dev.baton.testing.harness.OnBackEnds;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.recipes.atomic.DistributedAtomicLong;
+import org.apache.curator.framework.recipes.shared.SharedCount;
+import org.apache.curator.retry.RetryNTimes;
+import org.junit.jupiter.params.ParameterizedTest;
+
+/**
+ * Tests counters, ids, idempotent tasks and rate limits on both servers, and counters with znodes that Curator's
+ * clients share.
+ */
+class CounterIT extends RecipeSuite {
+    @ParameterizedTest
+    @OnBackEnds(ensembles = true)
+    void everyResultOfManyClientsIsUnique(BackEnd kind) throws Exception {
+        List<CompletableFuture<Long>> changes = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            DistributedCounter counter = DistributedCounter.on(client(kind), path);
+            for (int j = 0; j < 100; j++) {
+                changes.add(counter.addAndGetAsync(1));
+            }
+        }
+        Set<Long> results = new HashSet<>();
+        for (CompletableFuture<Long> change : changes) {
+            results.add(get(change));
+        }
+        assertThat(results).hasSize(400).contains(1L, 400L);
+        DistributedCounter reader = DistributedCounter.on(observer(kind), path);
+        assertThat(reader.get()).isEqualTo(400);
+        assertThat(reader.compareAndSet(399, 0)).isFalse();
+        assertThat(reader.compareAndSet(400, 7)).isTrue();
+        reader.set(-3);
+        assertThat(reader.addAndGet(10)).isEqualTo(7);
+    }
+
+    /** Another client changes the number that this client has cached. */
+    @ParameterizedTest
+    @OnBackEnds
+    void aCachedNumberNeverDecidesAChange(BackEnd kind) throws Exception {
+        DistributedCounter one = DistributedCounter.on(client(kind), path);
+        DistributedCounter other = DistributedCounter.on(client(kind), path);
+        for (int i = 0; i < 6; i++) {
+            one.set(i);
+            other.set(-i);
+            assertThat(one.compareAndSet(-i, 1_000 + i)).isTrue();
+            assertThat(other.compareAndSet(-i, 0)).isFalse();
+            assertThat(other.get()).isEqualTo(1_000 + i);
+        }
+    }
+
+    /** Connections break during replies all the time. The reported changes and the number agree. */
+    @ParameterizedTest
+    @OnBackEnds
+    void eachReportedChangeWasMadeOnceWhileConnectionsBreak(BackEnd kind) throws Exception {
+        List<CompletableFuture<Long>> changes = new ArrayList<>();
+        List<FaultProxy> links = List.of(link(kind), link(kind));
+        List<DistributedCounter> counters = new ArrayList<>();
+        for (FaultProxy link : links) {
+            counters.add(DistributedCounter.on(client(link, LONG_SESSION), path));
+        }
+        for (int round = 0; round < 60; round++) {
+            links.get(round % 2).cutAfterBytes(Direction.TO_CLIENT, round * 11L);
+            changes.add(counters.get(0).addAndGetAsync(1));
+            changes.add(counters.get(1).addAndGetAsync(1));
+            get(changes.get(changes.size() - 1 - round % 2).handle((change, error) -> 0));
+        }
+        int settled = 0;
+        int unknown = 0;
+        for (CompletableFuture<Long> change : changes) {
+            try {
+                get(change);
+                settled++;
+            } catch (ExecutionException e) {
+                assertThat(e).hasCauseInstanceOf(OutcomeUnknownException.class);
+                unknown++;
+            }
+        }
+        links.forEach(link -> link.heal());
+        assertThat(DistributedCounter.on(observer(kind), path).get())
+                .isBetween((long) settled, (long) settled + unknown);
+        assertThat(settled).isGreaterThan(60);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void changesFailInTimeAndOnAClosedClientAndOnMalformedData(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        BatonClient client = client(link, LONG_SESSION);
+        DistributedCounter counter = DistributedCounter.on(client, path);
+        counter.addAndGet(1);
+        cut(link, client);
+        DistributedCounter hasty = DistributedCounter.on(client.withTimeout(Duration.ofMillis(200)), path);
+        assertThatThrownBy(() -> hasty.addAndGet(1)).isInstanceOf(DeadlineExceededException.class);
+        link.heal();
+        assertThat(counter.addAndGet(1)).isEqualTo(2);
+        assertThatThrownBy(() -> DistributedCounter.on(client, path, DistributedCounter.Format.INT)
+                        .addAndGet(1))
+                .isInstanceOf(MalformedValueException.class);
+        assertThatThrownBy(() -> counter.addAndGet(Long.MAX_VALUE)).isInstanceOf(ArithmeticException.class);
+        client.close();
+        assertThatThrownBy(() -> counter.addAndGet(1)).isInstanceOf(ClientClosedException.class);
+        assertThatThrownBy(counter::get).isInstanceOf(ClientClosedException.class);
+        assertThat(DistributedCounter.on(observer(kind), path).get()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void curatorsCountersUseTheSameZnodes(BackEnd kind) throws Exception {
+        CuratorFramework curator = curator(kind);
+        DistributedCounter ours = DistributedCounter.on(client(kind), path + "/long");
+        assertThat(ours.addAndGet(5)).isEqualTo(5);
+        var theirs = new DistributedAtomicLong(curator, path + "/long", new RetryNTimes(1_000, 2));
+        // its server can lag behind ours
+        curator.sync().forPath(path + "/long");
+        assertThat(theirs.get().postValue()).isEqualTo(5);
+        List<CompletableFuture<Long>> changes = new ArrayList<>();
+        int succeeded = 0;
+        for (int i = 0; i < 100; i++) {
+            changes.add(ours.addAndGetAsync(1));
+            succeeded += theirs.add(1L).succeeded() ? 1 : 0;
+        }
+        for (CompletableFuture<Long> change : changes) {
+            get(change);
+        }
+        assertThat(ours.get()).isEqualTo(105 + succeeded);
+        assertThat(succeeded).isPositive();
+
+        var theirCount = closing(new SharedCount(curator, path + "/int", 17));
+        theirCount.start();
+        DistributedCounter ourCount = DistributedCounter.on(client(kind), path + "/int", DistributedCounter.Format.INT);
+        assertThat(ourCount.addAndGet(1)).isEqualTo(18);
+        await().atMost(LIMIT).until(() -> theirCount.getCount() == 18);
+        theirCount.setCount(20);
+        assertThat(ourCount.get()).isEqualTo(20);
+        assertThatThrownBy(() -> ourCount.addAndGet(Integer.MAX_VALUE)).isInstanceOf(ArithmeticException.class);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(ensembles = true)
+    void idsOfManyProcessesAreUnique(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        List<IdAllocator> allocators =
+                List.of(IdAllocator.on(client(kind), path, 10), IdAllocator.on(client(link, LONG_SESSION), path, 7));
+        List<CompletableFuture<Long>> ids = new ArrayList<>();
+        for (int i = 0; i < 300; i++) {
+            ids.add(allocators.get(i % 2).nextAsync());
+            if (i % 100 == 0) {
+                link.cutAfterBytes(Direction.TO_CLIENT, 50);
+            }
+        }
+        Set<Long> unique = new HashSet<>();
+        for (CompletableFuture<Long> id : ids) {
+            unique.add(get(id));
+        }
+        assertThat(unique).hasSize(300);
+        assertThat(Collections.min(unique)).isEqualTo(1);
+        assertThat(DistributedCounter.on(observer(kind), path).get()).isGreaterThanOrEqualTo(Collections.max(unique));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(ensembles = true)
+    void aTaskRunsOnceAndAllCallersGetItsResult(BackEnd kind) throws Exception {
+        AtomicInteger runs = new AtomicInteger();
+        List<CompletableFuture<IdempotentExecutor.Result>> results = new ArrayList<>();
+        for (int i = 0; i < 6; i++) {
+            IdempotentExecutor executor = IdempotentExecutor.on(client(kind), path);
+            results.add(executor.runAsync("payment-17", LIMIT, token -> {
+                assertThat(token).isPositive();
+                return CompletableFuture.completedFuture(bytes("run " + runs.incrementAndGet()));
+            }));
+        }
+        int fresh = 0;
+        for (CompletableFuture<IdempotentExecutor.Result> result : results) {
+            assertThat(text(get(result).value())).isEqualTo("run 1");
+            fresh += get(result).replayed() ? 0 : 1;
+        }
+        assertThat(fresh).isOne();
+        assertThat(runs).hasValue(1);
+        IdempotentExecutor executor = IdempotentExecutor.on(observer(kind), path);
+        assertThat(get(executor.getResultAsync("payment-17"))).isPresent();
+        assertThat(get(executor.deleteResultAsync("payment-17"))).isTrue();
+        assertThat(get(executor.getResultAsync("payment-17"))).isEmpty();
+    }
+
+    /** The session expires during the task. The ensemble rejects the late result and stores the next client's. */
+    @ParameterizedTest
+    @OnBackEnds
+    void aClientThatLostTheLockStoresNoResult(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        BatonClient client = client(link, BRIEF_SESSION);
+        CompletableFuture<byte[]> late = new CompletableFuture<>();
+        CompletableFuture<Long> begun = new CompletableFuture<>();
+        CompletableFuture<IdempotentExecutor.Result> first = IdempotentExecutor.on(client, path)
+                .runAsync("k", LIMIT, token -> {
+                    begun.complete(token);
+                    return late;
+                });
+        long firstToken = get(begun);
+        loseSession(link, client);
+        IdempotentExecutor.Result second = IdempotentExecutor.on(observer(kind), path)
+                .run("k", LIMIT, token -> {
+                    assertThat(token).isGreaterThan(firstToken);
+                    return CompletableFuture.completedFuture(bytes("second"));
+                });
+        assertThat(second.replayed()).isFalse();
+        awaitAnswer(client);
+        late.complete(bytes("late"));
+        assertThatThrownBy(() -> get(first)).hasCauseInstanceOf(ResultNotStoredException.class);
+        assertThat(text(get(IdempotentExecutor.on(client, path).getResultAsync("k"))
+                        .orElseThrow()))
+                .isEqualTo("second");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(ensembles = true, calm = true)
+    void allClientsTogetherStayBelowTheRate(BackEnd kind) throws Exception {
+        var rate = DistributedRateLimiter.Rate.of(20, Duration.ofMillis(400));
+        List<DistributedRateLimiter> limiters = List.of(
+                DistributedRateLimiter.on(client(kind), path, rate),
+                DistributedRateLimiter.on(client(kind), path, rate));
+        long begun = System.nanoTime();
+        List<CompletableFuture<Void>> permits = new ArrayList<>();
+        for (int i = 0; i < 64; i++) {
+            permits.add(limiters.get(i % 2).acquireAsync(LIMIT));
+        }
+        for (CompletableFuture<Void> permit : permits) {
+            get(permit);
+        }
+        // 64 permits: at most a burst of 20 and a batch of 2 per process are available immediately; the rest follow at
+        // 50 per second
+        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(Duration.ofMillis(750));
+        long greedyFrom = System.nanoTime();
+        List<CompletableFuture<Void>> greedy = new ArrayList<>();
+        for (int i = 0; i < 40; i++) {
+            greedy.add(limiters.get(0).acquireAsync(Duration.ZERO));
+        }
+        int granted = 0;
+        for (CompletableFuture<Void> permit : greedy) {
+            try {
+                get(permit);
+                granted++;
+            } catch (ExecutionException e) {
+                // A zero timeout waits only a second for the reply, which a busy machine can exceed.
+                assertThat(e.getCause()).isInstanceOfAny(RateExceededException.class, DeadlineExceededException.class);
+            }
+        }
+        // At most a burst and one batch per process are available immediately. A slow machine gains another 50 per
+        // second.
+        double seconds = (System.nanoTime() - greedyFrom) / 1e9;
+        assertThat(granted).isLessThan((int) (25 + 50 * seconds));
+    }
+}

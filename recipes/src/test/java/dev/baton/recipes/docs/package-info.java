@@ -1,2 +1,0 @@
-/** The code shown in the documentation. */
-package dev.baton.recipes.docs;

@@ -1,0 +1,123 @@
+package dev.baton.recipes.lock;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The resource that a lock protects. It knows only fencing tokens.
+ *
+ * <p>A new holder with a larger token displaces the holders that must not hold beside it. The ledger rejects displaced
+ * holders and those with smaller tokens.
+ *
+ * <p>A limit above one is for semaphores. Exclusive holders and holders that share are for read-write locks.
+ * Thread-safe.
+ */
+final class FencedLedger {
+    /**
+     * One turn of one holder.
+     *
+     * @param make the library of the holder's client
+     * @param alone whether the holder excludes all others
+     */
+    record Entry(String make, long token, boolean alone) {
+        @Override
+        public String toString() {
+            return make + " with 0x" + Long.toHexString(token);
+        }
+    }
+
+    private static final Entry NOBODY = new Entry("nobody", 0, true);
+
+    private final int limit;
+    private final List<Entry> holders = new ArrayList<>();
+    private final TreeMap<Long, Entry> inside = new TreeMap<>();
+
+    /** The entries that have displaced a holder, by the token of the displaced holder. */
+    private final Map<Long, Entry> displacedBy = new HashMap<>();
+
+    private Entry newest = NOBODY;
+    private Entry newestAlone = NOBODY;
+    private int insideMax;
+
+    /** @param limit the maximum number of holders at a time */
+    FencedLedger(int limit) {
+        this.limit = limit;
+    }
+
+    /**
+     * Records the first write of a new holder. Returns null, or the newer entry because of which the ledger rejects the
+     * write.
+     */
+    synchronized @Nullable Entry enter(Entry entry) {
+        if (entry.token() <= newestAlone.token()) {
+            return newestAlone;
+        }
+        if (entry.alone() && entry.token() <= newest.token()) {
+            return newest;
+        }
+        if (entry.alone() || inside.values().stream().anyMatch(Entry::alone)) {
+            inside.keySet().forEach(token -> displacedBy.put(token, entry));
+            inside.clear();
+        } else if (inside.size() == limit) {
+            displacedBy.put(inside.pollFirstEntry().getKey(), entry);
+        }
+        inside.put(entry.token(), entry);
+        insideMax = Math.max(insideMax, inside.size());
+        holders.add(entry);
+        newest = entry.token() > newest.token() ? entry : newest;
+        newestAlone = entry.alone() ? entry : newestAlone;
+        notifyAll();
+        return null;
+    }
+
+    /** Records the last write of a holder before it releases. Returns the entry that has displaced it, or null. */
+    synchronized @Nullable Entry leave(Entry entry) {
+        return inside.remove(entry.token()) == null ? displacedBy.remove(entry.token()) : null;
+    }
+
+    /** Removes a holder that will not write again. */
+    synchronized void forget(long token) {
+        inside.remove(token);
+        displacedBy.remove(token);
+    }
+
+    /** Returns the number of holders so far. */
+    synchronized int size() {
+        return holders.size();
+    }
+
+    /** Waits until another holder is present beside this one or has displaced it. Returns whether that happened. */
+    synchronized boolean awaitOther(Entry entry, Duration atMost) throws InterruptedException {
+        long until = System.nanoTime() + atMost.toNanos();
+        while (inside.size() < 2 && !displacedBy.containsKey(entry.token())) {
+            long left = until - System.nanoTime();
+            if (left <= 0) {
+                return false;
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, left);
+        }
+        return true;
+    }
+
+    /** Returns the largest number of holders at a time. */
+    synchronized int insideMax() {
+        return insideMax;
+    }
+
+    /** Returns how often a holder of one library followed a holder of the other. */
+    synchronized long handOvers(String from, String to) {
+        long count = 0;
+        for (int i = 1; i < holders.size(); i++) {
+            if (holders.get(i - 1).make().equals(from) && holders.get(i).make().equals(to)) {
+                count++;
+            }
+        }
+        return count;
+    }
+}

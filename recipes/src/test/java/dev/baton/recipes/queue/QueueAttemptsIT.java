@@ -1,0 +1,326 @@
+package dev.baton.recipes.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
+import dev.baton.client.DataCodec;
+import dev.baton.client.DeleteOptions;
+import dev.baton.client.RequestListener;
+import dev.baton.client.error.RequestTooLargeException;
+import dev.baton.recipes.RecipeSuite;
+import dev.baton.testing.FaultProxy;
+import dev.baton.testing.FaultProxy.Direction;
+import dev.baton.testing.harness.BackEnd;
+import dev.baton.testing.harness.OnBackEnds;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.params.ParameterizedTest;
+
+/** Tests attempts, delays and dead letters. */
+class QueueAttemptsIT extends RecipeSuite {
+    private static final Exception BROKEN = new IllegalStateException("broken", new ArithmeticException("cause"));
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    private static WorkQueueOptions<Object> attempts(int max) {
+        return WorkQueueOptions.DEFAULT.withMaxAttempts(max).withBackoff(Duration.ZERO, Duration.ZERO);
+    }
+
+    private WorkQueue<String> queue(BatonClient client, WorkQueueOptions<? super String> options) {
+        return closing(WorkQueue.on(client, path, DataCodec.utf8(), options));
+    }
+
+    private List<String> notes(BackEnd kind) throws Exception {
+        List<String> notes = new ArrayList<>();
+        for (int shard = 0; shard < 8; shard++) {
+            notes.addAll(children(kind, path + "-state/" + shard));
+        }
+        return notes;
+    }
+
+    /** Deletes the claims, as session expiry would, while the client believes that it still holds the items. */
+    private void crash(BackEnd kind, BatonClient client) throws Exception {
+        for (String claim : children(kind, path + "-claims")) {
+            observer(kind).delete(path + "-claims/" + claim);
+        }
+        client.close();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void anItemIsRetriedUntilItIsADeadLetterThatCanBeRequeuedOrPurged(BackEnd kind) throws Exception {
+        WorkQueue<String> queue = queue(client(kind), attempts(2));
+        List<String> ids = queue.putAll(List.of("a", "b"));
+        List<String> deliveries = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            queue.take(LIMIT).release();
+            WorkItem<String> item = queue.take(LIMIT);
+            deliveries.add(item.value() + item.attempt());
+            item.fail(BROKEN);
+        }
+
+        assertThat(deliveries).containsExactly("a1", "a2", "b1", "b2");
+        assertThat(queue.deadLetters()).extracting(DeadLetter::id).isEqualTo(ids);
+        DeadLetter<String> letter = queue.deadLetters().get(0);
+        assertThat(letter.value()).isEqualTo("a");
+        assertThat(letter.attempts()).isEqualTo(2);
+        assertThat(letter.lastError()).contains("broken", "ArithmeticException: cause");
+        assertThat(queue.size()).isZero();
+        assertThat(notes(kind)).isEmpty();
+
+        assertThat(queue.requeueDeadLetter(ids.get(1))).isTrue();
+        assertThat(queue.requeueDeadLetter(ids.get(1))).isFalse();
+        WorkItem<String> again = queue.take(LIMIT);
+        assertThat(again.value() + again.attempt()).isEqualTo("b1");
+        assertThat(queue.status())
+                .extracting(QueueStatus::depth, QueueStatus::claimed, QueueStatus::deadLetters)
+                .containsExactly(1, 1, 1);
+        assertThat(queue.purgeDeadLetters()).isEqualTo(1);
+        assertThat(queue.deadLetters()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aPoisonItemDoesNotDragTheItemsBesideItIntoTheDeadLetters(BackEnd kind) throws Exception {
+        for (int max : new int[] {1, 3}) {
+            WorkQueue<String> producer = queue(observer(kind), attempts(max));
+            producer.putAll(List.of("first", "poison", "last"));
+            int crashes = 0;
+            while (producer.size() > 0) {
+                BatonClient process = client(kind);
+                WorkQueue<String> queue = queue(process, attempts(max));
+                List<WorkItem<String>> batch = new ArrayList<>();
+                for (var item = queue.poll(); item.isPresent(); item = queue.poll()) {
+                    batch.add(item.get());
+                }
+                if (batch.stream().anyMatch(item -> item.value().equals("poison"))) {
+                    crash(kind, process);
+                    crashes++;
+                } else {
+                    batch.forEach(WorkItem::ack);
+                    process.close();
+                }
+            }
+
+            assertThat(crashes).isEqualTo(Math.max(2, max));
+            assertThat(producer.deadLetters()).singleElement().satisfies(letter -> {
+                assertThat(letter.value()).isEqualTo("poison");
+                assertThat(letter.lastError()).contains("crashed");
+            });
+            producer.purgeDeadLetters();
+        }
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aCrashBesideAnItemOfAnotherQueueIsForgiven(BackEnd kind) throws Exception {
+        BatonClient process = client(kind);
+        WorkQueue<String> survivor = queue(observer(kind), attempts(1));
+        WorkQueue<String> other = closing(WorkQueue.on(process, path + "-other", DataCodec.utf8()));
+        survivor.put("innocent");
+        other.put("poison");
+        assertThat(queue(process, attempts(1)).take(LIMIT).attempt()).isEqualTo(1);
+        assertThat(other.take(LIMIT).attempt()).isEqualTo(1);
+        crash(kind, process);
+
+        assertThat(survivor.take(LIMIT).attempt()).isEqualTo(2);
+    }
+
+    /** A process that runs out of memory often loses its session first, and dies only later. */
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aCrashBesideAHandlerThatOutlivedItsSessionIsForgiven(BackEnd kind) throws Exception {
+        BatonClient process = client(kind);
+        WorkQueue<String> survivor = queue(observer(kind), attempts(1));
+        Queue<String> running = new ConcurrentLinkedQueue<>();
+        survivor.put("poison");
+        var unused = queue(process, attempts(1)).consume(2, item -> {
+            running.add(item.value());
+            new CountDownLatch(1).await();
+        });
+        await().atMost(LIMIT).until(() -> running.contains("poison"));
+        long session = process.sessionId();
+        kind.endSession(session);
+        await().atMost(LIMIT).until(() -> process.sessionId() != session);
+        survivor.put("innocent");
+        await().atMost(LIMIT).until(() -> running.contains("innocent"));
+        crash(kind, process);
+
+        assertThat(survivor.poll().map(WorkItem::value)).contains("innocent");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void anExceptionThatCannotDescribeItselfFailsTheAttempt(BackEnd kind) throws Exception {
+        @SuppressWarnings("serial")
+        class Recursive extends RuntimeException {
+            @Override
+            public String getMessage() {
+                throw new StackOverflowError();
+            }
+        }
+        WorkQueue<String> queue = queue(client(kind), attempts(1));
+        queue.put("item");
+
+        queue.take(LIMIT).fail(new Recursive());
+
+        assertThat(queue.deadLetters()).extracting(DeadLetter::lastError).containsExactly(Recursive.class.getName());
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void shuttingDownGivesTheAttemptBack(BackEnd kind) throws Exception {
+        WorkQueue<String> survivor = queue(observer(kind), attempts(1));
+        survivor.put("item");
+        BatonClient taking = client(kind);
+        assertThat(queue(taking, attempts(1)).take(LIMIT).attempt()).isEqualTo(1);
+        taking.close();
+        BatonClient consuming = client(kind);
+        CompletableFuture<Integer> started = new CompletableFuture<>();
+        var unused = queue(consuming, attempts(1)).consume(item -> {
+            started.complete(item.attempt());
+            new CountDownLatch(1).await();
+        });
+        assertThat(get(started)).isEqualTo(1);
+        consuming.close();
+
+        assertThat(survivor.take(LIMIT).attempt()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void eachAttemptCountsOnceWhileConnectionsBreak(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        WorkQueue<String> producer = queue(observer(kind), attempts(3));
+        WorkQueue<String> queue = queue(client(link, LONG_SESSION), attempts(3));
+        producer.putAll(List.of("a", "b"));
+        for (int i = 0; i < 6; i++) {
+            link.cutAfterBytes(Direction.TO_CLIENT, i * 130L);
+            WorkItem<String> item = queue.take(LIMIT);
+            assertThat(item.attempt()).isEqualTo(i % 3 + 1);
+            link.cutAfterBytes(Direction.TO_CLIENT, 0);
+            item.fail(BROKEN);
+        }
+        assertThat(producer.deadLetters()).extracting(DeadLetter::value).containsExactly("a", "b");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void delayedItemsNeitherComeEarlyNorCostReads(BackEnd kind) throws Exception {
+        WorkQueue<String> producer = queue(observer(kind), WorkQueueOptions.DEFAULT);
+        AtomicInteger requests = new AtomicInteger();
+        RequestListener counting = (operation, at, nanos, error) -> requests.incrementAndGet();
+        BatonClient client = closing(BatonClient.connect(ClientOptions.of(kind.connectString())
+                .withOperationTimeout(LIMIT)
+                .withRequestListener(counting)));
+        WorkQueue<String> waiting = queue(client(kind), WorkQueueOptions.DEFAULT.withBackoff(HOUR, HOUR));
+        CompletableFuture<WorkItem<String>> first = waiting.takeAsync(LIMIT);
+        for (int i = 0; i < 100; i++) {
+            producer.put("later", HOUR);
+        }
+        Instant due = Instant.now().plusMillis(300);
+        producer.put("soon", Duration.ofMillis(300));
+        assertThat(get(first).value()).isEqualTo("soon");
+        assertThat(Instant.now()).isAfterOrEqualTo(due);
+        get(first).fail(BROKEN);
+        producer.put("now");
+
+        assertThat(queue(client, WorkQueueOptions.DEFAULT).poll().orElseThrow().value())
+                .isEqualTo("now");
+        assertThat(requests.get()).isLessThan(50);
+        assertThat(producer.status().delayed()).isEqualTo(101);
+        assertThat(children(kind, path)).allMatch(name -> name.matches("queue-\\d{10}"));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void theDelayOfAProducerThatDiedAfterItsTransactionHolds(BackEnd kind) throws Exception {
+        BatonClient client = client(kind);
+        WorkQueue<String> queue = queue(client, WorkQueueOptions.DEFAULT);
+        queue.remove(queue.put("creates the parents", HOUR));
+        assertThat(notes(kind)).isEmpty();
+        client.transaction()
+                .create(queue.layout.pathOf(ItemNote.marker(queue.dueMillisAfter(HOUR))), null)
+                .create(path + "/queue-0000000000", ItemCodec.encode(bytes("later")))
+                .commit();
+        queue.put("now");
+
+        assertThat(queue.take(LIMIT).value()).isEqualTo("now");
+        await().atMost(LIMIT).until(() -> queue.status().delayed() == 1);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void notesOfItemsThatAreGoneAreDeletedAndDoNotApplyToNamesakes(BackEnd kind) throws Exception {
+        BatonClient client = client(kind);
+        WorkQueue<String> queue = queue(client, WorkQueueOptions.DEFAULT.withBackoff(HOUR, HOUR));
+        String id = queue.put("old");
+        queue.take(LIMIT).fail(BROKEN);
+        client.delete(path, DeleteOptions.DEFAULT.withChildren());
+
+        assertThat(queue.put("new")).isEqualTo(id);
+        WorkItem<String> namesake = queue.take(LIMIT);
+        assertThat(namesake.attempt()).isEqualTo(1);
+        client.delete(path + "/" + queue.put("taken by Curator", HOUR));
+        namesake.ack();
+        await().atMost(LIMIT).until(() -> notes(kind).isEmpty());
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void anItemStaysUndeliveredWhileTheDeadLettersAreFull(BackEnd kind) throws Exception {
+        WorkQueue<String> queue = queue(client(kind), attempts(1).withMaxDeadLetters(1));
+        queue.putAll(List.of("a", "b"));
+        queue.take(LIMIT).fail(new IllegalStateException("é".repeat(100_000)));
+        queue.take(LIMIT).fail(BROKEN);
+
+        assertThat(queue.poll()).isEmpty();
+        assertThat(queue.size()).isEqualTo(1);
+        assertThat(queue.deadLetters())
+                .singleElement()
+                .satisfies(letter -> assertThat(bytes(letter.lastError())).hasSizeBetween(1_000, 1_024));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void theLargestItemCanBecomeADeadLetterAndBeRequeued(BackEnd kind) throws Exception {
+        WorkQueue<String> queue = queue(client(kind), attempts(1));
+        int largest = queue.context.maxFrameBytes()
+                - DeadLetterStore.reserveBytes(queue.layout)
+                - ItemCodec.encode(new byte[0]).length;
+        assertThatThrownBy(() -> queue.put("x".repeat(largest + 1))).isInstanceOf(RequestTooLargeException.class);
+        queue.put("x".repeat(largest));
+
+        queue.take(LIMIT).fail(new IllegalStateException("e".repeat(5_000)));
+
+        assertThat(queue.requeueDeadLetters()).isEqualTo(1);
+        assertThat(queue.take(LIMIT).value()).hasSize(largest);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void anItemThatCannotBeDecodedBecomesADeadLetter(BackEnd kind) throws Exception {
+        BatonClient client = client(kind);
+        queue(client, attempts(2)).put("no number");
+        DataCodec<Integer> numbers = DataCodec.of(number -> bytes("" + number), data -> Integer.valueOf(text(data)));
+        WorkQueue<Integer> queue = closing(WorkQueue.on(client, path, numbers, attempts(2)));
+        Queue<Integer> attempts = new ConcurrentLinkedQueue<>();
+        closing(queue.consume(item -> {
+            attempts.add(item.attempt());
+            item.value();
+        }));
+
+        awaitChildren(kind, path + "-dead", 1);
+        assertThat(attempts).containsExactly(1, 2);
+        assertThat(queue.deadLetters().get(0).lastError()).contains("NumberFormatException");
+    }
+}

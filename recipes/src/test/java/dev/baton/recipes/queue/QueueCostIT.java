@@ -1,0 +1,79 @@
+package dev.baton.recipes.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
+import dev.baton.client.DataCodec;
+import dev.baton.client.RequestListener;
+import dev.baton.recipes.RecipeSuite;
+import dev.baton.testing.FaultProxy;
+import dev.baton.testing.harness.BackEnd;
+import dev.baton.testing.harness.OnBackEnds;
+import java.util.Collections;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.params.ParameterizedTest;
+
+/** Consumers do not race for items. Rejected writes count, because they cost the ensemble as much as any other. */
+class QueueCostIT extends RecipeSuite {
+    private static final Set<String> WRITES = Set.of("multi", "create", "delete", "setData");
+    private static final int ITEMS = 160;
+
+    private final AtomicInteger writes = new AtomicInteger();
+
+    private void startConsumers(BackEnd kind, int count) {
+        RequestListener counting = (operation, at, nanos, error) -> {
+            if (WRITES.contains(operation) && (at == null || at.startsWith(path))) {
+                writes.incrementAndGet();
+            }
+        };
+        for (int i = 0; i < count; i++) {
+            BatonClient client = closing(BatonClient.connect(ClientOptions.of(kind.connectString())
+                    .withSessionTimeout(LONG_SESSION)
+                    .withRequestListener(counting)));
+            closing(closing(WorkQueue.on(client, path, DataCodec.utf8())).consume(item -> {}));
+        }
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aBacklogCostsAtMostThreeAndAHalfTransactionsPerItem(BackEnd kind) throws Exception {
+        WorkQueue.on(observer(kind), path, DataCodec.utf8()).putAll(Collections.nCopies(ITEMS, "item"));
+
+        startConsumers(kind, 8);
+
+        awaitChildren(kind, path, 0);
+        assertThat(writes.get() / (double) ITEMS).isBetween(2.0, 3.5);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void soDoItemsThatTrickleInFor32IdleConsumers(BackEnd kind) throws Exception {
+        WorkQueue<String> producer = WorkQueue.on(observer(kind), path, DataCodec.utf8());
+        startConsumers(kind, 32);
+        awaitChildren(kind, path + "-state/waiters", 32);
+
+        for (int i = 0; i < ITEMS; i++) {
+            producer.put("item");
+        }
+
+        awaitChildren(kind, path, 0);
+        assertThat(writes.get() / (double) ITEMS).isBetween(2.0, 3.5);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aConsumerThatMissesItsTurnDoesNotKeepTheItem(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        var unused = closing(WorkQueue.on(client(link, LONG_SESSION), path, DataCodec.utf8()))
+                .takeAsync(LIMIT);
+        awaitChildren(kind, path + "-state/waiters", 1);
+        link.hold();
+        WorkQueue<String> other = closing(WorkQueue.on(client(kind), path, DataCodec.utf8()));
+        other.put("item");
+
+        assertThat(other.poll()).isPresent();
+        link.heal();
+    }
+}

@@ -1,0 +1,106 @@
+package dev.baton.recipes.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
+import dev.baton.client.DataCodec;
+import dev.baton.client.error.RequestTooLargeException;
+import dev.baton.recipes.RecipeSuite;
+import dev.baton.testing.harness.BackEnd;
+import dev.baton.testing.harness.OnBackEnds;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+
+/** A queue never grows beyond what its consumers can list. */
+class QueueLimitIT extends RecipeSuite {
+    private static final int FRAME_BYTES = 4_096;
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aLimitThatNoConsumerCouldListIsRejected(BackEnd kind) {
+        BatonClient client = client(kind);
+        WorkQueueOptions<Object> options = WorkQueueOptions.DEFAULT.withMaxItems(100_000);
+
+        assertThatThrownBy(() -> closing(WorkQueue.on(client, path, DataCodec.utf8(), options)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("maxFrameBytes");
+        assertThatThrownBy(() -> closing(SimpleQueue.on(client, path, DataCodec.utf8(), 100_000)))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("maxFrameBytes");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aQueueFilledToTheLargestAcceptedLimitCanBeConsumed(BackEnd kind) throws Exception {
+        BatonClient small = closing(
+                BatonClient.connect(ClientOptions.of(kind.connectString()).withMaxFrameBytes(FRAME_BYTES)));
+        List<QueueOrder<String>> orders =
+                List.of(QueueOrder.arrival(), QueueOrder.priority(item -> -1), QueueOrder.delay(item -> Instant.now()));
+        for (QueueOrder<String> order : orders) {
+            String node = path + "/" + order;
+            int limit = largestLimit(small, WorkQueueOptions.of(order));
+            closing(WorkQueue.on(observer(kind), node, DataCodec.utf8(), order))
+                    .putAll(Collections.nCopies(limit, "item"));
+
+            WorkQueue<String> consumer = closing(WorkQueue.on(
+                    small, node, DataCodec.utf8(), WorkQueueOptions.of(order).withMaxItems(limit)));
+            assertThat(consumer.take(LIMIT).value()).isEqualTo("item");
+        }
+    }
+
+    private int largestLimit(BatonClient client, WorkQueueOptions<String> options) {
+        for (int limit = FRAME_BYTES / 10; ; limit--) {
+            try {
+                WorkQueue.on(client, path, DataCodec.utf8(), options.withMaxItems(limit))
+                        .close();
+                return limit;
+            } catch (IllegalArgumentException tooLarge) {
+                assertThat(limit).isGreaterThan(100);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aBurstOfAsynchronousPutsStopsAtTheLimit(BackEnd kind) throws Exception {
+        SimpleQueue<String> queue = closing(SimpleQueue.on(client(kind), path, DataCodec.utf8(), 20));
+
+        var puts = Stream.generate(() -> queue.putAsync("item").handle((done, error) -> error == null))
+                .limit(200)
+                .toList();
+
+        int stored = 0;
+        for (CompletableFuture<Boolean> put : puts) {
+            stored += get(put) ? 1 : 0;
+        }
+        // A producer adds up to a quarter of the free room without asking for the size again.
+        assertThat(queue.size()).isEqualTo(stored).isBetween(20, 25);
+    }
+
+    /** A reply has more overhead than a request, so the largest items that can be written cannot be read. */
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void anItemThatNoConsumerCouldReadIsRejected(BackEnd kind) throws Exception {
+        BatonClient small = closing(BatonClient.connect(ClientOptions.of(kind.connectString())
+                .withOperationTimeout(LIMIT)
+                .withMaxFrameBytes(FRAME_BYTES)));
+        // A long path would make the request larger than the reply.
+        String shortPath = "/" + Long.toHexString(System.nanoTime());
+        SimpleQueue<byte[]> queue = closing(SimpleQueue.on(small, shortPath, DataCodec.bytes(), 10));
+        int largest = FRAME_BYTES - 88;
+
+        assertThatThrownBy(() -> queue.put(new byte[largest + 1])).isInstanceOf(RequestTooLargeException.class);
+        assertThatThrownBy(() -> queue.putAll(List.of(new byte[1], new byte[largest + 1])))
+                .isInstanceOf(RequestTooLargeException.class);
+        queue.put(new byte[largest]);
+
+        assertThat(queue.take(LIMIT)).hasSize(largest);
+        assertThat(queue.size()).isZero();
+    }
+}

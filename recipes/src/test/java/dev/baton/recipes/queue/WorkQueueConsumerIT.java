@@ -1,0 +1,236 @@
+package dev.baton.recipes.queue;
+
+import static dev.baton.recipes.queue.ItemRanks.ranked;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.DataCodec;
+import dev.baton.data.Acl;
+import dev.baton.data.AclId;
+import dev.baton.data.Perms;
+import dev.baton.recipes.LockLostException;
+import dev.baton.recipes.RecipeSuite;
+import dev.baton.testing.FaultProxy;
+import dev.baton.testing.FaultProxy.Direction;
+import dev.baton.testing.harness.BackEnd;
+import dev.baton.testing.harness.OnBackEnds;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.params.ParameterizedTest;
+
+/** Tests that {@link WorkQueue#consume} processes each item, and how the consumer shuts down. */
+class WorkQueueConsumerIT extends RecipeSuite {
+    private static List<byte[]> items(int count) {
+        List<byte[]> items = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            items.add(bytes("" + i));
+        }
+        return items;
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(ensembles = true)
+    void itemsAreProcessedConcurrentlyAndAcknowledged(BackEnd kind) throws Exception {
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.bytes()));
+        queue.putAll(items(40));
+        Queue<String> processed = new ConcurrentLinkedQueue<>();
+        CountDownLatch four = new CountDownLatch(4);
+        closing(queue.consume(4, item -> {
+            item.requireHeld();
+            four.countDown();
+            four.await(); // returns only if four handlers run at a time
+            processed.add(text(item.value()));
+        }));
+        awaitChildren(kind, path, 0);
+        assertThat(processed).hasSize(40).doesNotHaveDuplicates();
+        awaitChildren(kind, path + "-claims", 0);
+    }
+
+    /** The consumer has one thread, and still processes the items behind the one that always fails. */
+    @ParameterizedTest
+    @OnBackEnds
+    void anItemThatFailsHoldsUpNoOther(BackEnd kind) throws Exception {
+        WorkQueueOptions<Object> options =
+                WorkQueueOptions.DEFAULT.withBackoff(Duration.ofHours(1), Duration.ofHours(1));
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.bytes(), options));
+        String poison = queue.put(bytes("poison"));
+        queue.putAll(items(10));
+
+        closing(queue.consume(1, item -> {
+            if (item.id().equals(poison)) {
+                throw new IllegalStateException("thrown by the test");
+            }
+        }));
+
+        awaitChildren(kind, path, 1);
+        assertThat(children(kind, path)).containsExactly(poison);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void anItemThatFailsComesAgainAfterAPause(BackEnd kind) throws Exception {
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.bytes()));
+        queue.put(bytes("poison"));
+        queue.putAll(items(10));
+        Queue<Instant> attempts = new ConcurrentLinkedQueue<>();
+        AtomicInteger processed = new AtomicInteger();
+        closing(queue.consume(1, item -> {
+            if (text(item.value()).equals("poison")) {
+                attempts.add(Instant.now());
+                if (attempts.size() < 3) {
+                    throw new IllegalStateException("thrown by the test");
+                }
+            }
+            processed.incrementAndGet();
+        }));
+        await().atMost(LIMIT).until(() -> processed.get() >= 11);
+        awaitChildren(kind, path, 0);
+        List<Instant> times = List.copyOf(attempts);
+        assertThat(times).hasSize(3);
+        assertThat(Duration.between(times.get(0), times.get(1))).isGreaterThanOrEqualTo(Duration.ofMillis(450));
+        assertThat(Duration.between(times.get(1), times.get(2))).isGreaterThanOrEqualTo(Duration.ofMillis(950));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aHandlerCanPostponeItsItem(BackEnd kind) throws Exception {
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.bytes(), ItemRanks.BY_DUE_TIME));
+        queue.put(ranked(bytes("first"), Instant.now()));
+        Queue<String> processed = new ConcurrentLinkedQueue<>();
+        closing(queue.consume(1, item -> {
+            processed.add(text(item.value()));
+            if (processed.size() == 1) {
+                item.postpone(bytes("second"), Instant.now());
+            }
+        }));
+        awaitChildren(kind, path, 0);
+        assertThat(processed).containsExactly("first", "second");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void noItemIsLostWhileConnectionsBreak(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        WorkQueue<byte[]> producer = WorkQueue.on(observer(kind), path, DataCodec.bytes());
+        producer.putAll(items(40));
+        Queue<String> processed = new ConcurrentLinkedQueue<>();
+        AtomicInteger round = new AtomicInteger();
+        closing(closing(WorkQueue.on(client(link, LONG_SESSION), path, DataCodec.bytes()))
+                .consume(2, item -> {
+                    processed.add(text(item.value()));
+                    link.cutAfterBytes(Direction.TO_CLIENT, round.incrementAndGet() * 13L);
+                }));
+        awaitChildren(kind, path, 0);
+        assertThat(processed).hasSize(40).doesNotHaveDuplicates();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void anotherConsumerGetsTheItemOfALostSessionAndTheFirstOneGoesOn(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        BatonClient client = client(link, BRIEF_SESSION);
+        WorkQueue<byte[]> producer = WorkQueue.on(observer(kind), path, DataCodec.bytes());
+        producer.put(bytes("precious"));
+        CompletableFuture<WorkItem<byte[]>> started = new CompletableFuture<>();
+        CountDownLatch goOn = new CountDownLatch(1);
+        Queue<String> here = new ConcurrentLinkedQueue<>();
+        closing(closing(WorkQueue.on(client, path, DataCodec.bytes())).consume(1, item -> {
+            started.complete(item);
+            goOn.await();
+            here.add(text(item.value()));
+        }));
+        WorkItem<byte[]> lost = get(started);
+        loseSession(link, client);
+        assertThatThrownBy(lost::requireHeld).isInstanceOf(LockLostException.class);
+
+        CompletableFuture<Long> token = new CompletableFuture<>();
+        WorkQueueConsumer other = closing(closing(WorkQueue.on(client(kind), path, DataCodec.bytes()))
+                .consume(1, item -> token.complete(item.fencingToken())));
+        assertThat(get(token)).isGreaterThan(lost.fencingToken());
+        awaitChildren(kind, path, 0);
+        other.close();
+
+        goOn.countDown();
+        producer.put(bytes("next"));
+        await().atMost(LIMIT).until(() -> List.copyOf(here).equals(List.of("precious", "next")));
+        awaitChildren(kind, path, 0);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void closeWaitsForRunningHandlersAndTakesNoMoreItems(BackEnd kind) throws Exception {
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.bytes()));
+        queue.putAll(items(3));
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        CountDownLatch goOn = new CountDownLatch(1);
+        WorkQueueConsumer consumer = queue.consume(1, item -> {
+            started.complete(null);
+            goOn.await();
+        });
+        get(started);
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(consumer::close);
+        await().atMost(LIMIT).until(() -> consumer.toString().contains("closed"));
+        assertThat(closed).isNotDone();
+        goOn.countDown();
+        get(closed);
+        assertThat(queue.size()).isEqualTo(2);
+        awaitChildren(kind, path + "-claims", 0);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void closeInterruptsAHandlerAfterTheTimeoutAndReleasesItsItem(BackEnd kind) throws Exception {
+        WorkQueue<byte[]> queue = closing(WorkQueue.on(client(kind), path, DataCodec.bytes()));
+        queue.put(bytes("long"));
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        CompletableFuture<Void> interrupted = new CompletableFuture<>();
+        WorkQueueConsumer consumer = queue.consume(2, item -> {
+            started.complete(null);
+            try {
+                new CountDownLatch(1).await();
+            } catch (InterruptedException e) {
+                interrupted.complete(null);
+                throw e;
+            }
+        });
+        get(started);
+        consumer.close(Duration.ofMillis(100));
+        get(interrupted);
+        WorkItem<byte[]> again = queue.take(LIMIT);
+        assertThat(text(again.value())).isEqualTo("long");
+        again.ack();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aConsumerEndsWithItsQueue(BackEnd kind) throws Exception {
+        WorkQueue<byte[]> queue = WorkQueue.on(client(kind), path, DataCodec.bytes());
+        WorkQueueConsumer consumer = queue.consume(3, item -> {});
+        queue.close();
+        await().atMost(LIMIT).until(() -> consumer.toString().contains("closed"));
+        consumer.close();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void anUnreadableItemDoesNotStallTheConsumer(BackEnd kind) throws Exception {
+        BatonClient client = client(kind);
+        WorkQueue<String> queue = closing(WorkQueue.on(client, path, DataCodec.utf8()));
+        client.setAcl(path + "/" + queue.put("secret"), List.of(new Acl(Perms.ADMIN, AclId.ANYONE)));
+        queue.put("next");
+        CompletableFuture<String> processed = new CompletableFuture<>();
+
+        closing(queue.consume(item -> processed.complete(item.value())));
+
+        assertThat(processed).succeedsWithin(Duration.ofSeconds(30)).isEqualTo("next");
+    }
+}

@@ -1,0 +1,221 @@
+package dev.baton.recipes.scheduler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.CreateOptions;
+import dev.baton.client.error.NoAuthException;
+import dev.baton.data.Acl;
+import dev.baton.data.AclId;
+import dev.baton.data.Perms;
+import dev.baton.recipes.RecipeSuite;
+import dev.baton.recipes.ReplyBlackhole;
+import dev.baton.recipes.lock.Mutex;
+import dev.baton.recipes.node.MalformedValueException;
+import dev.baton.testing.FaultProxy;
+import dev.baton.testing.harness.BackEnd;
+import dev.baton.testing.harness.OnBackEnds;
+import dev.baton.wire.op.OpCode;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import org.junit.jupiter.params.ParameterizedTest;
+
+/** Manual runs, pauses and graceful shutdown against real servers. {@link JobSchedulesTest} covers the times. */
+class JobOperationsIT extends RecipeSuite {
+    private static final JobSpec IN_YEARS = JobSpec.of("job", Duration.ofDays(10_000));
+
+    private final String job = path + "/job";
+    private final BlockingQueue<JobContext> started = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Boolean> permits = new LinkedBlockingQueue<>();
+
+    private ScheduledJob schedule(BatonClient client, JobSpec spec, JobTask task) {
+        return closing(DistributedScheduler.on(client, path, "instance").schedule(spec, task));
+    }
+
+    private void workUntilPermitted(JobContext run) throws InterruptedException {
+        started.add(run);
+        permits.poll(LIMIT.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private JobContext nextRun() throws InterruptedException {
+        JobContext run = started.poll(LIMIT.toSeconds(), TimeUnit.SECONDS);
+        assertThat(run).as("a run").isNotNull();
+        return run;
+    }
+
+    private static JobStatus awaitStatus(ScheduledJob scheduled, Predicate<JobStatus> condition) {
+        AtomicReference<JobStatus> last = new AtomicReference<>();
+        await("status").atMost(LIMIT).until(() -> {
+            last.set(scheduled.status());
+            return condition.test(last.get());
+        });
+        return last.get();
+    }
+
+    private static boolean isIdle(JobStatus status) {
+        return !status.runRequested() && status.running().isEmpty();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void requestsDuringARunShareOneRunAfterIt(BackEnd kind) throws Exception {
+        ScheduledJob first = schedule(client(kind), IN_YEARS, this::workUntilPermitted);
+        assertThat(first.runNow()).as("before the job has written its state").isTrue();
+        JobContext one = nextRun();
+        ScheduledJob second = schedule(client(kind), IN_YEARS, this::workUntilPermitted);
+
+        var requests = List.of(first.runNowAsync(), second.runNowAsync());
+        assertThat(List.of(get(requests.get(0)), get(requests.get(1)))).containsExactlyInAnyOrder(true, false);
+        assertThat(second.status().runRequested()).isTrue();
+        assertThat(started).isEmpty();
+
+        permits.addAll(List.of(true, true));
+        assertThat(nextRun().fencingToken()).isGreaterThan(one.fencingToken());
+        assertThat(awaitStatus(second, JobOperationsIT::isIdle).history())
+                .hasSize(2)
+                .allMatch(run -> run.manual() && run.outcome() == JobOutcome.DONE);
+        await("the watch")
+                .atMost(LIMIT)
+                .until(() -> first.lastKnownStatus().equals(second.lastKnownStatus())
+                        && first.lastKnownStatus().orElseThrow().equals(second.status()));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aRequestAndAPauseWaitForTheNextInstance(BackEnd kind) throws Exception {
+        BatonClient client = client(kind);
+        JobInspector operator = JobInspector.on(client(kind));
+        ScheduledJob before = schedule(client, IN_YEARS, run -> {});
+        awaitStatus(before, status -> status.nextRun().isPresent());
+        get(before.closeAsync());
+        await("no instance").atMost(LIMIT).until(() -> operator.instanceCount(job) == 0);
+
+        assertThat(operator.pause(job).paused()).isTrue();
+        assertThat(operator.runNow(job)).isTrue();
+        ScheduledJob after = schedule(client, JobSpec.of("job", Duration.ofSeconds(1)), started::add);
+        assertThat(nextRun().isManual()).isTrue();
+        JobStatus paused = awaitStatus(after, JobOperationsIT::isIdle);
+        assertThat(paused.paused()).isTrue();
+        assertThat(paused.nextRun()).isEmpty();
+
+        Instant resumed = Instant.now().minusMillis(1);
+        assertThat(operator.resume(job).paused()).isFalse();
+        JobContext scheduled = nextRun();
+        assertThat(scheduled.isManual()).isFalse();
+        assertThat(scheduled.due()).isAfter(resumed);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aRequestWhoseReplyIsLostRunsOnce(BackEnd kind) throws Exception {
+        ScheduledJob scheduled = schedule(client(kind), IN_YEARS, run -> {});
+        awaitStatus(scheduled, status -> status.nextRun().isPresent());
+        FaultProxy link = link(kind);
+        ReplyBlackhole replies = new ReplyBlackhole(link, OpCode.SET_DATA, job + "/state");
+        BatonClient operator = client(link, LONG_SESSION, replies);
+
+        CompletableFuture<Boolean> request = JobInspector.on(operator).runNowAsync(job);
+        // the request is consumed before its client can look for it
+        awaitStatus(scheduled, status -> status.lastSuccess().isPresent());
+        link.cut();
+        replies.end();
+
+        assertThat(get(request)).isTrue();
+        assertThat(awaitStatus(scheduled, JobOperationsIT::isIdle).history()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aGracefulShutdownLetsTheRunFinishAndStartsNoOther(BackEnd kind) throws Exception {
+        ScheduledJob scheduled = schedule(client(kind), IN_YEARS, this::workUntilPermitted);
+        scheduled.runNow();
+        JobContext run = nextRun();
+        scheduled.runNow();
+
+        CompletableFuture<Void> closed = scheduled.closeAsync(Duration.ofDays(1));
+        awaitChildren(kind, job + "/instances", 0);
+        assertThat(run.isCancelled()).isFalse();
+        assertThat(closed).isNotDone();
+        permits.add(true);
+        scheduled.close(Duration.ofDays(1));
+
+        JobStatus status = scheduled.status();
+        assertThat(status.history()).extracting(JobRun::outcome).containsExactly(JobOutcome.DONE);
+        assertThat(status.runRequested()).as("left for another instance").isTrue();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aRunThatIgnoresTheInterruptAfterTheTimeoutKeepsTheLock(BackEnd kind) throws Exception {
+        CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+        ScheduledJob scheduled = schedule(client(kind), IN_YEARS, run -> {
+            try {
+                workUntilPermitted(run);
+            } catch (InterruptedException e) {
+                interrupted.complete(run.isCancelled());
+                workUntilPermitted(run);
+            }
+        });
+        scheduled.runNow();
+        nextRun();
+
+        scheduled.close(Duration.ofMillis(10));
+
+        assertThat(get(interrupted)).isTrue();
+        assertThat(Mutex.on(client(kind), job + "/lock").tryAcquire()).isEmpty();
+        permits.add(true);
+        get(scheduled.closeAsync());
+        assertThat(scheduled.history()).extracting(JobRun::outcome).containsExactly(JobOutcome.DONE);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void theScheduleOfTheNewestInstanceIsInForceWhileItIsUp(BackEnd kind) throws Exception {
+        ScheduledJob old = schedule(client(kind), IN_YEARS, run -> {});
+        awaitChildren(kind, job + "/instances", 1);
+        String first = awaitStatus(old, status -> status.nextRun().isPresent()).schedule();
+        ScheduledJob canary = schedule(client(kind), JobSpec.of("job", "0 3 29 2 *", ZoneOffset.UTC), run -> {});
+        awaitStatus(old, status -> status.schedule().equals("0 3 29 2 * in UTC"));
+
+        get(canary.closeAsync());
+        awaitChildren(kind, job + "/instances", 1);
+        old.pause(); // wakes the instance, which would otherwise look again after five seconds
+
+        assertThat(awaitStatus(old, status -> status.schedule().equals(first)).history())
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void theInspectorTellsJobsFromEverythingElse(BackEnd kind) throws Exception {
+        BatonClient client = client(kind);
+        JobInspector inspector = JobInspector.on(client);
+        awaitStatus(
+                schedule(client, IN_YEARS, run -> {}),
+                status -> status.nextRun().isPresent());
+        CreateOptions withParents = CreateOptions.DEFAULT.withParents();
+        client.create(path + "/partition/state", bytes("{\"leader\":1}"), withParents);
+        client.create(path + "/reader/state", bytes("{\"cursor\":7,\"topic\":\"orders\"}"), withParents);
+
+        assertThat(inspector.jobs(path)).extracting(JobStatus::path).containsExactly(job);
+        assertThatThrownBy(() -> inspector.pause(path + "/partition")).isInstanceOf(MalformedValueException.class);
+        assertThatThrownBy(() -> inspector.pause(path + "/reader")).isInstanceOf(MalformedValueException.class);
+        assertThatThrownBy(() -> inspector.runNow(path + "/typo")).isInstanceOf(NoSuchJobException.class);
+        assertThatThrownBy(() -> inspector.pause(path + "/typo")).isInstanceOf(NoSuchJobException.class);
+        assertThatThrownBy(() -> inspector.resume(path + "/typo")).isInstanceOf(NoSuchJobException.class);
+        assertThat(children(kind, path)).containsExactlyInAnyOrder("job", "partition", "reader");
+
+        client.setAcl(job + "/state", List.of(new Acl(Perms.ADMIN, AclId.ANYONE)));
+        assertThatThrownBy(() -> inspector.jobs(path)).isInstanceOf(NoAuthException.class);
+    }
+}

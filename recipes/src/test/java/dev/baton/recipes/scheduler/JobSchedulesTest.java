@@ -1,0 +1,299 @@
+package dev.baton.recipes.scheduler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.baton.recipes.scheduler.JobState.Mode;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Changed schedules, pauses and manual runs over several days of virtual time, which begin on January 1 at midnight. */
+class JobSchedulesTest {
+    private static final JobSpec AT_3 = cron("0 3 * * *");
+    private static final JobSpec AT_9 = cron("0 9 * * *");
+
+    private final List<String> runs = new ArrayList<>();
+    private final List<Instance> instances = new ArrayList<>();
+    private final Queue<Runnable> replies = new ArrayDeque<>();
+    private long now = time("01T00:00").toEpochMilli();
+    private @Nullable JobState state;
+    private JobOutcome outcome = JobOutcome.DONE;
+    private boolean hanging;
+    private boolean locked;
+    private long token;
+
+    private static JobSpec cron(String text) {
+        return JobSpec.of("job", text, ZoneOffset.UTC);
+    }
+
+    private static JobSpec function(String cron) {
+        return JobSpec.of("job", new Cron(cron)::nextAfter, ZoneOffset.UTC);
+    }
+
+    static Stream<Arguments> changes() {
+        JobSpec daily = JobSpec.of("job", Duration.ofDays(1));
+        return Stream.of(
+                Arguments.of(AT_3, AT_9, "01T03:00", "02T09:00"),
+                Arguments.of(AT_3, JobSpec.of("job", "0 3 * * *", ZoneOffset.ofHours(-6)), "01T03:00", "02T09:00"),
+                Arguments.of(function("0 3 * * *"), function("0 9 * * *"), "01T03:00", "02T09:00"),
+                Arguments.of(AT_3, JobSpec.of("job", Duration.ofHours(8)), "01T03:00", "01T16:00"),
+                Arguments.of(AT_3, JobSpec.ofFixedDelay("job", Duration.ofHours(2)), "01T03:00", "01T12:00"),
+                Arguments.of(daily, AT_9, null, "02T09:00"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("changes")
+    void aChangedScheduleRunsNoTimeThatHasPassed(JobSpec before, JobSpec after, String oldRun, String newRun) {
+        Instance old = new Instance(before);
+        runUntil("01T10:00");
+        old.close();
+        new Instance(after.withMisfire(MisfirePolicy.RUN_ALL));
+        runUntil(newRun);
+
+        assertThat(runs).isEqualTo(oldRun == null ? List.of(newRun) : List.of(oldRun, newRun));
+    }
+
+    @Test
+    void onlyTheNewScheduleRunsDuringARollingDeployment() {
+        new Instance(AT_3);
+        runUntil("01T10:00");
+        new Instance(AT_9);
+        runUntil("02T10:00");
+
+        assertThat(runs).containsExactly("01T03:00", "02T09:00");
+    }
+
+    @Test
+    void theOldScheduleReturnsWhenTheLastNewInstanceIsGone() {
+        new Instance(AT_3);
+        runUntil("01T04:00");
+        Instance canary = new Instance(AT_9);
+        runUntil("02T04:00");
+        canary.close();
+        runUntil("03T10:00");
+
+        assertThat(runs).containsExactly("01T03:00", "01T09:00", "03T03:00");
+    }
+
+    @Test
+    void aMissedTimeThatBothSchedulesHaveStillRuns() {
+        new Instance(AT_3).close();
+        runUntil("01T04:00");
+        new Instance(cron("0 2,3 * * *"));
+
+        assertThat(runs).containsExactly("01T03:00");
+    }
+
+    @ParameterizedTest
+    @EnumSource(MisfirePolicy.class)
+    void aPauseSurvivesRestartsAndItsTimesAreSkipped(MisfirePolicy misfire) {
+        Instance first = new Instance(AT_3.withMisfire(misfire));
+        operate(job -> job.withMode(Mode.PAUSED));
+        first.close();
+        new Instance(AT_3.withMisfire(misfire));
+        runUntil("03T04:00");
+        assertThat(overdue()).isZero();
+        operate(JobState::resumed);
+        assertThat(overdue()).isZero();
+        runUntil("04T04:00");
+
+        assertThat(runs).containsExactly("04T03:00");
+    }
+
+    @Test
+    void aScheduleThatChangesDuringAPauseAppliesAfterIt() {
+        new Instance(AT_3);
+        operate(job -> job.withMode(Mode.PAUSED));
+        new Instance(AT_9);
+        runUntil("01T01:00");
+        operate(JobState::resumed);
+        runUntil("01T10:00");
+
+        assertThat(runs).containsExactly("01T09:00");
+    }
+
+    @Test
+    void aManualRunLeavesTheScheduleAlone() {
+        new Instance(AT_3);
+        runUntil("01T02:00");
+        operate(job -> job.requested("id"));
+        runUntil("01T04:00");
+
+        assertThat(runs).containsExactly("01T02:00 manual", "01T03:00");
+    }
+
+    @Test
+    void theInitialDelayHoldsBackOnlyScheduledRuns() {
+        Instance instance = new Instance(AT_3.withInitialDelay(Duration.ofHours(4)));
+        operate(job -> job.requested("id"));
+        runUntil("01T04:00");
+        instance.machine.delayElapsed();
+        runUntil("02T04:00");
+
+        assertThat(runs).containsExactly("01T00:00 manual", "02T03:00");
+    }
+
+    @Test
+    void aJobIsOverdueFromTheFirstTimeThatNoSuccessHasFollowed() {
+        Instance instance = new Instance(cron("* 3 * * *"));
+        runUntil("02T02:00");
+        assertThat(overdue()).isZero();
+
+        outcome = JobOutcome.FAILED;
+        runUntil("02T05:00"); // 60 failures, which push the success out of the history
+        assertThat(overdue()).isEqualTo(Duration.ofHours(2));
+        assertThat(status().lastSuccess().map(JobRun::due)).contains(time("01T03:59"));
+
+        outcome = JobOutcome.DONE;
+        operate(job -> job.requested("id"));
+        assertThat(overdue()).isZero();
+
+        instance.close();
+        runUntil("03T04:00");
+        assertThat(overdue()).isEqualTo(Duration.ofHours(1));
+    }
+
+    @Test
+    void pausingAndResumingDoesNotHideARunThatHangs() {
+        hanging = true;
+        new Instance(AT_3);
+        runUntil("01T05:00");
+        operate(job -> job.withMode(Mode.PAUSED));
+        assertThat(overdue()).isZero();
+        operate(JobState::resumed);
+        runUntil("03T03:00");
+
+        assertThat(overdue()).isEqualTo(Duration.ofDays(2));
+    }
+
+    private JobStatus status() {
+        return Objects.requireNonNull(state).toStatus("/job");
+    }
+
+    private Duration overdue() {
+        return status().overdue(Instant.ofEpochMilli(now));
+    }
+
+    private static Instant time(String dayAndTime) {
+        return LocalDateTime.parse("2030-01-" + dayAndTime).toInstant(ZoneOffset.UTC);
+    }
+
+    private void operate(UnaryOperator<JobState> change) {
+        state = change.apply(Objects.requireNonNull(state));
+        instances.forEach(instance -> instance.machine.changed());
+        deliverReplies();
+    }
+
+    private void runUntil(String dayAndTime) {
+        long end = time(dayAndTime).toEpochMilli();
+        while (true) {
+            deliverReplies();
+            long next = instances.stream().mapToLong(one -> one.wakeAt).min().orElse(Long.MAX_VALUE);
+            now = Math.min(next, end);
+            if (next > end) {
+                return;
+            }
+            for (Instance instance : instances) {
+                if (instance.wakeAt == next) {
+                    instance.wakeAt = Long.MAX_VALUE;
+                    instance.machine.tick();
+                }
+            }
+        }
+    }
+
+    private void deliverReplies() {
+        while (!replies.isEmpty()) {
+            replies.remove().run();
+        }
+    }
+
+    private final class Instance implements JobMachine.Commands {
+        final JobSpec spec;
+        final JobMachine machine;
+        long wakeAt = Long.MAX_VALUE;
+
+        Instance(JobSpec spec) {
+            this.spec = spec;
+            machine = new JobMachine(spec, 60_000, "instance", this);
+            instances.add(this);
+            machine.registered();
+            deliverReplies();
+        }
+
+        void close() {
+            machine.stop();
+        }
+
+        @Override
+        public void read() {
+            replies.add(() -> machine.seen(
+                    state,
+                    state != null
+                            && instances.stream()
+                                    .anyMatch(one -> one.spec
+                                            .schedule()
+                                            .equals(state.plan().schedule())),
+                    now));
+        }
+
+        @Override
+        public void tryLock() {
+            replies.add(locked ? machine::busy : () -> machine.locked(++token, 0));
+            locked = true;
+        }
+
+        @Override
+        public void write(JobState next) {
+            state = next;
+            replies.add(machine::committed);
+        }
+
+        @Override
+        public void runTask(JobRun run) {
+            runs.add(run.due().toString().substring(8, 16) + (run.manual() ? " manual" : ""));
+            if (!hanging) {
+                replies.add(() -> machine.ran(outcome, "", now));
+            }
+        }
+
+        @Override
+        public void unlock() {
+            locked = false;
+        }
+
+        @Override
+        public void waitFor(long millis) {
+            wakeAt = now + millis;
+        }
+
+        @Override
+        public void backOff() {
+            throw new AssertionError("no request fails");
+        }
+
+        @Override
+        public void rewinding(Instant from, Instant to) {
+            throw new AssertionError("all clocks are right");
+        }
+
+        @Override
+        public void finished() {
+            instances.remove(this);
+        }
+    }
+}

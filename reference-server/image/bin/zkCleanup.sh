@@ -1,0 +1,15 @@
+#!/bin/sh
+# Apache ZooKeeper's script of this name deletes old snapshots and logs. Baton's server does that itself, because only
+# it knows which snapshots are usable. This script tells an existing cron job whether the server is configured to do so.
+ZOOBINDIR=$(dirname "$(readlink -f "$0")")
+# shellcheck source=reference-server/image/bin/zkEnv.sh
+. "$ZOOBINDIR/zkEnv.sh"
+
+[ -r "$ZOOCFG" ] || fail "Cannot read $ZOOCFG."
+hours=$(config_value 'autopurge\.purgeInterval')
+if ! [ "${hours:-0}" -gt 0 ] 2>/dev/null; then
+    fail "Nothing was deleted: only the server deletes old snapshots and logs. Set autopurge.purgeInterval=1 and" \
+        "autopurge.snapRetainCount in $ZOOCFG, and restart the server."
+fi
+echo "Nothing was deleted: the server deletes old snapshots and logs every $hours h, and keeps" \
+    "autopurge.snapRetainCount snapshots. You can remove this job." >&2

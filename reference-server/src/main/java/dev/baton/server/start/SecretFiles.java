@@ -1,0 +1,67 @@
+package dev.baton.server.start;
+
+import dev.baton.server.auth.Authenticator;
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.ServerOption;
+import dev.baton.server.options.ServerOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/** Reads the secrets that the options keep in separate files, such as those of a mounted Kubernetes Secret. */
+public final class SecretFiles {
+    private SecretFiles() {}
+
+    /**
+     * Returns the options with the session secret and the super user's digest from their files, if they name any.
+     *
+     * @throws InvalidOptionException if a file cannot be read, or its content is not valid
+     */
+    public static ServerOptions read(ServerOptions options) {
+        ServerOptions result = options;
+        if (!options.get(OptionTable.SESSION_SECRET_PATH).isEmpty()) {
+            String secret = contentOf(OptionTable.SESSION_SECRET_PATH, options);
+            try {
+                result = result.with(OptionTable.SESSION_SECRET, secret);
+            } catch (InvalidOptionException e) {
+                // Do not chain the cause, because its message could reveal the secret.
+                throw invalid(OptionTable.SESSION_SECRET_PATH, options, "must contain at least 16 bytes");
+            }
+        }
+        if (!options.get(OptionTable.SUPER_PASSWORD_PATH).isEmpty()) {
+            String login = "super:" + contentOf(OptionTable.SUPER_PASSWORD_PATH, options);
+            result = result.with(OptionTable.SUPER_DIGEST, Authenticator.digestIdOf(login, algorithm(options)));
+        }
+        return result;
+    }
+
+    private static String contentOf(ServerOption<String> option, ServerOptions options) {
+        String content;
+        try {
+            // Editors and echo add a line break, which is not part of the secret.
+            content = Files.readString(Path.of(options.get(option))).replaceFirst("[\\r\\n]+$", "");
+        } catch (IOException | InvalidPathException e) {
+            throw invalid(option, options, "cannot be read as UTF-8 text: " + e);
+        }
+        if (content.isEmpty()) {
+            throw invalid(option, options, "is empty");
+        }
+        return content;
+    }
+
+    private static MessageDigest algorithm(ServerOptions options) {
+        try {
+            return MessageDigest.getInstance(options.get(OptionTable.DIGEST_ALGORITHM));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("the option accepts only algorithms that exist", e);
+        }
+    }
+
+    private static InvalidOptionException invalid(ServerOption<String> option, ServerOptions options, String problem) {
+        return new InvalidOptionException("Option " + option + ": file " + options.get(option) + " " + problem + ".");
+    }
+}

@@ -1,0 +1,41 @@
+package dev.baton.server.start;
+
+import dev.baton.server.options.InvalidOptionException;
+import dev.baton.server.options.ServerOptions;
+import dev.baton.wire.certificate.KeyFiles;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Gives tools the key stores and trust stores of a configuration, so that they read them as the server does. */
+public final class TlsStores {
+    private TlsStores() {}
+
+    /**
+     * Returns the configured key stores by the key of their location option.
+     *
+     * @throws InvalidOptionException if the type of a store is not known
+     */
+    public static SortedMap<String, KeyFiles> keyStores(ServerOptions options) {
+        return configured(options, List.of(ClientTls.GROUP.key(), PeerSecurityMapper.TLS.key()));
+    }
+
+    /**
+     * Returns the configured trust stores by the key of their location option.
+     *
+     * @throws InvalidOptionException if the type of a store is not known
+     */
+    public static SortedMap<String, KeyFiles> trustStores(ServerOptions options) {
+        return configured(options, List.of(ClientTls.GROUP.trust(), PeerSecurityMapper.TLS.trust()));
+    }
+
+    private static SortedMap<String, KeyFiles> configured(ServerOptions options, List<TlsOptionGroup.Store> stores) {
+        SortedMap<String, KeyFiles> found = new TreeMap<>();
+        for (TlsOptionGroup.Store store : stores) {
+            if (!options.get(store.location()).isEmpty()) {
+                found.put(store.location().key(), store.file(options).files());
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,31 @@
+package dev.baton.server.file;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.baton.server.storage.StorageException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+class DirLockTest {
+    /** Like a file of another user in the same group, this one is writable but refuses chmod, even by root. */
+    private static final Path NO_CHMOD = Path.of("/proc/self/comm");
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void locksAFileWhosePermissionsCannotBeChanged(@TempDir Path dir) throws IOException {
+        Path link = Files.createSymbolicLink(dir.resolve("baton.lock"), NO_CHMOD);
+        Closeable lock = DirLock.take(dir);
+        try {
+            assertThatThrownBy(() -> DirLock.take(dir)).isInstanceOf(StorageException.class);
+        } finally {
+            lock.close();
+            Files.delete(link);
+        }
+    }
+}

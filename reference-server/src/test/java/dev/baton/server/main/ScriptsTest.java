@@ -1,0 +1,345 @@
+package dev.baton.server.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the scripts in the layout of the archive. A shell script stands in for Java and prints its arguments. */
+@EnabledOnOs(OS.LINUX)
+@Timeout(300)
+class ScriptsTest {
+    private static final Duration LIMIT = Duration.ofSeconds(120);
+    private static final String FLAG = "-Dzookeeper.sessionRequireClientSASLAuth=true";
+
+    /** When started in the background, it runs until it is stopped. */
+    private static final String JAVA = """
+            #!/bin/sh
+            printf '%s\\n' "$@"
+            env | grep '^BATON_'
+            case "$*" in
+                *-Dbaton.pidfile=*)
+                    tail -f /dev/null &
+                    trap 'kill $!; exit 143' TERM
+                    echo 'INFO listening address=*:2181'
+                    wait ;;
+            esac
+            """;
+
+    @TempDir
+    private Path dir;
+
+    private final Map<String, String> environment = new HashMap<>();
+    private final List<Long> started = new ArrayList<>();
+    private List<String> shell = List.of("/bin/sh");
+    private Path home;
+    private Path conf;
+    private Path data;
+
+    private record Result(int exitCode, String output) {}
+
+    @BeforeEach
+    void install() throws IOException {
+        home = dir.resolve("an archive");
+        conf = Files.createDirectories(home.resolve("conf"));
+        data = dir.resolve("the data");
+        Files.createDirectories(home.resolve("bin"));
+        // The command line's zkCli.sh replaces the small one, as in the archive.
+        for (String source : List.of("image/bin", "../tools/cli/bin")) {
+            try (Stream<Path> files = Files.list(Path.of(source))) {
+                for (Path file : files.toList()) {
+                    Files.copy(
+                            file, home.resolve("bin").resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+                }
+            }
+        }
+        Path lib = Files.createDirectories(home.resolve("lib"));
+        for (String file : List.of("baton-server.jar", "baton-server.jsa", "baton.jar", "baton.jsa")) {
+            Files.createFile(lib.resolve(file));
+        }
+        Files.writeString(conf.resolve("zoo.cfg"), "#dataDir=/old\r\n dataDir = " + data + " \r\n");
+        Path java = Files.writeString(
+                Files.createDirectories(dir.resolve("jdk/bin")).resolve("java"), JAVA);
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        assertThat(home.resolve("bin/baton").toFile().setExecutable(true)).isTrue();
+        environment.putAll(Map.of("JAVA_HOME", dir + "/jdk", "PATH", System.getenv("PATH"), "USER", "zk"));
+    }
+
+    @AfterEach
+    void stopServers() {
+        started.forEach(pid -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroy));
+    }
+
+    private Result run(String script, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(shell);
+        command.add(home.resolve("bin").resolve(script).toString());
+        command.addAll(List.of(arguments));
+        Path output = dir.resolve("output");
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(dir.toFile())
+                .redirectErrorStream(true)
+                .redirectInput(new File("/dev/null"))
+                .redirectOutput(output.toFile());
+        builder.environment().clear();
+        builder.environment().putAll(environment);
+        return new Result(builder.start().waitFor(), Files.readString(output));
+    }
+
+    private String succeed(String script, String... arguments) throws IOException, InterruptedException {
+        Result result = run(script, arguments);
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        return result.output();
+    }
+
+    private String fail(String script, String... arguments) throws IOException, InterruptedException {
+        Result result = run(script, arguments);
+        assertThat(result.exitCode()).as(result.output()).isNotZero();
+        return result.output();
+    }
+
+    private List<String> javaArguments() throws IOException, InterruptedException {
+        return succeed("zkServer.sh", "start-foreground").lines().toList();
+    }
+
+    private static Path require(String program) {
+        Optional<Path> found = Stream.of(System.getenv("PATH").split(":"))
+                .map(directory -> Path.of(directory, program))
+                .filter(Files::isExecutable)
+                .findFirst();
+        assumeTrue(found.isPresent(), program + " is not installed");
+        return found.get();
+    }
+
+    /** Leaves the scripts with only busybox, as in a small base image. */
+    private void useOnlyBusybox() throws IOException {
+        Path busybox = require("busybox");
+        Path tools = Files.createDirectory(dir.resolve("tools"));
+        for (String tool : "cat dirname env grep mkdir ps readlink rm sed sleep tail tr uname".split(" ", -1)) {
+            Files.createSymbolicLink(tools.resolve(tool), busybox);
+        }
+        shell = List.of(busybox.toString(), "sh");
+        environment.put("PATH", tools.toString());
+    }
+
+    static Stream<String> settings() {
+        return Stream.of(
+                "export SERVER_JVMFLAGS=" + FLAG,
+                "if [[ -d / ]]; then JVMFLAGS=" + FLAG + "; fi",
+                "SERVER_JVMFLAGS+=' " + FLAG + "'",
+                "flags=(" + FLAG + "); declare JVMFLAGS=${flags[*]}",
+                "source /dev/null; JVMFLAGS=" + FLAG,
+                "[ -f \"$ZOOCFGDIR/zoo.cfg\" ] && [ -d \"$ZOOKEEPER_PREFIX/lib\" ] && JVMFLAGS=" + FLAG,
+                "JVMFLAGS=" + FLAG + "\n[ -f /missing ] && . /missing");
+    }
+
+    @ParameterizedTest
+    @MethodSource("settings")
+    void bothFilesWithSettingsMayUseBash(String content) throws IOException, InterruptedException {
+        require("bash");
+        for (String name : List.of("zookeeper-env.sh", "java.env")) {
+            Path file = Files.writeString(conf.resolve(name), content + "\n");
+            assertThat(javaArguments()).as(name).contains(FLAG);
+            Files.delete(file);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("settings")
+    void withoutBashASettingAppliesOrTheServerDoesNotStart(String content) throws IOException, InterruptedException {
+        useOnlyBusybox();
+        Files.writeString(conf.resolve("zookeeper-env.sh"), content + "\n");
+        if (content.contains("+=") || content.contains("=(")) {
+            assertThat(fail("zkServer.sh", "start-foreground")).contains("zookeeper-env.sh without bash");
+        } else {
+            assertThat(javaArguments()).contains(FLAG);
+        }
+    }
+
+    @Test
+    void aBrokenFileWithSettingsPreventsTheStart() throws IOException, InterruptedException {
+        Path file = Files.writeString(conf.resolve("zookeeper-env.sh"), "if true\nJVMFLAGS=" + FLAG + "\n");
+        assertThat(fail("zkServer.sh", "start-foreground")).contains("Cannot use " + file);
+        Files.delete(file);
+        Files.createSymbolicLink(file, Path.of("missing"));
+        assertThat(fail("zkServer.sh", "start-foreground")).contains("Cannot read " + file);
+    }
+
+    @Test
+    void theJmxVariablesApply() throws IOException, InterruptedException {
+        environment.putAll(Map.of("JMXPORT", "9999", "JMXHOSTNAME", "zk1"));
+        assertThat(javaArguments())
+                .contains("-Dcom.sun.management.jmxremote.port=9999", "-Djava.rmi.server.hostname=zk1");
+        environment.put("JMXDISABLE", "true");
+        assertThat(javaArguments()).noneMatch(argument -> argument.contains("jmx"));
+    }
+
+    @Test
+    void theCommandHasApachesMainClassLoggingAndLibraries() throws IOException, InterruptedException {
+        Path logback = Files.createFile(conf.resolve("logback.xml"));
+        Path plugin = Files.createFile(home.resolve("lib/plugin.jar"));
+        environment.put("CLASSPATH", "/extra.jar");
+        assertThat(javaArguments())
+                .contains(
+                        "org.apache.zookeeper.server.quorum.QuorumPeerMain",
+                        "-Dlogback.configurationFile=" + logback,
+                        "-Dzookeeper.log.dir=" + home.resolve("logs"),
+                        home.resolve("lib/baton-server.jar") + ":" + plugin + ":" + conf + ":/extra.jar");
+        assertThat(succeed("zkServer.sh", "print-cmd")).contains("\"" + conf.resolve("zoo.cfg") + "\"");
+    }
+
+    @Test
+    void aWrongJavaHomeFallsBackToThePath() throws IOException, InterruptedException {
+        environment.putAll(Map.of("JAVA_HOME", "/missing", "PATH", dir + "/jdk/bin:" + System.getenv("PATH")));
+        assertThat(javaArguments()).contains(conf.resolve("zoo.cfg").toString());
+        assertThat(succeed("zkCli.sh", "ls", "/").lines()).contains("ls");
+    }
+
+    @Test
+    void statusGetsTheSystemPropertiesButNotThePortsOfTheServer() throws IOException, InterruptedException {
+        environment.put("SERVER_JVMFLAGS", FLAG + " -Dcom.sun.management.jmxremote.port=9999 -javaagent:exporter.jar");
+        environment.put("CLIENT_JVMFLAGS", "-Dzookeeper.ssl.keyStore.location=client.p12");
+        assertThat(succeed("zkServer.sh", "status"))
+                .contains(FLAG, "client.p12", "--tls")
+                .doesNotContain("9999", "exporter.jar");
+    }
+
+    private long readPid() throws IOException {
+        long pid = Long.parseLong(Files.readString(data.resolve("zookeeper_server.pid")));
+        started.add(pid);
+        return pid;
+    }
+
+    /** An orphan can remain as a zombie in a container, but a zombie has no command line. */
+    private static boolean isRunning(long pid) {
+        try {
+            return Files.readAllBytes(Path.of("/proc/" + pid + "/cmdline")).length > 0;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void thePidFileIsInTheDataDirectory(boolean busybox) throws IOException, InterruptedException {
+        if (busybox) {
+            useOnlyBusybox();
+        }
+        Path other = Files.move(conf.resolve("zoo.cfg"), conf.resolve("other.cfg"));
+        assertThat(succeed("zkServer.sh", "start", "other.cfg")).contains("Starting zookeeper ... STARTED");
+        long first = readPid();
+        await().atMost(LIMIT).until(() -> Files.readString(outputFile()).contains("listening"));
+        assertThat(fail("zkServer.sh", "start", other.toString())).contains("already running as process " + first);
+
+        assertThat(succeed("zkServer.sh", "restart", "other.cfg", "--strict")).contains("STOPPED", "STARTED");
+        long second = readPid();
+        assertThat(isRunning(first)).isFalse();
+        await().atMost(LIMIT).until(() -> Files.readString(outputFile()).contains("listening"));
+        assertThat(outputFile()).content().contains("--strict");
+
+        assertThat(succeed("zkServer.sh", "stop", "other.cfg")).contains("Stopping zookeeper ... STOPPED");
+        assertThat(isRunning(second)).isFalse();
+        assertThat(succeed("zkServer.sh", "stop", "other.cfg"))
+                .contains("no zookeeper to stop")
+                .doesNotContain("STOPPED");
+    }
+
+    private Path outputFile() throws IOException {
+        try (Stream<Path> files = Files.list(home.resolve("logs"))) {
+            return files.filter(file -> file.toString().matches(".*/zookeeper-zk-server-.+\\.out"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"QuorumPeerMain", "-Dbaton.pidfile=/of/another/server QuorumPeerMain", "editor"})
+    void stopEndsAServerOfApachesScriptButNoOtherProcess(String command) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder("/bin/sh", "-c", "echo; read line", command).start();
+        try {
+            assertThat(process.getInputStream().read()).isEqualTo('\n');
+            Files.writeString(
+                    Files.createDirectory(data).resolve("zookeeper_server.pid"), Long.toString(process.pid()));
+            boolean apache = command.equals("QuorumPeerMain");
+            assertThat(succeed("zkServer.sh", "stop").contains("STOPPED")).isEqualTo(apache);
+            assertThat(isRunning(process.pid())).isEqualTo(!apache);
+        } finally {
+            process.destroy();
+        }
+    }
+
+    @Test
+    void startDoesNotCreateADataDirectoryThatMustExist() throws IOException, InterruptedException {
+        environment.put("ZOO_DATADIR_AUTOCREATE_DISABLE", "1");
+        assertThat(fail("zkServer.sh", "start")).contains("FAILED TO START", "zkServer-initialize.sh");
+        assertThat(data).doesNotExist();
+    }
+
+    @Test
+    void initializeDeletesDataOnlyIfForced() throws IOException, InterruptedException {
+        succeed("zkServer-initialize.sh", "--myid=2");
+        assertThat(data.resolve("initialize")).exists();
+        Path log = Files.createFile(data.resolve("version-2/log.1"));
+        assertThat(fail("zkServer-initialize.sh", "--myid", "3")).contains("--force");
+        assertThat(data.resolve("myid")).hasContent("2");
+        succeed("zkServer-initialize.sh", "--myid", "3", "--force");
+        assertThat(data.resolve("myid")).hasContent("3");
+        assertThat(log).doesNotExist();
+    }
+
+    @Test
+    void cleanupFailsUnlessTheServerPurges() throws IOException, InterruptedException {
+        assertThat(fail("zkCleanup.sh", "-n", "3")).contains("autopurge.purgeInterval=1");
+        Files.writeString(conf.resolve("zoo.cfg"), "autopurge.purgeInterval=12\n");
+        assertThat(succeed("zkCleanup.sh", "-n", "3")).contains("every 12 h");
+    }
+
+    @Test
+    void theShellReadsTheFilesWithSettings() throws IOException, InterruptedException {
+        Files.writeString(dir.resolve("password"), "secret\n");
+        Files.writeString(dir.resolve("jaas.conf"), "Client {\n};\n");
+        Files.writeString(dir.resolve("client.cfg"), "zookeeper.ssl.keyStore.location = file.p12\r\n");
+        Files.writeString(conf.resolve("java.env"), """
+                CLIENT_JVMFLAGS='-Dzookeeper.client.secure=true -Dzookeeper.ssl.keyStore.location=flag.p12'
+                JVMFLAGS='-Dzookeeper.ssl.keyStore.passwordPath=password -Djava.security.auth.login.config=jaas.conf'
+                """);
+        assertThat(succeed("zkCli.sh", "-client-configuration", "client.cfg", "ls", "/")
+                        .lines())
+                .contains("BATON_TLS=true", "BATON_TLS_CERTIFICATE=file.p12", "BATON_TLS_PASSWORD=secret")
+                .anyMatch(line -> line.contains("does not support SASL"));
+        assertThat(fail("zkCli.sh", "-client-configuration", "missing.cfg", "ls", "/"))
+                .contains("missing.cfg");
+    }
+
+    @Test
+    void ncCanCheckAPortThatSendsNothing() throws IOException, InterruptedException {
+        shell = List.of(require("bash").toString());
+        try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.1"))) {
+            succeed("nc", "-vz", "127.0.0.1", Integer.toString(silent.getLocalPort()), "-w60");
+        }
+        fail("nc", "-z", "127.0.0.1", "1");
+    }
+}

@@ -1,0 +1,90 @@
+package dev.baton.samples.kotlin
+
+import dev.baton.recipes.FencedLease
+import dev.baton.recipes.scheduler.JobOutcome
+import dev.baton.spring.annotation.BatonAnnotationsAutoConfiguration
+import dev.baton.spring.annotation.ClusterScheduled
+import dev.baton.spring.annotation.CurrentLease
+import dev.baton.spring.annotation.LeaderOnly
+import dev.baton.spring.autoconfigure.BatonAutoConfiguration
+import dev.baton.spring.recipes.BatonJobRegistry
+import dev.baton.testing.BatonTest
+import dev.baton.testing.ConnectString
+import kotlinx.coroutines.CompletableDeferred
+import kotlinx.coroutines.async
+import kotlinx.coroutines.channels.Channel
+import kotlinx.coroutines.delay
+import kotlinx.coroutines.runBlocking
+import org.junit.jupiter.api.AfterAll
+import org.junit.jupiter.api.Assertions.assertEquals
+import org.junit.jupiter.api.Assertions.assertTrue
+import org.junit.jupiter.api.Test
+import org.junit.jupiter.api.TestInstance
+import org.junit.jupiter.api.Timeout
+import org.springframework.boot.WebApplicationType
+import org.springframework.boot.builder.SpringApplicationBuilder
+
+/** One execution of a suspend function, which the test completes. */
+class Execution(val lease: FencedLease, val end: CompletableDeferred<Unit> = CompletableDeferred())
+
+open class Reports {
+    open val started = Channel<Execution>(Channel.UNLIMITED)
+
+    // February 30 never comes, so the job runs only on request.
+    @ClusterScheduled(name = "reports", cron = "0 0 0 30 2 *")
+    open suspend fun write() = execute()
+
+    @LeaderOnly("reports")
+    open suspend fun send() = execute()
+
+    private suspend fun execute() {
+        delay(1)
+        val execution = Execution(CurrentLease.get())
+        started.send(execution)
+        execution.end.await()
+    }
+}
+
+/** Checks `@ClusterScheduled` and `@LeaderOnly` on suspend functions. */
+@BatonTest
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(180)
+class SuspendJobTest(@ConnectString servers: String) {
+    private val context = SpringApplicationBuilder(
+        BatonAutoConfiguration::class.java,
+        BatonAnnotationsAutoConfiguration::class.java,
+        Reports::class.java,
+    ).web(WebApplicationType.NONE)
+        .run("--baton.scope=kotlin", "--baton.connect-string=$servers", "--baton.first-election-timeout=10m")
+    private val reports = context.getBean(Reports::class.java)
+
+    @AfterAll
+    fun close() = context.close()
+
+    @Test
+    fun `a run lasts until the coroutine completes and records its failure`() = runBlocking {
+        val job = context.getBean(BatonJobRegistry::class.java).get("reports")
+        job.runNow()
+        val execution = reports.started.receive()
+        val whileSuspended = job.history().single().outcome()
+        execution.end.completeExceptionally(IllegalStateException("no paper"))
+        while (job.history().single().outcome() == JobOutcome.RUNNING) delay(10)
+
+        assertEquals(JobOutcome.RUNNING, whileSuspended)
+        val run = job.history().single()
+        assertEquals(JobOutcome.FAILED, run.outcome())
+        assertTrue("no paper" in run.message(), run.message())
+        assertEquals(execution.lease.fencingToken(), run.fencingToken())
+    }
+
+    @Test
+    fun `the leader runs the coroutine and the caller gets its failure`() = runBlocking {
+        val call = async { runCatching { reports.send() } }
+        val execution = reports.started.receive()
+        val held = execution.lease.isHeld
+        execution.end.completeExceptionally(IllegalStateException("no stamp"))
+
+        assertTrue(held)
+        assertEquals("no stamp", call.await().exceptionOrNull()?.message)
+    }
+}

@@ -1,0 +1,25 @@
+package dev.baton.server.health;
+
+import java.util.Locale;
+
+/** Whether a member takes part in the ensemble. The order of the constants is part of the quorum protocol. */
+public enum Presence {
+    /** There is no recent evidence either way. An open connection is not evidence, because it survives a hung peer. */
+    UNKNOWN,
+    /** The member is synchronized with the leader, and has been heard from recently. */
+    SERVING,
+    /** The member is connected, and is receiving the data that it lacks. */
+    JOINING,
+    /**
+     * The member has recently sent a message, but the reporting member has no leader and so cannot tell whether it is
+     * serving.
+     */
+    ANSWERING,
+    /** The member does not answer, or does not serve. */
+    MISSING;
+
+    /** Returns the name used in responses. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,252 @@
+package dev.baton.server.health;
+
+import dev.baton.server.quorum.QuorumVerifier;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The health of an ensemble, as the console, {@code baton status}, {@code baton doctor} and the metrics show it.
+ *
+ * @param findings what an operator should know, most important first; never empty
+ * @param spare how many arbitrary voters may fail before writes stop, or null if that is unknown or writes have stopped
+ */
+public record Verdict(List<Finding> findings, @Nullable Integer spare) {
+    /** Caps the count of spare voters, which quickly gets expensive to compute. Nine voters have at most this many. */
+    private static final int SPARE_MAX = 4;
+
+    /** The severity of a finding, in ascending order. The metric {@code baton_health} is the ordinal. */
+    public enum Level {
+        /** All members are known to be available, and none reports a problem. */
+        GOOD,
+        /** No problem is known, but there is no evidence about some members. */
+        UNKNOWN,
+        /** Clients are served, but an operator should act. */
+        WARNING,
+        /** Clients are not served, or can read wrong data. */
+        ERROR;
+
+        /** Returns the name used in responses. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * One statement about the ensemble.
+     *
+     * @param detail the evidence or the consequence; may be empty
+     */
+    public record Finding(Level level, String sentence, String detail) {}
+
+    /** Returns the level of the most important finding. */
+    public Level level() {
+        return findings.get(0).level();
+    }
+
+    /** Returns the most important finding in a sentence or two. */
+    public String sentence() {
+        return findings.get(0).sentence();
+    }
+
+    /** Returns a verdict that begins with a given finding, followed by the conditions that the members report. */
+    public static Verdict startingWith(Finding first, List<MemberHealth> members) {
+        List<Finding> findings = new ArrayList<>(List.of(first));
+        findings.addAll(ofConditions(members));
+        return new Verdict(sorted(findings), null);
+    }
+
+    /** Judges a standalone server that serves clients. */
+    public static Verdict ofStandalone(MemberHealth server) {
+        List<Finding> findings = ofConditions(List.of(server));
+        if (findings.isEmpty()) {
+            findings.add(allAvailable(List.of(server)));
+        }
+        return new Verdict(withSuffix(findings, "A standalone server has no spare member."), 0);
+    }
+
+    /**
+     * Judges an ensemble that has a leader.
+     *
+     * @param members all members, including the one that asks
+     */
+    public static Verdict of(List<MemberHealth> members, QuorumVerifier quorum) {
+        List<MemberHealth> unknown = select(members, member -> member.presence() == Presence.UNKNOWN);
+        List<MemberHealth> joining = select(members, member -> member.presence() == Presence.JOINING);
+        List<MemberHealth> missing = select(
+                members, member -> !member.isAvailable() && !unknown.contains(member) && !joining.contains(member));
+        SortedSet<Long> available = voterIds(select(members, MemberHealth::isAvailable));
+        SortedSet<Long> unknownVoters = voterIds(unknown);
+        if (!quorum.isQuorum(id -> available.contains(id) || unknownVoters.contains(id))) {
+            return startingWith(
+                    new Finding(Level.ERROR, "Too few members answer: clients cannot write.", problems(members)),
+                    members);
+        }
+        List<Finding> findings = new ArrayList<>();
+        if (!missing.isEmpty()) {
+            findings.add(new Finding(Level.WARNING, subject(missing) + " missing.", problems(missing)));
+        }
+        if (!joining.isEmpty()) {
+            findings.add(new Finding(
+                    Level.WARNING,
+                    subject(joining) + " catching up.",
+                    "A member serves clients once it has received the leader's data."));
+        }
+        findings.addAll(ofConditions(members));
+        if (!unknown.isEmpty()) {
+            findings.add(
+                    new Finding(Level.UNKNOWN, "The state of " + names(unknown) + " is unknown.", problems(unknown)));
+        }
+        if (findings.isEmpty()) {
+            findings.add(allAvailable(members));
+        }
+        if (!unknownVoters.isEmpty()) {
+            return new Verdict(sorted(findings), null);
+        }
+        int spare = spareOf(quorum, available);
+        boolean degraded = available.size() < voterIds(members).size();
+        return new Verdict(withSuffix(findings, spareSentence(spare, degraded)), spare);
+    }
+
+    /**
+     * Returns the finding for when all members are available. It says "Fine" only if every member has reported on its
+     * disks and data.
+     */
+    private static Finding allAvailable(List<MemberHealth> members) {
+        List<MemberHealth> silent = select(members, member -> member.conditions() == null);
+        return silent.isEmpty()
+                ? new Finding(Level.GOOD, "Fine.", "")
+                : new Finding(
+                        Level.GOOD,
+                        members.size() == 1 ? "The server is available." : "All members are available.",
+                        "Nothing is known about the disks and the data of " + names(silent)
+                                + ". Only Baton servers report them.");
+    }
+
+    private static List<Finding> ofConditions(List<MemberHealth> members) {
+        List<Finding> findings = new ArrayList<>();
+        List<MemberHealth> differing = select(members, member -> member.has(Condition.DATA_DIFFERS));
+        if (!differing.isEmpty()) {
+            String detail = "Reported by " + names(differing) + ". See 'Data of a member differs' in the runbook.";
+            // Differing data is an error only while such a member is serving. Once a quorum has outvoted it, it stops
+            // serving and no client can read its data.
+            findings.add(
+                    differing.stream().anyMatch(member -> member.presence() == Presence.SERVING)
+                            ? new Finding(
+                                    Level.ERROR, "Members have different data: clients can read wrong values.", detail)
+                            : new Finding(Level.WARNING, "The data of " + names(differing) + " differs.", detail));
+        }
+        List<MemberHealth> full = select(members, member -> member.has(Condition.DISK_LOW));
+        if (!full.isEmpty()) {
+            findings.add(new Finding(
+                    Level.WARNING,
+                    "Disk space is low on " + names(full) + ".",
+                    "A server stops when it cannot write its log. See 'The disk is full' in the runbook."));
+        }
+        List<MemberHealth> slow = select(members, member -> member.has(Condition.DISK_SLOW));
+        if (!slow.isEmpty()) {
+            findings.add(new Finding(
+                    Level.WARNING,
+                    "The disk is slow on " + names(slow) + ".",
+                    "Writes wait for a slow disk unless a quorum has faster ones. See 'Slow writes' in the runbook."));
+        }
+        return findings;
+    }
+
+    /** Sorts the findings, and appends a sentence to the first one unless it is an error. */
+    private static List<Finding> withSuffix(List<Finding> findings, String suffix) {
+        List<Finding> all = new ArrayList<>(sorted(findings));
+        Finding first = all.get(0);
+        if (first.level() != Level.ERROR) {
+            all.set(0, new Finding(first.level(), first.sentence() + " " + suffix, first.detail()));
+        }
+        return List.copyOf(all);
+    }
+
+    private static List<Finding> sorted(List<Finding> findings) {
+        return findings.stream()
+                .sorted(Comparator.comparing(Finding::level).reversed())
+                .toList();
+    }
+
+    private static String spareSentence(int spare, boolean degraded) {
+        return switch (spare) {
+            case 0 -> degraded ? "No other member may fail." : "No member may fail.";
+            case 1 -> degraded ? "One more may fail." : "One member may fail.";
+            default -> spare + (degraded ? " more may fail." : " members may fail.");
+        };
+    }
+
+    /** Returns a sentence for each member that has a problem. */
+    public static String problems(List<MemberHealth> members) {
+        return members.stream()
+                .filter(member -> member.problem() != null)
+                .map(member -> "Member " + member.name() + ": " + member.problem() + ".")
+                .collect(Collectors.joining(" "));
+    }
+
+    private static String subject(List<MemberHealth> members) {
+        String kind = members.stream().anyMatch(MemberHealth::voter) ? "Member" : "Observer";
+        return kind + (members.size() == 1 ? " " + list(members) + " is" : "s " + list(members) + " are");
+    }
+
+    private static String names(List<MemberHealth> members) {
+        return (members.size() == 1 ? "member " : "members ") + list(members);
+    }
+
+    private static String list(List<MemberHealth> members) {
+        List<String> names = members.stream().map(MemberHealth::name).toList();
+        int last = names.size() - 1;
+        return last == 0 ? names.get(0) : String.join(", ", names.subList(0, last)) + " and " + names.get(last);
+    }
+
+    private static List<MemberHealth> select(List<MemberHealth> members, Predicate<MemberHealth> test) {
+        return members.stream()
+                .filter(test)
+                .sorted(Comparator.comparingLong(MemberHealth::id))
+                .toList();
+    }
+
+    private static SortedSet<Long> voterIds(List<MemberHealth> members) {
+        return members.stream()
+                .filter(MemberHealth::voter)
+                .map(MemberHealth::id)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Returns how many arbitrary failures among the available voters the quorum can tolerate, up to 4. */
+    public static int spareOf(QuorumVerifier quorum, SortedSet<Long> available) {
+        List<Long> voters = List.copyOf(available);
+        int spare = 0;
+        while (spare < Math.min(SPARE_MAX, voters.size())
+                && survives(quorum, new TreeSet<>(available), voters, 0, spare + 1)) {
+            spare++;
+        }
+        return spare;
+    }
+
+    /**
+     * Returns whether a quorum remains after any {@code failures} of the voters from index {@code first} onwards fail.
+     */
+    private static boolean survives(
+            QuorumVerifier quorum, SortedSet<Long> left, List<Long> voters, int first, int failures) {
+        if (failures == 0) {
+            return quorum.isQuorum(left::contains);
+        }
+        for (int i = first; i <= voters.size() - failures; i++) {
+            left.remove(voters.get(i));
+            boolean survived = survives(quorum, left, voters, i + 1, failures - 1);
+            left.add(voters.get(i));
+            if (!survived) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

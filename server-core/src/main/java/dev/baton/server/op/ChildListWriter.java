@@ -1,0 +1,54 @@
+package dev.baton.server.op;
+
+import dev.baton.server.tree.DataTree;
+import dev.baton.server.tree.EncodedChildren;
+import dev.baton.server.tree.Znode;
+
+/**
+ * Writes the names of a znode's children into a reply. A long list is encoded once, and replies share its bytes until
+ * it changes. The caller checks the permission and writes the stat, since neither is cached.
+ */
+final class ChildListWriter {
+    /** The work per child of measuring or of encoding a list: half the work of visiting a znode. */
+    private static final long PASS_WORK = ReplyBuilder.ZNODE_WORK / 2;
+
+    private final DataTree tree;
+    private final int cachedChildrenMin;
+
+    /** @param cachedChildrenMin the minimum number of children for a list to be cached */
+    ChildListWriter(DataTree tree, int cachedChildrenMin) {
+        this.tree = tree;
+        this.cachedChildrenMin = cachedChildrenMin;
+    }
+
+    /** Returns the number of bytes that {@link #write} adds. */
+    long measure(Znode node, ReplyBuilder reply) {
+        EncodedChildren cached = isLong(node) ? tree.childLists().find(node) : null;
+        if (cached != null) {
+            return cached.length();
+        }
+        reply.worked(PASS_WORK * node.childCount());
+        return node.childNamesBytes();
+    }
+
+    /** Adds the list to a reply that has reserved its memory. */
+    void write(Znode node, ReplyBuilder reply) {
+        if (!isLong(node)) {
+            reply.worked(PASS_WORK * node.childCount());
+            node.writeChildNames(reply.body(), reply::elementWritten);
+            return;
+        }
+        // The list may have been evicted since it was measured, to make room for this reply.
+        EncodedChildren list = tree.childLists().find(node);
+        boolean hit = list != null;
+        if (list == null) {
+            reply.worked(PASS_WORK * node.childCount());
+            list = tree.childLists().encode(node);
+        }
+        reply.share(list, hit);
+    }
+
+    private boolean isLong(Znode node) {
+        return node.childCount() >= cachedChildrenMin;
+    }
+}

@@ -1,0 +1,406 @@
+package dev.baton.server.statemachine;
+
+import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.RoleChange;
+import dev.baton.server.zab.Severity;
+import dev.baton.server.zab.ZabMachine;
+import dev.baton.server.zab.log.Zxid;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the digest of this member's tree with those of the other members.
+ *
+ * <p>The leader regularly sends the digest at its last committed zxid, and each learner replies with its own when it
+ * reaches that zxid. If the digests differ, the leader sends all of them to every learner. Observer masters relay both
+ * directions. Each member judges only itself: it has diverged if a quorum shares a digest other than its own. Without
+ * such a quorum, a difference does not show who is right, so it is only reported. Members that send no digest count
+ * for neither side.
+ */
+final class DigestComparison {
+    private static final long NEVER = Long.MAX_VALUE;
+    private static final long REPORT_INTERVAL_NANOS = 60_000_000_000L;
+
+    /**
+     * The maximum number of rounds kept, which is more than start within a typical syncLimit. A learner that lags
+     * further behind skips rounds.
+     */
+    private static final int ROUNDS_MAX = 32;
+
+    private static final int DIGESTS_MAX = 1024;
+
+    /**
+     * The maximum number of consecutive repairs. Each keeps a copy of the old files, so endless attempts would fill the
+     * disk.
+     */
+    private static final int REPAIRS_MAX = 3;
+
+    /** The digests at one zxid, and the learners that were asked for theirs. */
+    private static final class Round {
+        final SortedMap<Long, Long> digests = new TreeMap<>();
+        final SortedSet<Long> asked = new TreeSet<>();
+    }
+
+    private final ServerContext context;
+    private final ZabMachine zab;
+    private final long self;
+    private final long tickNanos;
+    private final SortedMap<Long, Round> rounds = new TreeMap<>();
+
+    /**
+     * The peers (the leader, or this leader's learners) whose last digest differed from this member's, and since when.
+     */
+    private final SortedMap<Long, Long> differingSince = new TreeMap<>();
+
+    /** The latest digests that differed without any having a quorum, or empty, and when they were seen. */
+    private final SortedMap<Long, Long> undecided = new TreeMap<>();
+
+    private long undecidedNanos;
+    private long nextRoundNanos = Long.MIN_VALUE;
+    private long nextReportNanos = Long.MIN_VALUE;
+    private long holdUntilNanos = NEVER;
+
+    /** Whether a quorum has just shown that this member's data is wrong, and how. */
+    private boolean outvoted;
+
+    private String verdict = "";
+
+    /** The number of repairs since this member last agreed with another one. */
+    private int repairCount;
+
+    DigestComparison(ServerContext context) {
+        this.context = context;
+        this.zab = context.zab;
+        this.self = zab.self();
+        this.tickNanos = context.zabConfig.tickNanos();
+    }
+
+    /**
+     * Starts a new leader's first round. Writes wait for the result for up to one tick, because a transaction prepared
+     * against a corrupt tree would corrupt the trees of all members.
+     */
+    void beginLeading() {
+        holdUntilNanos = context.nowNanos + tickNanos;
+        ask();
+    }
+
+    /** Returns whether this leader must not propose yet. */
+    boolean holdsWrites() {
+        return holdUntilNanos != NEVER;
+    }
+
+    long nextDeadlineNanos() {
+        return holdUntilNanos;
+    }
+
+    /** Forgets everything about the last leader and its learners. */
+    void clear() {
+        rounds.clear();
+        differingSince.clear();
+        undecided.clear();
+        holdUntilNanos = NEVER;
+    }
+
+    /** Forgets a learner whose connection has closed, since it may return with other data. */
+    void forget(long learner) {
+        differingSince.remove(learner);
+        if (undecided.containsKey(learner)) {
+            undecided.clear();
+        }
+        for (Round round : rounds.values()) {
+            round.digests.remove(learner);
+            round.asked.remove(learner);
+        }
+    }
+
+    /** Does the periodic work. Called at least once for each ping that the server sends or receives. */
+    void check() {
+        long now = context.nowNanos;
+        if (now >= holdUntilNanos) {
+            holdUntilNanos = NEVER;
+        }
+        if (now >= nextRoundNanos) {
+            nextRoundNanos = now + tickNanos / 2;
+            repeatUndecidedRound();
+            ask();
+        }
+        // The leader doesn't announce that a mismatch is resolved; it just stops resending the digests.
+        if (!undecided.isEmpty() && now - undecidedNanos > 2 * tickNanos) {
+            undecided.clear();
+        }
+        // A quorum resolves a mismatch within moments, so only a persistent one needs the operator.
+        if (now >= nextReportNanos
+                && differingSince.values().stream().anyMatch(since -> now - since > 2 * tickNanos)
+                && (!context.isLeading() || rounds.values().stream().anyMatch(this::hasEndedUndecided))) {
+            nextReportNanos = now + REPORT_INTERVAL_NANOS;
+            context.out.reportProblem(Severity.ERROR, dispute());
+        }
+    }
+
+    /** Sends the digests again while they differ without a quorum, because no new round begins without a write. */
+    private void repeatUndecidedRound() {
+        if (differingSince.isEmpty() || !context.isLeading()) {
+            return;
+        }
+        long zxid = context.tree.lastZxid();
+        Round round = rounds.get(zxid);
+        if (round != null && isUndecided(round)) {
+            rememberIfUndecided(round);
+            zab.learnersWithDigests().forEach(learner -> send(learner, zxid, round));
+        }
+    }
+
+    private boolean isUndecided(Round round) {
+        return round.digests.values().stream().distinct().count() > 1 && digestOfQuorum(round) == null;
+    }
+
+    /** Returns whether a round is still undecided after all connected voters have replied. */
+    private boolean hasEndedUndecided(Round round) {
+        return isUndecided(round) && allVotersReplied(round);
+    }
+
+    private boolean allVotersReplied(Round round) {
+        return zab.learnersWithDigests().stream().filter(zab.quorum()::isVoter).allMatch(round.digests::containsKey);
+    }
+
+    private void rememberIfUndecided(Round round) {
+        if (isUndecided(round)) {
+            undecided.clear();
+            undecided.putAll(round.digests);
+            undecidedNanos = context.nowNanos;
+        } else if (!undecided.isEmpty() && digestOfQuorum(round) != null) {
+            undecided.clear();
+        }
+    }
+
+    /** Asks the learners for their digests at the current zxid, unless they have already been asked. */
+    void ask() {
+        if (!context.isServing() || zab.isStandalone()) {
+            return;
+        }
+        long zxid = context.tree.lastZxid();
+        Round round = context.isLeading() ? round(zxid) : rounds.get(zxid);
+        if (round == null) {
+            return;
+        }
+        if (context.isLeading()) {
+            round.digests.put(self, context.tree.digest());
+            releaseWritesIfSettled(round);
+        }
+        for (long learner : zab.learnersWithDigests()) {
+            if (!round.asked.contains(learner)) {
+                send(learner, zxid, round);
+            }
+        }
+    }
+
+    /** Handles a message that the core has checked. */
+    void received(long peer, PeerMessage.Digests message) {
+        if (message.digests().size() > DIGESTS_MAX) {
+            zab.refuse(peer, message.digests().size() + " digests");
+        } else if (context.isLeading()) {
+            collect(peer, message);
+        } else if (peer == zab.master()) {
+            compare(message);
+        } else if (List.copyOf(message.digests().keySet()).equals(List.of(peer))) {
+            zab.forward(message);
+        }
+    }
+
+    private void collect(long learner, PeerMessage.Digests reply) {
+        Round round = rounds.get(reply.zxid());
+        if (round == null) {
+            return;
+        }
+        reply.digests().forEach((member, digest) -> {
+            // A follower relays the digests of its observers, but cannot speak for another voter.
+            boolean relayed = member != self && !zab.quorum().isVoter(member) && round.digests.size() < DIGESTS_MAX;
+            if (member == learner || relayed) {
+                round.digests.put(member, digest);
+            }
+        });
+        if (reply.digests().containsKey(learner)) {
+            compareWith(learner, reply.zxid(), round);
+        }
+        if (round.digests.values().stream().distinct().count() > 1) {
+            zab.learnersWithDigests().forEach(each -> send(each, reply.zxid(), round));
+        }
+        judge(reply.zxid(), round);
+        releaseWritesIfSettled(round);
+    }
+
+    private void compare(PeerMessage.Digests known) {
+        Round round = round(known.zxid());
+        // Keep this member's own digest: the leader's copy of it may predate this member's last synchronization.
+        Long own = round.digests.get(self);
+        round.digests.clear();
+        round.digests.putAll(known.digests());
+        round.digests.compute(self, (member, stale) -> own);
+        zab.learnersWithDigests().forEach(observer -> send(observer, known.zxid(), round));
+        if (own != null) {
+            judge(known.zxid(), round);
+        } else if (known.zxid() == context.tree.lastZxid()) {
+            reply(known.zxid(), round);
+        }
+    }
+
+    /** Replies to the leader if it has asked for the digest after the transaction that was just applied. */
+    void applied(long zxid) {
+        Round round = rounds.isEmpty() || context.isLeading() ? null : rounds.get(zxid);
+        if (round != null) {
+            reply(zxid, round);
+        }
+    }
+
+    private void reply(long zxid, Round round) {
+        SortedMap<Long, Long> own = new TreeMap<>();
+        own.put(self, context.tree.digest());
+        round.digests.putAll(own);
+        zab.forward(new PeerMessage.Digests(zxid, own));
+        compareWith(context.role.leader(), zxid, round);
+        judge(zxid, round);
+    }
+
+    private void compareWith(long member, long zxid, Round round) {
+        Long digest = round.digests.get(member);
+        if (digest == null) {
+            return;
+        }
+        boolean equal = digest.equals(round.digests.get(self));
+        if (!equal && !differingSince.containsKey(member)) {
+            context.out.reportProblem(
+                    Severity.WARN,
+                    "the data of this member differs from that of member " + member + " at " + Zxid.format(zxid));
+        }
+        compared(member, equal);
+    }
+
+    /** Records whether this member has the same digest as another one, in a round or after a transaction. */
+    void compared(long member, boolean equal) {
+        if (!equal) {
+            differingSince.putIfAbsent(member, context.nowNanos);
+        } else {
+            repairCount = 0;
+            if (!differingSince.isEmpty()) {
+                differingSince.remove(member);
+            }
+        }
+    }
+
+    private void judge(long zxid, Round round) {
+        rememberIfUndecided(round);
+        Long agreed = digestOfQuorum(round);
+        Long own = round.digests.get(self);
+        if (agreed == null || own == null || agreed.equals(own) || outvoted) {
+            return;
+        }
+        List<Long> agreeing = round.digests.keySet().stream()
+                .filter(member -> agreed.equals(round.digests.get(member)))
+                .toList();
+        outvoted = true;
+        verdict = "the data of member " + self + " differs from that of the quorum " + agreeing + " at "
+                + Zxid.format(zxid) + ". "
+                + (repairCount < REPAIRS_MAX
+                        ? "It stops serving, moves its files aside and loads a snapshot."
+                        : "It stays out of the ensemble until it is restarted, because " + REPAIRS_MAX
+                                + " snapshots in a row did not repair it." + suspicion())
+                + " See 'Data of a member differs' in the runbook.";
+    }
+
+    /**
+     * Returns a hint for the operator that the member sending the snapshots may have corrupt memory. That member's
+     * digest is updated incrementally, so it would not reveal the corruption.
+     */
+    private String suspicion() {
+        long sender = zab.master();
+        return sender == RoleChange.NO_LEADER
+                ? ""
+                : " It receives its data from member " + sender + ", whose memory may be damaged although its digest"
+                        + " is right. Restart member " + sender + " first, which reloads its data from disk.";
+    }
+
+    /** Returns the digest that a quorum shares, or null. Two quorums overlap, so there is at most one. */
+    private @Nullable Long digestOfQuorum(Round round) {
+        return round.digests.values().stream()
+                .distinct()
+                .filter(digest -> zab.quorum().isQuorum(member -> digest.equals(round.digests.get(member))))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private void releaseWritesIfSettled(Round round) {
+        if (!holdsWrites() || outvoted) {
+            return;
+        }
+        boolean allAgree = differingSince.isEmpty() && allVotersReplied(round);
+        if (allAgree || digestOfQuorum(round) != null) {
+            holdUntilNanos = NEVER;
+        }
+    }
+
+    /** Takes this member out of service if a quorum has outvoted it. The server calls this between transactions. */
+    void leaveIfOutvoted() {
+        if (outvoted) {
+            outvoted = false;
+            context.out.reportProblem(Severity.ERROR, verdict);
+            context.counters.digestMismatchCount++;
+            if (repairCount++ < REPAIRS_MAX) {
+                zab.repairDivergedData();
+            } else {
+                zab.stayOutWithDivergedData();
+            }
+        }
+    }
+
+    /** Describes a difference that this member knows of, with its remedy, or returns null if there is none. */
+    @Nullable
+    String problem() {
+        if (zab.isDiverged()) {
+            return verdict;
+        }
+        return hasProblem() ? dispute() : null;
+    }
+
+    /** Returns whether this member knows of a difference. */
+    boolean hasProblem() {
+        return zab.isDiverged() || !differingSince.isEmpty() || !undecided.isEmpty();
+    }
+
+    private String dispute() {
+        SortedSet<Long> others = new TreeSet<>(differingSince.keySet());
+        Map<Long, List<Long>> groups = new LinkedHashMap<>();
+        undecided.forEach((member, digest) -> {
+            groups.computeIfAbsent(digest, key -> new ArrayList<>()).add(member);
+            if (!digest.equals(undecided.get(self))) {
+                others.add(member);
+            }
+        });
+        String named = groups.values().stream().map(String::valueOf).collect(Collectors.joining(" and "));
+        return "the data of member " + self + " differs from that of members " + others
+                + ", and no quorum of equal digests shows which is right."
+                + (groups.isEmpty() ? "" : " The groups with equal data are " + named + ".")
+                + " Nothing is overwritten. Start any missing"
+                + " voter, or choose the data to keep as 'Data of a member differs' in the runbook describes.";
+    }
+
+    private Round round(long zxid) {
+        Round round = rounds.computeIfAbsent(zxid, key -> new Round());
+        if (rounds.size() > ROUNDS_MAX) {
+            rounds.remove(rounds.firstKey());
+        }
+        return round;
+    }
+
+    private void send(long learner, long zxid, Round round) {
+        round.asked.add(learner);
+        zab.reply(learner, new PeerMessage.Digests(zxid, new TreeMap<>(round.digests)));
+    }
+}

@@ -1,0 +1,54 @@
+package dev.baton.server.statemachine;
+
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Decides whether this server's disks count as low on space or as slow. Every report of either comes from here. */
+final class DiskHealth {
+    /** How long the disk counts as slow after a single slow or stalled sync. */
+    private static final long SLOW_NANOS = 60_000_000_000L;
+
+    /** The disk also counts as slow while the 99th percentile of its syncs stays above this value. */
+    private static final long SLUGGISH_MICROS = 200_000;
+
+    /**
+     * The number of samples (three minutes) for which the percentile must stay high. It covers at most two minutes, so
+     * one outlier is not enough.
+     */
+    private static final int SLUGGISH_SAMPLES = 18;
+
+    private final SortedSet<String> lowDirectories = new TreeSet<>();
+    private long slowUntilNanos = Long.MIN_VALUE;
+    private int sluggishSamples;
+
+    void space(String directory, boolean low) {
+        if (low) {
+            lowDirectories.add(directory);
+        } else {
+            lowDirectories.remove(directory);
+        }
+    }
+
+    void slowSync(long nowNanos) {
+        slowUntilNanos = nowNanos + SLOW_NANOS;
+    }
+
+    /** Records the 99th percentile of the recent syncs. */
+    void sample(long syncMicros) {
+        sluggishSamples = syncMicros > SLUGGISH_MICROS ? Math.min(SLUGGISH_SAMPLES, sluggishSamples + 1) : 0;
+    }
+
+    /** Forgets past syncs, when an operator resets the statistics. */
+    void resetSyncs() {
+        slowUntilNanos = Long.MIN_VALUE;
+        sluggishSamples = 0;
+    }
+
+    boolean isLow() {
+        return !lowDirectories.isEmpty();
+    }
+
+    boolean isSlow(long nowNanos) {
+        return nowNanos < slowUntilNanos || sluggishSamples == SLUGGISH_SAMPLES;
+    }
+}

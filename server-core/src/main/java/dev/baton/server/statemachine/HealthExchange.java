@@ -1,0 +1,105 @@
+package dev.baton.server.statemachine;
+
+import dev.baton.server.health.Condition;
+import dev.baton.server.health.Presence;
+import dev.baton.server.zab.PeerMessage;
+import dev.baton.server.zab.ZabMachine;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exchanges health reports on the quorum connections. A report is sent only when it changes, so it remains valid for as
+ * long as its sender is heard from. The caller must check that before it uses a report.
+ *
+ * @protocol quorum-wire.md#packets-that-only-baton-has
+ */
+final class HealthExchange {
+    private static final int MEMBERS_MAX = 1024;
+    private static final long PRESENCE_MASK = 0x7f;
+    private static final long HAS_CONDITIONS = 0x80;
+    private static final long FIRST_CONDITION = 0x100;
+    private static final List<Presence> PRESENCES = List.of(Presence.values());
+
+    /**
+     * What a report says about one member.
+     *
+     * @param conditions null if they are unknown
+     */
+    record State(Presence presence, @Nullable Set<Condition> conditions) {
+        long encode() {
+            long bits = presence.ordinal();
+            if (conditions != null) {
+                bits |= HAS_CONDITIONS;
+                for (Condition condition : Condition.values()) {
+                    bits |= conditions.contains(condition) ? FIRST_CONDITION << condition.ordinal() : 0;
+                }
+            }
+            return bits;
+        }
+
+        /** Decodes a state. A later version may send more conditions, which are ignored, or another presence. */
+        static State decode(long bits) {
+            Set<Condition> conditions = EnumSet.noneOf(Condition.class);
+            for (Condition condition : Condition.values()) {
+                if ((bits & (FIRST_CONDITION << condition.ordinal())) != 0) {
+                    conditions.add(condition);
+                }
+            }
+            int presence = (int) (bits & PRESENCE_MASK);
+            return new State(
+                    presence < PRESENCES.size() ? PRESENCES.get(presence) : Presence.UNKNOWN,
+                    (bits & HAS_CONDITIONS) == 0 ? null : conditions);
+        }
+    }
+
+    private final ZabMachine zab;
+
+    /** The last report from each peer, and the last one sent to it, on its current connection. */
+    private final SortedMap<Long, PeerMessage.Health> received = new TreeMap<>();
+
+    private final SortedMap<Long, PeerMessage.Health> sent = new TreeMap<>();
+
+    HealthExchange(ZabMachine zab) {
+        this.zab = zab;
+    }
+
+    /** Sends a report unless the peer already has it. If the peer is congested, a later call sends it. */
+    void send(long peer, SortedMap<Long, Long> states) {
+        PeerMessage.Health report = new PeerMessage.Health(states);
+        if (!report.equals(sent.get(peer)) && zab.sendHealth(peer, report)) {
+            sent.put(peer, report);
+        }
+    }
+
+    void received(long peer, PeerMessage.Health report) {
+        if (report.states().size() > MEMBERS_MAX) {
+            zab.refuse(peer, "a health report on " + report.states().size() + " members");
+        } else {
+            received.put(peer, report);
+        }
+    }
+
+    /** Returns what a peer has last reported about a member, or null if it has reported nothing. */
+    @Nullable
+    State reported(long peer, long member) {
+        PeerMessage.Health report = received.get(peer);
+        Long bits = report == null ? null : report.states().get(member);
+        return bits == null ? null : State.decode(bits);
+    }
+
+    /** Forgets a connection that has closed. */
+    void forget(long peer) {
+        received.remove(peer);
+        sent.remove(peer);
+    }
+
+    /** Forgets all connections. */
+    void clear() {
+        received.clear();
+        sent.clear();
+    }
+}

@@ -1,0 +1,142 @@
+package dev.baton.server.statemachine;
+
+import dev.baton.server.auth.AccessControl;
+import dev.baton.server.auth.Identities;
+import dev.baton.server.op.ReplyBuilder;
+import dev.baton.server.watch.WatchManager;
+import dev.baton.wire.op.OpRequest;
+import java.util.Collections;
+import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the work that reads may do in one turn of the event loop, so that they cannot starve pings, commits and
+ * timers. Once the budget is spent, connections wait in a {@link FairQueue} for later turns. Work is counted rather
+ * than timed, so that a simulation makes the same decisions on every machine.
+ */
+final class ReadScheduler {
+    /** The budget of a turn, in the unit of {@link ReplyBuilder#work}. The last read of a turn may exceed it. */
+    static final long TURN_WORK_MAX = 16 << 20;
+
+    private static final int READ_WORK = 256;
+
+    /** The work per request byte. Decoding a path and looking it up costs more per byte than sending a reply. */
+    private static final int REQUEST_BYTE_WORK = 16;
+
+    private static final int ACL_ENTRY_WORK = 256;
+
+    private final ServerContext context;
+    private final ReplyWriter replies;
+    private final ReplyMemory memory;
+    private final AccessControl access;
+    private final WatchManager watches;
+    private final FairQueue<ClientConnection> readers = new FairQueue<>();
+
+    /** The connection that {@link #poll} has allowed to do one read. */
+    private @Nullable ClientConnection permitted;
+
+    private long turnWork;
+
+    /** Whether a read that waited for memory has continued in this turn. */
+    private boolean wokeInTurn;
+
+    ReadScheduler(
+            ServerContext context,
+            ReplyWriter replies,
+            ReplyMemory memory,
+            AccessControl access,
+            WatchManager watches) {
+        this.context = context;
+        this.replies = replies;
+        this.memory = memory;
+        this.access = access;
+        this.watches = watches;
+    }
+
+    void beginTurn() {
+        turnWork = 0;
+        wokeInTurn = false;
+        access.forgetAnswers();
+    }
+
+    /** Returns whether the next read of a connection may run now. If not, {@link #poll} returns it when it may. */
+    boolean mayRead(ClientConnection connection, int requestBytes) {
+        if (connection == permitted) {
+            return true;
+        }
+        if (connection.readTicket.isWaiting()) {
+            return false;
+        }
+        if (turnWork < TURN_WORK_MAX && readers.isEmpty()) {
+            return true;
+        }
+        readers.add(connection.readTicket, workOf(requestBytes));
+        return false;
+    }
+
+    private static long workOf(int requestBytes) {
+        return READ_WORK + (long) REQUEST_BYTE_WORK * requestBytes;
+    }
+
+    /** Runs a read as {@link ReplyWriter#read} does, and counts its work. */
+    boolean read(
+            ClientConnection connection,
+            int xid,
+            OpRequest request,
+            int requestBytes,
+            Identities who,
+            long sinceNanos,
+            boolean cannotWait) {
+        long before = workSoFar();
+        boolean done = replies.read(connection, xid, request, who, sinceNanos, cannotWait);
+        long work = workSoFar() - before;
+        // Don't charge reads that cannot wait to the turn's budget, or they could use it up in every turn and starve
+        // the queued reads.
+        turnWork += cannotWait ? 0 : workOf(requestBytes) + work;
+        if (connection == permitted && !connection.readTicket.isWaiting()) {
+            readers.charge(connection.readTicket, work);
+        }
+        permitted = null;
+        limitWatches();
+        return done;
+    }
+
+    private long workSoFar() {
+        return replies.work() + ACL_ENTRY_WORK * access.comparedCount();
+    }
+
+    /**
+     * Closes the connections with the most watches while over the limit. Rejecting the request instead would penalize
+     * whichever client happens to come next.
+     */
+    private void limitWatches() {
+        long max = context.limits.memory().watchBytesMax();
+        while (watches.sizeBytes() > max) {
+            ClientConnection most =
+                    Collections.max(context.connections.all(), Comparator.comparingLong(ClientConnection::watchBytes));
+            context.reportLimit(
+                    most.sessionId(),
+                    most.channel,
+                    "closing the connection: watches take more than " + max + " bytes, and this client has the most ("
+                            + most.watchBytes() + "). Use fewer watches, or increase the heap");
+            context.connections.closeNow(most, CloseReason.TOO_MANY_WATCHES);
+            most.closeWatcher();
+        }
+    }
+
+    /** Returns the time at which {@link #poll} has work. Work that is left over needs a new turn immediately. */
+    long nextDeadlineNanos() {
+        return readers.isEmpty() ? memory.nextDeadlineNanos() : context.nowNanos;
+    }
+
+    /** Takes a connection whose next read may run in this turn. */
+    @Nullable
+    ClientConnection poll() {
+        permitted = turnWork < TURN_WORK_MAX || !wokeInTurn ? memory.pollReady() : null;
+        wokeInTurn |= permitted != null;
+        if (permitted == null && turnWork < TURN_WORK_MAX) {
+            permitted = readers.poll();
+        }
+        return permitted;
+    }
+}

@@ -1,0 +1,266 @@
+package dev.baton.server.statemachine;
+
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the total memory of the frames that are waiting to be sent to clients.
+ *
+ * <p>A read reserves memory before its reply is built, and waits if there is none. While a read is waiting, connections
+ * that hold memory but are not reading are closed. Large replies have their own pool, so that they never delay ordinary
+ * ones. Watch events and replies to writes cannot wait. They may use up to twice the ordinary pool, beyond which the
+ * connection with the longest backlog is closed.
+ *
+ * <p>The child list cache takes a quarter of the memory for large replies. A reply that shares a cached list still
+ * counts at its full size, because the list can be evicted at any time and the reply then keeps it in memory.
+ */
+final class ReplyMemory {
+    /** Every connection may have this many bytes waiting, so that a client with small requests never waits for memory. */
+    static final int FREE_BYTES = 16 << 10;
+
+    /** Sockets do not report every byte that they send, so the server polls them while a read is waiting. */
+    private static final long POLL_NANOS = 5_000_000;
+
+    /** A cached list that nobody reads is removed after one to two of these intervals. */
+    private static final long SWEEP_NANOS = 30_000_000_000L;
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final long NEVER = Long.MAX_VALUE;
+
+    private static final class Pool {
+        final long max;
+        final ArrayDeque<ClientConnection> waiting = new ArrayDeque<>();
+
+        /** An upper bound: clients may have read some of these bytes since the last update. */
+        long used;
+
+        Pool(long max) {
+            this.max = max;
+        }
+
+        boolean fits(long bytes) {
+            return used == 0 || used + bytes <= max;
+        }
+    }
+
+    private final ServerContext context;
+    private final Pool large;
+    private final Pool ordinary;
+    private final long cacheBytesMax;
+
+    /** The channels that exceed the free allowance. A closed channel stays here while it is flushing. */
+    private final Set<ClientChannel> holders = new LinkedHashSet<>();
+
+    /** The connection that {@link #pollReady} has taken from the front of a queue. */
+    private @Nullable ClientConnection woken;
+
+    private long pollNanos = NEVER;
+    private long sweepNanos = Long.MIN_VALUE;
+
+    ReplyMemory(ServerContext context) {
+        this.context = context;
+        int bytesMax = context.limits.memory().replyBytesMax();
+        // Give the child list cache a fixed share. If it competed with replies for memory, a list would be evicted just
+        // when many clients are reading it.
+        cacheBytesMax = bytesMax / 4;
+        large = new Pool(bytesMax - cacheBytesMax);
+        ordinary = new Pool(bytesMax / 4);
+    }
+
+    /** Returns whether a reply of this size belongs to the pool for large replies. */
+    boolean isLarge(long bytes) {
+        return bytes > context.limits.outboundBytesSoft();
+    }
+
+    /** Returns whether a reply may be built now. If not, {@link #pollReady} returns the connection when it may. */
+    boolean admit(ClientConnection connection, long bytes) {
+        boolean first = connection == woken;
+        woken = null;
+        if (connection.channel.outboundBytes() + bytes <= FREE_BYTES && !isLarge(bytes)) {
+            return true;
+        }
+        Pool pool = isLarge(bytes) ? large : ordinary;
+        if ((first || pool.waiting.isEmpty()) && fitsAfterUpdate(pool, bytes)) {
+            return true;
+        }
+        connection.awaitedBytes = bytes;
+        if (first) {
+            pool.waiting.addFirst(connection);
+        } else {
+            pool.waiting.addLast(connection);
+        }
+        pollNanos = Math.min(pollNanos, context.nowNanos + POLL_NANOS);
+        return false;
+    }
+
+    /** Returns whether a reply that cannot wait may be built. */
+    boolean admitNow(long bytes) {
+        return !isLarge(bytes) || fitsAfterUpdate(large, bytes);
+    }
+
+    /**
+     * Sets the cache limit before an admitted reply is built. A single huge reply may take the cache's share as well.
+     */
+    void limitCache(long admittedBytes) {
+        long excess = large.used + (isLarge(admittedBytes) ? admittedBytes : 0) - large.max;
+        context.tree.childLists().limitTo(cacheBytesMax - Math.max(0, excess));
+    }
+
+    long nextSweepNanos() {
+        return context.tree.childLists().sizeBytes() == 0 ? NEVER : sweepNanos;
+    }
+
+    /** Periodically evicts cached lists that are no longer being read. */
+    void sweepCache() {
+        if (context.nowNanos >= nextSweepNanos()) {
+            sweepNanos = context.nowNanos + SWEEP_NANOS;
+            context.tree.childLists().removeUnused();
+        }
+    }
+
+    private boolean fitsAfterUpdate(Pool pool, long bytes) {
+        if (!pool.fits(bytes)) {
+            updateAll();
+        }
+        return pool.fits(bytes);
+    }
+
+    /**
+     * Counts a frame that was added to a channel, and closes connections if frames that cannot wait exceed a limit.
+     *
+     * @param admittedLarge whether the frame is a large reply that was admitted
+     */
+    void added(ClientChannel channel, int length, boolean admittedLarge) {
+        update(channel, length, admittedLarge ? length : 0);
+        if (backlogOf(channel) > context.limits.outboundBytesHard()) {
+            disconnect(channel);
+        }
+        if (ordinary.used > 2 * ordinary.max) {
+            updateAll();
+        }
+        while (ordinary.used > 2 * ordinary.max) {
+            ClientChannel longest = holders.iterator().next();
+            for (ClientChannel holder : holders) {
+                longest = backlogOf(holder) > backlogOf(longest) ? holder : longest;
+            }
+            disconnect(longest);
+        }
+    }
+
+    /** Releases what the client has read. Returns whether it has read anything since the last update. */
+    boolean update(ClientChannel channel) {
+        return update(channel, 0, 0);
+    }
+
+    private boolean update(ClientChannel channel, int added, int addedLarge) {
+        long waiting = channel.outboundBytes();
+        long before = channel.countedBytes;
+        boolean free = waiting <= FREE_BYTES && !isLarge(waiting);
+        if (free && before == 0) {
+            return false;
+        }
+        boolean progress = waiting - added < before;
+        if (progress || before == 0) {
+            channel.progressNanos = context.nowNanos;
+        }
+        // Count everything that the client has read against its large reply, since only small frames can precede it.
+        long largeLeft = Math.max(0, channel.largeBytes - Math.max(0, before - (waiting - added)));
+        count(channel, free ? 0 : waiting, free ? 0 : Math.min(waiting, largeLeft + addedLarge));
+        return progress;
+    }
+
+    private void updateAll() {
+        for (ClientChannel holder : List.copyOf(holders)) {
+            update(holder);
+        }
+    }
+
+    /** Releases the memory of a channel that has closed. */
+    void release(ClientChannel channel) {
+        count(channel, 0, 0);
+    }
+
+    private void count(ClientChannel channel, long bytes, long largeBytes) {
+        if (bytes == 0) {
+            holders.remove(channel);
+        } else if (channel.countedBytes == 0) {
+            holders.add(channel);
+        }
+        ordinary.used -= backlogOf(channel);
+        large.used += largeBytes - channel.largeBytes;
+        channel.countedBytes = bytes;
+        channel.largeBytes = largeBytes;
+        ordinary.used += backlogOf(channel);
+    }
+
+    /** Returns the bytes that wait for a client, not counting its large reply. */
+    private static long backlogOf(ClientChannel channel) {
+        return Math.max(0, channel.countedBytes - channel.largeBytes);
+    }
+
+    long nextDeadlineNanos() {
+        return pollNanos;
+    }
+
+    /** Takes a connection whose reply now fits. Closes the connections of stalled clients if that makes it fit. */
+    @Nullable
+    ClientConnection pollReady() {
+        woken = null;
+        if (context.nowNanos < pollNanos) {
+            return null;
+        }
+        woken = pollReady(ordinary);
+        if (woken == null) {
+            woken = pollReady(large);
+        }
+        if (woken == null) {
+            pollNanos = ordinary.waiting.isEmpty() && large.waiting.isEmpty() ? NEVER : context.nowNanos + POLL_NANOS;
+        }
+        return woken;
+    }
+
+    private @Nullable ClientConnection pollReady(Pool pool) {
+        while (!pool.waiting.isEmpty() && pool.waiting.element().ended()) {
+            pool.waiting.remove();
+        }
+        ClientConnection first = pool.waiting.peek();
+        if (first == null || !fitsAfterUpdate(pool, first.awaitedBytes) && !makeRoom(pool, first.awaitedBytes)) {
+            return null;
+        }
+        pool.waiting.remove();
+        first.awaitedBytes = 0;
+        return first;
+    }
+
+    private boolean makeRoom(Pool pool, long bytes) {
+        long stalledSince = context.nowNanos - context.config.sessions().tickMillis() * NANOS_PER_MILLI / 2;
+        for (ClientChannel holder : List.copyOf(holders)) {
+            boolean holds = (pool == large ? holder.largeBytes : backlogOf(holder)) > 0;
+            if (holds && holder.progressNanos <= stalledSince && !pool.fits(bytes)) {
+                disconnect(holder);
+            }
+        }
+        return pool.fits(bytes);
+    }
+
+    /** Closes the connection of a client that does not read fast enough, and frees its memory immediately. */
+    void disconnect(ClientChannel channel) {
+        ClientConnection connection = channel.connection;
+        context.counters.outboundOverflowCount++;
+        context.reportLimit(
+                connection == null ? 0 : connection.sessionId(),
+                channel,
+                "closing the connection: the client has not read " + channel.outboundBytes()
+                        + " bytes of replies and watch events, and the server needs the memory");
+        release(channel);
+        channel.discard();
+        if (connection == null) {
+            context.out.close(channel, false, CloseReason.OUTBOUND_OVERFLOW);
+        } else {
+            context.connections.closeNow(connection, CloseReason.OUTBOUND_OVERFLOW);
+        }
+    }
+}

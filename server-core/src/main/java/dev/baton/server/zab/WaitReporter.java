@@ -1,0 +1,303 @@
+package dev.baton.server.zab;
+
+import dev.baton.server.zab.election.Election;
+import dev.baton.server.zab.election.Hold;
+import dev.baton.server.zab.election.ReportedHistories;
+import dev.baton.server.zab.identity.EnsembleId;
+import dev.baton.server.zab.log.Zxid;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the operator about data loss and about every wait that protects data: whom this member is waiting for, for how
+ * long, and how to end the wait. The log and the status output show the same text. The protocol does not depend on this
+ * class.
+ */
+final class WaitReporter {
+    private static final long SECOND = 1_000_000_000;
+    private static final long NOT_WAITING = Long.MIN_VALUE;
+    private static final String RUNBOOK = "See 'No quorum' in the runbook.";
+
+    /**
+     * Added to advice about moving data away, because a member refuses to start with only one of its two directories.
+     */
+    private static final String BOTH_DIRECTORIES = "If dataLogDir is set, move its version-2 directory away too.";
+
+    /**
+     * The advice for a non-voter that has data. It can never be elected, so wiping the voters would not bring its data
+     * back.
+     */
+    private static final String RESTORE_FROM_HERE =
+            "To continue with this member's data, which has no vote, run 'baton restore' on its"
+                    + " dataDir and install the result on all members.";
+
+    private final ZabContext context;
+
+    /** The connected members whose last notification named another ensemble. */
+    private final SortedSet<Long> foreign = new TreeSet<>();
+
+    /** The leader that this member does not follow because it would lose data, and a description of its ensemble. */
+    private long refusedLeader = ZabContext.NOBODY;
+
+    private String refusedEnsemble = "";
+    private @Nullable Hold hold;
+
+    /** When the first wait began since this member last served. Failed elections in between do not reset it. */
+    private long since = NOT_WAITING;
+
+    /** Everything on which the advice depends, and the time of its last change. */
+    private String situation = "";
+
+    private long situationSince;
+    private long reportAt = Election.NEVER;
+
+    WaitReporter(ZabContext context) {
+        this.context = context;
+    }
+
+    // ---- events ----
+
+    /** Records why this member is not electing a leader after the current event, or null if nothing holds it back. */
+    void onHold(@Nullable Hold now) {
+        hold = now;
+        reportAt = Election.NEVER;
+        if (now == null) {
+            situation = "";
+            return;
+        }
+        beginWait();
+        String next = "wait " + now + " " + absent(now.awaited()) + " " + foreign;
+        if (!next.equals(situation)) {
+            situation = next;
+            situationSince = context.nowNanos();
+        }
+        // Even in a healthy ensemble, votes arrive one at a time. Log advice only if the situation persists.
+        reportAt = situationSince + context.config.startWaitNanos();
+        if (context.nowNanos() >= reportAt) {
+            context.guard.report(Severity.WARN, situation, "this member " + describe(now));
+            reportAt = context.nowNanos() + EnsembleGuard.REPEAT_NANOS;
+        }
+    }
+
+    private void beginWait() {
+        if (since == NOT_WAITING) {
+            since = context.nowNanos();
+        }
+    }
+
+    /** Returns the time at which {@link #onHold} has something to log. */
+    long deadlineNanos() {
+        return reportAt;
+    }
+
+    void onServing() {
+        since = NOT_WAITING;
+        refusedLeader = ZabContext.NOBODY;
+    }
+
+    /** Records that a member of this ensemble has sent a notification. */
+    void onMember(long peer, boolean looking) {
+        foreign.remove(peer);
+        if (looking && peer == refusedLeader) {
+            refusedLeader = ZabContext.NOBODY;
+        }
+    }
+
+    /** Forgets what was known about a member, because it may return with another disk. */
+    void onUnreachable(long peer) {
+        onMember(peer, true);
+    }
+
+    /** Reports a member of another ensemble. */
+    void onForeign(long peer, EnsembleId other, boolean leads) {
+        onMember(peer, !leads);
+        foreign.add(peer);
+        if (leads) {
+            onRefused(peer, "ensemble " + other);
+        } else {
+            warnOfForeign(peer, other);
+        }
+    }
+
+    /** Warns of a member of another ensemble that does not lead. */
+    void warnOfForeign(long peer, EnsembleId other) {
+        context.guard.report(
+                Severity.WARN,
+                "foreign " + peer,
+                "member " + peer + " belongs to ensemble " + other + " and this member to ensemble "
+                        + context.guard.binding()
+                        + ". They do not vote for each other, and keep their data. To merge them, see 'No quorum'"
+                        + " in the runbook.");
+    }
+
+    /** Reports that this member does not follow a leader, because it would lose data. */
+    void onRefused(long leader, String ensemble) {
+        refusedLeader = leader;
+        refusedEnsemble = ensemble;
+        beginWait();
+        context.guard.report(Severity.ERROR, "kept " + leader, "this member " + describeRefusal());
+    }
+
+    /** Warns if a member has returned with less data than it had. */
+    void warnIfDataLost(long member) {
+        ReportedHistories histories = context.election.histories();
+        if (histories.hasLostData(member)) {
+            context.guard.report(
+                    Severity.WARN,
+                    "lost " + member,
+                    (member == context.self() ? "this member" : "member " + member)
+                            + " has returned with less data than it had: " + histories.shown(member) + " instead of "
+                            + histories.mark(member)
+                            + ". Its disk is new or was restored from an old copy. It will get the missing data from"
+                            + " the leader. Until then, keep the other members running.");
+        }
+    }
+
+    /** Warns if this member is about to lead a history that may lack acknowledged writes. */
+    void warnIfWritesMayBeLost(LongPredicate promised) {
+        ReportedHistories histories = context.election.histories();
+        if (histories.mayLackWrites(promised)) {
+            SortedSet<Long> missing = histories.missingFrom(promised);
+            context.ready.reportProblem(
+                    Severity.WARN,
+                    "the ensemble continues with the latest history that remains, which may lack"
+                            + " acknowledged transactions: data was lost on " + name(histories.votersWithLostData())
+                            + (missing.isEmpty() ? "" : ", and forceMembers=true ignores " + name(missing))
+                            + ". The history is " + histories.shown(context.self()) + ", and the voters had "
+                            + histories.marks() + ".");
+        }
+    }
+
+    /** Warns if this member is about to begin an empty ensemble although another member has or had data. */
+    void warnIfDataMayExist() {
+        SortedSet<Long> unheard = context.election.unheardVoters();
+        if (!unheard.isEmpty()) {
+            context.ready.reportProblem(
+                    Severity.WARN,
+                    "starting a new ensemble without data before this member has heard from " + name(unheard)
+                            + ". This is harmless at the very first start. If one of them has data, stop all members,"
+                            + " move the other members' version-2 directories away, and start all of them. "
+                            + BOTH_DIRECTORIES);
+        } else if (context.election.hasHeardOfData()) {
+            context.ready.reportProblem(
+                    Severity.WARN, "starting a new ensemble without data, although a member had data before.");
+        }
+    }
+
+    // ---- descriptions ----
+
+    /**
+     * Returns what this member is waiting for, or null if it is not waiting deliberately.
+     *
+     * @param looking whether it is looking for a leader
+     */
+    @Nullable
+    Wait current(boolean looking) {
+        if (refusedLeader != ZabContext.NOBODY) {
+            return new Wait(new TreeSet<>(List.of(refusedLeader)), describeRefusal());
+        }
+        if (hold != null && context.nowNanos() >= since + context.config.startWaitNanos()) {
+            return new Wait(hold.awaited(), describe(hold));
+        }
+        if (looking && !foreign.isEmpty()) {
+            return new Wait(
+                    new TreeSet<>(foreign),
+                    "will not elect a leader with " + name(foreign) + ", and will wait indefinitely. "
+                            + adviceOnForeign(foreign) + (hasVote() ? "" : RESTORE_FROM_HERE + " ") + RUNBOOK);
+        }
+        return null;
+    }
+
+    private String describeRefusal() {
+        return "stays out of the ensemble and keeps its data: member " + refusedLeader + " leads " + refusedEnsemble
+                + ", which lacks this member's transactions up to " + Zxid.format(context.log.last())
+                + " (ensemble " + context.guard.binding() + "). This member has waited " + waitedSeconds()
+                + " s, and will wait indefinitely. To join and use the other members' data, stop this"
+                + " member, move its version-2 directory away, and start it again. "
+                + (hasVote()
+                        ? "To continue with this member's data, stop all members, move the other members'"
+                                + " version-2 directories away, and start all of them."
+                        : RESTORE_FROM_HERE)
+                + " " + BOTH_DIRECTORIES;
+    }
+
+    private boolean hasVote() {
+        return context.isVoter(context.self());
+    }
+
+    private String describe(Hold held) {
+        SortedSet<Long> awaited = held.awaited();
+        String waited = "has waited " + waitedSeconds() + " s for " + (awaited.isEmpty() ? "data" : name(awaited));
+        String unlimited = waited + ", and there is no time limit. ";
+        return switch (held.cause()) {
+            case UNHEARD ->
+                waited + ", which may have data. It waits at most " + context.config.emptyStartWaitNanos() / SECOND
+                        + " s after its start, and then starts a new ensemble without data. To stop waiting"
+                        + " sooner, start " + name(awaited) + ".";
+            case LOST_DATA ->
+                unlimited + "Data was lost on "
+                        + name(context.election.histories().votersWithLostData())
+                        + ", so some acknowledged writes may exist only on " + name(awaited) + ". " + advice(awaited);
+            case DATA_ELSEWHERE ->
+                unlimited + "The members that are present have no data, but another member had some. "
+                        + advice(awaited);
+            case NEW_ENSEMBLE ->
+                unlimited + "The members that are present have no data. They start a new ensemble only when all"
+                        + " members are running, because a missing one may have data. Start " + name(awaited)
+                        + ", or check the network.";
+            case OTHER_LIST ->
+                unlimited
+                        + "The membership is changing, so an election needs a quorum of both the old and the new list. "
+                        + advice(awaited);
+            case MUST_NOT_BEGIN_EMPTY ->
+                unlimited + "The members that are present have no data, and db.autocreate=false. Start a member that"
+                        + " has the data, or check whether the disks are mounted. To begin with an empty database,"
+                        + " create the file 'initialize' in the dataDir of each member, and restart them.";
+        };
+    }
+
+    /** Returns what the operator can do about each of the awaited members. */
+    private String advice(SortedSet<Long> awaited) {
+        SortedSet<Long> absent = absent(awaited);
+        SortedSet<Long> strangers = new TreeSet<>(awaited);
+        strangers.retainAll(foreign);
+        StringBuilder text = new StringBuilder(strangers.isEmpty() ? "" : adviceOnForeign(strangers));
+        for (long member : awaited) {
+            if (!absent.contains(member) && !strangers.contains(member)) {
+                text.append("Member " + member + " is running, and normally joins the election within syncLimit. ");
+            }
+        }
+        if (!absent.isEmpty()) {
+            text.append("Start " + name(absent) + ", or check the log and the network of a member that is already"
+                    + " running. A member whose disk is lost can start with an empty one. Only if a machine is gone"
+                    + " for good, restart the running members with forceMembers=true. That gives up the writes that"
+                    + " only this machine had. ");
+        }
+        return text + RUNBOOK;
+    }
+
+    private static String adviceOnForeign(SortedSet<Long> members) {
+        return "The data of " + name(members)
+                + " belongs to another ensemble. Stop the members whose data you do not want, move their"
+                + " version-2 directories away, and start them again. " + BOTH_DIRECTORIES + " ";
+    }
+
+    private SortedSet<Long> absent(SortedSet<Long> members) {
+        SortedSet<Long> absent = new TreeSet<>(members);
+        absent.removeIf(member -> foreign.contains(member) || context.election.isAnswering(member, context.nowNanos()));
+        return absent;
+    }
+
+    private long waitedSeconds() {
+        return (context.nowNanos() - since) / SECOND;
+    }
+
+    private static String name(Collection<Long> members) {
+        return (members.size() == 1 ? "member " : "members ")
+                + String.join(", ", members.stream().map(String::valueOf).toList());
+    }
+}

@@ -1,0 +1,26 @@
+package dev.baton.server.zab.election;
+
+import java.util.SortedSet;
+
+/**
+ * The reason why a member elects no leader although a quorum agrees on one.
+ *
+ * @param awaited the voters for which the member waits
+ */
+public record Hold(Cause cause, SortedSet<Long> awaited) {
+    /** Why the agreement of a quorum is not enough. */
+    public enum Cause {
+        /** The member has just started and has not heard from every voter. This is the only cause with a timeout. */
+        UNHEARD,
+        /** Too many members of the quorum have lost data. */
+        LOST_DATA,
+        /** The candidate has no data, but the member has heard of a voter that has some. */
+        DATA_ELSEWHERE,
+        /** The candidate has no data, and a new ensemble must begin with all voters. */
+        NEW_ENSEMBLE,
+        /** The candidate has no data, and the operator has forbidden the member to begin an empty ensemble. */
+        MUST_NOT_BEGIN_EMPTY,
+        /** The members are changing, and only the old or only the new list has a quorum. */
+        OTHER_LIST
+    }
+}

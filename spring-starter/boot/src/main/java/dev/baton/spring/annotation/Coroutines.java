@@ -1,0 +1,93 @@
+package dev.baton.spring.annotation;
+
+import java.lang.reflect.Method;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import kotlin.Unit;
+import kotlin.coroutines.AbstractCoroutineContextElement;
+import kotlin.coroutines.Continuation;
+import kotlin.coroutines.CoroutineContext;
+import kotlinx.coroutines.Dispatchers;
+import kotlinx.coroutines.Job;
+import kotlinx.coroutines.ThreadContextElement;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import org.springframework.core.CoroutinesUtils;
+
+/** Attaches a lease to the coroutine of a Kotlin suspend function. Requires kotlinx-coroutines-core. */
+final class Coroutines {
+    private static final CoroutineContext.Key<Lease> KEY = new CoroutineContext.Key<>() {};
+
+    private Coroutines() {}
+
+    /**
+     * Returns the arguments of a suspend function, changed so that {@link CurrentLease} works in its coroutine. Spring
+     * starts that coroutine with the context of the last argument.
+     *
+     * @param users retained from the start of the coroutine until it completes
+     */
+    static @Nullable Object[] withLease(@Nullable Object[] arguments, CurrentLease.Scope scope, UseCount users) {
+        @Nullable Object[] changed = arguments.clone();
+        int last = changed.length - 1;
+        @SuppressWarnings("unchecked") // a continuation receives a boxed result of any type
+        Continuation<Object> caller = (Continuation<Object>) Objects.requireNonNull(changed[last]);
+        CoroutineContext context = caller.getContext().plus(new Lease(scope, users));
+        changed[last] = new Continuation<Object>() {
+            @Override
+            public CoroutineContext getContext() {
+                return context;
+            }
+
+            @Override
+            public void resumeWith(Object result) {
+                caller.resumeWith(result);
+            }
+        };
+        return changed;
+    }
+
+    /** Returns a publisher that calls a suspend function without parameters, with a lease. */
+    static Publisher<?> invoke(Method method, Object bean, CurrentLease.Scope scope, UseCount users) {
+        CoroutineContext context = Dispatchers.getUnconfined().plus(new Lease(scope, users));
+        return CoroutinesUtils.invokeSuspendingFunction(context, method, bean, new Object[1]);
+    }
+
+    /** Sets the lease on each thread while the coroutine, or one of its children, runs there. */
+    private static final class Lease extends AbstractCoroutineContextElement
+            implements ThreadContextElement<Optional<CurrentLease.Scope>> {
+        private final CurrentLease.Scope scope;
+        private final UseCount users;
+        private final Set<Job> counted = ConcurrentHashMap.newKeySet();
+
+        Lease(CurrentLease.Scope scope, UseCount users) {
+            super(KEY);
+            this.scope = scope;
+            this.users = users;
+        }
+
+        @Override
+        public Optional<CurrentLease.Scope> updateThreadContext(CoroutineContext context) {
+            // A cancelled coroutine keeps running up to its next suspension point and through its finally blocks, but
+            // Spring's publisher has already terminated. Only the Job tells when it completes, and this is the first
+            // place where the Job is visible.
+            Job job = context.get(Job.Key);
+            // A Job waits for its children, so only root Jobs count as users of the lease. A Spring proxy starts the
+            // suspend function in a new root Job.
+            if (job != null && job.getParent() == null && counted.add(job) && users.retain()) {
+                job.invokeOnCompletion(cause -> {
+                    counted.remove(job);
+                    users.release();
+                    return Unit.INSTANCE;
+                });
+            }
+            return Optional.ofNullable(CurrentLease.swap(scope));
+        }
+
+        @Override
+        public void restoreThreadContext(CoroutineContext context, Optional<CurrentLease.Scope> previous) {
+            CurrentLease.swap(previous.orElse(null));
+        }
+    }
+}

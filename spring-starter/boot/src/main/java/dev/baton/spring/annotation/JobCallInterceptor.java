@@ -1,0 +1,44 @@
+package dev.baton.spring.annotation;
+
+import java.time.Duration;
+import java.util.List;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a direct call of a method with {@link ClusterScheduled} take the lock of its job, as {@link ClusterLock} would.
+ * The scheduler calls the method through the same proxy, and already holds that lock.
+ */
+final class JobCallInterceptor implements MethodInterceptor {
+    /**
+     * Same default as {@link ClusterLock}. Zero would fail whenever an instance briefly holds the lock to check the
+     * job.
+     */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final ClusterJobs jobs;
+    private final ClusterLockInterceptor locks;
+
+    JobCallInterceptor(ClusterJobs jobs, ClusterLockInterceptor locks) {
+        this.jobs = jobs;
+        this.locks = locks;
+    }
+
+    @Override
+    public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+        GuardedCall call = GuardedCall.of(invocation);
+        return jobs.isInRunOf(call.method()) ? invocation.proceed() : lock(jobs.lockPathsOf(call), call);
+    }
+
+    /** Acquires the locks of all of the method's jobs, nested in order. */
+    private @Nullable Object lock(List<String> paths, GuardedCall call) throws Throwable {
+        if (paths.isEmpty()) {
+            return call.proceed();
+        }
+        List<String> inner = paths.subList(1, paths.size());
+        return locks.invoke(
+                new LockRequest(call.describe(), paths.get(0), TIMEOUT),
+                call.with(call.arguments(), arguments -> lock(inner, call.with(arguments, call.body()))));
+    }
+}

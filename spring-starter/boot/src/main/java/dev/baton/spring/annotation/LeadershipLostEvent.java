@@ -1,0 +1,12 @@
+package dev.baton.spring.annotation;
+
+import dev.baton.recipes.leader.Leadership;
+
+/**
+ * Published once after each {@link LeadershipGainedEvent}, when that leadership ends, including on application
+ * shutdown. Listeners may block: unless the session expires, no other instance becomes the leader until they return.
+ *
+ * @param election the name of the election, as in the annotation
+ * @param leadership the leadership that has ended
+ */
+public record LeadershipLostEvent(String election, Leadership leadership) {}

@@ -1,0 +1,252 @@
+package dev.baton.spring.annotation;
+
+import dev.baton.client.DataCodec;
+import dev.baton.recipes.queue.WorkItem;
+import dev.baton.recipes.queue.WorkQueueOptions;
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.spring.workqueue.WorkQueues;
+import io.micrometer.observation.Observation;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.GenericTypeResolver;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** A {@link QueueListener} method. The constructor validates everything that can be checked before the first item. */
+final class ListenerMethod {
+    private static final Duration MAX_BACKOFF = Duration.ofMinutes(1);
+
+    final String queue;
+    final int concurrency;
+    final WorkQueueOptions<Object> options;
+    final DataCodec<Object> codec;
+
+    private final ConfigurableListableBeanFactory beans;
+    private final WorkQueues queues;
+    private final Method method;
+    private final Object bean;
+    private final Method invocable;
+
+    ListenerMethod(
+            ConfigurableListableBeanFactory beans,
+            WorkQueues queues,
+            String beanName,
+            Class<?> type,
+            Method method,
+            QueueListener annotation) {
+        this.beans = beans;
+        this.queues = queues;
+        this.method = method;
+        checkSignature(type);
+        if (!beans.isSingleton(beanName)
+                || (beans.containsBean("scopedTarget." + beanName) && !isRefreshScoped(beanName))) {
+            throw refusal("the bean " + beanName + " is not a singleton", "Move the method to a singleton bean.");
+        }
+        this.queue = Annotated.name(QueueListener.class, method, () -> Annotated.resolve(beans, annotation.value()));
+        if (!path().matches("(/(?!\\.\\.?(/|$))[^/\\p{Cntrl}]+)+")) {
+            throw refusal(queue + " is not a valid queue name", "Use a name such as orders, or a path.");
+        }
+        this.concurrency = attribute("concurrency", annotation.concurrency(), Integer::parseInt);
+        if (concurrency < 1) {
+            throw refusal("concurrency is " + concurrency, "Set it to at least 1.");
+        }
+        this.options = options(annotation);
+        Type payload = payloadType(type);
+        try {
+            this.codec = queues.codec(payload);
+        } catch (IllegalStateException e) {
+            throw refusal("its payload cannot be decoded", Objects.requireNonNull(e.getMessage()));
+        }
+        this.bean = beans.getBean(beanName);
+        this.invocable = invocable();
+    }
+
+    private String path() {
+        try {
+            return WorkQueues.pathOf(queue);
+        } catch (IllegalArgumentException e) {
+            throw refusal(String.valueOf(e.getMessage()), "To read dead letters, use QueueTemplate.queue(name).");
+        }
+    }
+
+    /** A refresh-scoped bean can be called on any thread, unlike a request-scoped or session-scoped one. */
+    private boolean isRefreshScoped(String beanName) {
+        return "refresh"
+                .equals(beans.getBeanDefinition("scopedTarget." + beanName).getScope());
+    }
+
+    private void checkSignature(Class<?> type) {
+        if (Modifier.isStatic(method.getModifiers())) {
+            throw refusal("the method is static", "Make it an instance method.");
+        }
+        Class<?> result = method.getReturnType();
+        if (KotlinDetector.isSuspendingFunction(method)
+                || !(result == void.class
+                        || Future.class.isAssignableFrom(result)
+                        || CompletionStage.class.isAssignableFrom(result))) {
+            throw refusal(
+                    "the item would be acknowledged regardless of the result",
+                    "Return void, a Future or a CompletionStage. Use toFuture() for a Mono, and runBlocking in place of a"
+                            + " suspend function.");
+        }
+        for (Class<? extends Annotation> other : List.of(Async.class, LeaderOnly.class)) {
+            if (AnnotatedElementUtils.hasAnnotation(method, other)
+                    || AnnotatedElementUtils.hasAnnotation(type, other)) {
+                throw refusal(
+                        "with @" + other.getSimpleName() + ", the item could be acknowledged without being processed",
+                        "Remove @" + other.getSimpleName() + ". The concurrency attribute sets the number of threads.");
+            }
+        }
+        if (Annotated.all(method, QueueListener.class).size() > 1) {
+            throw refusal("the method has the annotation more than once", "Use one method for each queue.");
+        }
+    }
+
+    private Type payloadType(Class<?> type) {
+        Class<?>[] parameters = method.getParameterTypes();
+        long items = Arrays.stream(parameters).filter(WorkItem.class::equals).count();
+        if (parameters.length == 0 || items > 1 || parameters.length - items > 1) {
+            throw refusal("its parameters are not supported", "Declare the payload, a WorkItem of it, or both.");
+        }
+        ResolvableType payload = null;
+        ResolvableType ofItem = ResolvableType.NONE;
+        for (int i = 0; i < parameters.length; i++) {
+            ResolvableType parameter =
+                    ResolvableType.forType(GenericTypeResolver.resolveType(method.getGenericParameterTypes()[i], type));
+            if (parameters[i] == WorkItem.class) {
+                ofItem = parameter.getType() instanceof Class ? ResolvableType.NONE : parameter.getGeneric(0);
+            } else {
+                payload = parameter;
+            }
+        }
+        if (payload == null) {
+            payload = ofItem;
+        } else if (!ofItem.toClass().isAssignableFrom(ClassUtils.resolvePrimitiveIfNecessary(payload.toClass()))) {
+            throw refusal("the WorkItem and the payload have different types", "Use the same type for both.");
+        }
+        if (payload.resolve() == null || payload.getType() instanceof TypeVariable) {
+            throw refusal("the type of its payload cannot be determined", "Declare a concrete type.");
+        }
+        return payload.getType();
+    }
+
+    private WorkQueueOptions<Object> options(QueueListener annotation) {
+        Duration backoff = attribute("backoff", annotation.backoff(), DurationStyle::detectAndParse);
+        Duration maxBackoff = attribute(
+                "maxBackoff",
+                annotation.maxBackoff(),
+                text -> text.isEmpty()
+                        ? (backoff.compareTo(MAX_BACKOFF) > 0 ? backoff : MAX_BACKOFF)
+                        : DurationStyle.detectAndParse(text));
+        int maxAttempts = attribute("maxAttempts", annotation.maxAttempts(), Integer::parseInt);
+        int maxDeadLetters = attribute("maxDeadLetters", annotation.maxDeadLetters(), Integer::parseInt);
+        try {
+            return WorkQueueOptions.DEFAULT
+                    .withMaxAttempts(maxAttempts)
+                    .withBackoff(backoff, maxBackoff)
+                    .withMaxDeadLetters(maxDeadLetters);
+        } catch (IllegalArgumentException e) {
+            throw refusal(String.valueOf(e.getMessage()), "Correct the value.");
+        }
+    }
+
+    private <T> T attribute(String name, String text, Function<String, T> parse) {
+        try {
+            return parse.apply(Annotated.resolve(beans, text).strip());
+        } catch (IllegalArgumentException e) {
+            throw refusal(name + " = \"" + text + "\" is not valid: " + e.getMessage(), "Correct the value.");
+        }
+    }
+
+    private Method invocable() {
+        int modifiers = method.getModifiers();
+        // A subclass proxy cannot override a final or private method, which would run on the proxy's uninitialized
+        // fields and without any advice.
+        if (AopUtils.isCglibProxy(bean) && (Modifier.isFinal(modifiers) || Modifier.isPrivate(modifiers))) {
+            throw refusal(
+                    "the bean is proxied, and a proxy cannot call a private or final method", "Remove the modifier.");
+        }
+        try {
+            Method found = AopUtils.selectInvocableMethod(method, bean.getClass());
+            ReflectionUtils.makeAccessible(found);
+            return found;
+        } catch (IllegalStateException e) {
+            throw refusal(
+                    "the bean's proxy does not expose the method",
+                    "Declare it in an interface of the bean, or set spring.aop.proxy-target-class=true.");
+        }
+    }
+
+    BatonConfigurationException refusal(String wrong, String action) {
+        return ProxyCheck.refusal(QueueListener.class, method, wrong, action);
+    }
+
+    /** Processes an item on a consumer thread. */
+    void handle(WorkItem<Object> item) throws Exception {
+        Observation observation = queues.observeHandler(queue, item).start();
+        try (Observation.Scope scope = observation.openScope()) {
+            await(CurrentLease.call(item, null, () -> invocable.invoke(bean, arguments(item))));
+        } catch (Throwable thrown) {
+            Throwable error = thrown instanceof InvocationTargetException || thrown instanceof ExecutionException
+                    ? Objects.requireNonNullElse(thrown.getCause(), thrown)
+                    : thrown;
+            observation.error(error);
+            if (error instanceof Error fatal) {
+                throw fatal;
+            }
+            throw error instanceof Exception exception ? exception : new UndeclaredThrowableException(error);
+        } finally {
+            observation.stop();
+        }
+    }
+
+    private Object[] arguments(WorkItem<Object> item) {
+        List<Object> values = item.values();
+        if (values.size() > 1 && Arrays.stream(method.getParameterTypes()).noneMatch(WorkItem.class::equals)) {
+            throw new IllegalStateException("the item has " + values.size() + " values from Curator's putMulti, and all"
+                    + " but the first would be lost; declare a WorkItem parameter and call values()");
+        }
+        return Arrays.stream(method.getParameterTypes())
+                .map(parameter -> parameter == WorkItem.class ? item : values.get(0))
+                .toArray();
+    }
+
+    private static void await(@Nullable Object result) throws ExecutionException, InterruptedException {
+        Future<?> future =
+                result instanceof CompletionStage<?> stage ? stage.toCompletableFuture() : (Future<?>) result;
+        if (future != null) {
+            try {
+                future.get();
+            } catch (InterruptedException e) {
+                future.cancel(true);
+                throw e;
+            }
+        }
+    }
+
+    @Override
+    public String toString() {
+        return method.getDeclaringClass().getName() + "." + method.getName();
+    }
+}

@@ -1,0 +1,54 @@
+package dev.baton.spring.annotation;
+
+import dev.baton.recipes.FencedLease;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.TransactionExecution;
+
+/** The open read-write transactions of the current thread, on the transaction managers that have a fence. */
+final class OpenTransactions {
+    private static final ThreadLocal<@Nullable List<Open>> OPEN = new ThreadLocal<>();
+
+    /** @param leases the leases that fence the transaction; empty if it began outside any annotated method */
+    private record Open(TransactionExecution transaction, FenceTable table, List<FencedLease> leases) {}
+
+    private OpenTransactions() {}
+
+    static void add(TransactionExecution transaction, FenceTable table, List<FencedLease> leases) {
+        List<Open> open = current();
+        open.add(new Open(transaction, table, leases));
+        OPEN.set(open);
+    }
+
+    static void remove(TransactionExecution transaction) {
+        List<Open> open = current();
+        open.removeIf(one -> one.transaction().equals(transaction));
+        if (open.isEmpty()) {
+            OPEN.remove();
+        }
+    }
+
+    /** Returns how many open transactions have locked this lease's row in the given table. */
+    static int count(FenceTable table, FencedLease lease) {
+        return (int) current().stream()
+                .filter(one -> one.table().equals(table) && one.leases().contains(lease))
+                .count();
+    }
+
+    /** Returns whether the innermost transaction began without the fence of this lease. */
+    static boolean isUnfenced(FencedLease lease) {
+        List<Open> open = current();
+        return !open.isEmpty() && !open.get(open.size() - 1).leases().contains(lease);
+    }
+
+    private static List<Open> current() {
+        List<Open> open = OPEN.get();
+        if (open == null) {
+            return new ArrayList<>();
+        }
+        // Spring skips the remaining listeners of a transaction if one of them throws.
+        open.removeIf(one -> one.transaction().isCompleted());
+        return open;
+    }
+}

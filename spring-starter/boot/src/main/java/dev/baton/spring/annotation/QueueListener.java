@@ -1,0 +1,60 @@
+package dev.baton.spring.annotation;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.springframework.aot.hint.annotation.Reflective;
+
+/**
+ * Calls a method for each item of a {@link dev.baton.recipes.queue.WorkQueue}, at least once.
+ *
+ * <pre>{@code
+ * @QueueListener(value = "orders", concurrency = "4", maxAttempts = "5")
+ * void ship(Order order) { ... }
+ * }</pre>
+ *
+ * <ul>
+ *   <li><b>Parameters:</b> the payload, a {@link dev.baton.recipes.queue.WorkItem} of it, or both. The item provides
+ *       the attempt number. A {@code byte[]} is passed as is, a {@code String} is read as UTF-8, and any other type is
+ *       deserialized by the application's Jackson mapper.
+ *   <li><b>Outcome:</b> the item is acknowledged when the method returns, or when the {@code Future} or
+ *       {@code CompletionStage} that it returns has completed. After an exception it is retried, and becomes a dead
+ *       letter after the last attempt.
+ *   <li><b>Transactions:</b> the call goes through the bean's proxy, so a {@code @Transactional} method commits before
+ *       the acknowledgement. The item is the {@link CurrentLease}, so the database fence applies if it is enabled.
+ *   <li><b>Graceful shutdown:</b> listeners start when the application is ready. On shutdown, they stop taking items,
+ *       and running calls get {@code spring.lifecycle.timeout-per-shutdown-phase} to finish. After that they are
+ *       interrupted, and the interrupted attempt does not count.
+ * </ul>
+ *
+ * <p>All attributes support {@code ${placeholders}}. Startup fails if the method is not a valid listener.
+ *
+ * @see dev.baton.spring.queue.QueueTemplate
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+@Reflective(QueueListenerHints.class)
+public @interface QueueListener {
+    /** The queue: a name below {@code /queues}, or an absolute path. All applications share these names. */
+    String value();
+
+    /** The number of items that this instance processes concurrently, each on its own thread. */
+    String concurrency() default "1";
+
+    /**
+     * The maximum number of attempts per item; see {@link dev.baton.recipes.queue.WorkQueueOptions#withMaxAttempts}.
+     */
+    String maxAttempts() default "10";
+
+    /** The delay before the first retry, such as {@code 500ms}. It doubles with each further failure. */
+    String backoff() default "1s";
+
+    /** The maximum delay between retries. The default is one minute, or {@link #backoff} if that is longer. */
+    String maxBackoff() default "";
+
+    /** The maximum number of dead letters; see {@link dev.baton.recipes.queue.WorkQueueOptions#withMaxDeadLetters}. */
+    String maxDeadLetters() default "1000";
+}

@@ -1,0 +1,164 @@
+package dev.baton.spring.annotation;
+
+import dev.baton.recipes.FencedLease;
+import io.micrometer.observation.Observation;
+import java.lang.reflect.Method;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import org.reactivestreams.Subscriber;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.ReactiveAdapter;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Operators;
+import reactor.core.scheduler.Schedulers;
+import reactor.util.context.Context;
+
+/**
+ * Runs reactive methods and Kotlin suspend functions under a lease. Requires Reactor.
+ *
+ * <p>The client reports a lost lease on its single callback thread. Each such signal moves to Reactor's
+ * {@code boundedElastic} scheduler before it reaches user code, which could otherwise stall all other callbacks.
+ */
+final class ReactiveCalls {
+    /** The key of the current observation in Reactor's context, from Micrometer's ObservationThreadLocalAccessor. */
+    static final String OBSERVATION = "micrometer.observation";
+
+    private ReactiveCalls() {}
+
+    /**
+     * Adapts a publisher to the method's return type. For a suspend function, the result is a publisher that Spring's
+     * proxy awaits.
+     */
+    static Object resultOf(Method method, Flux<Object> work) {
+        ReactiveAdapter adapter = ResultCheck.adapterOf(method.getReturnType());
+        if (adapter == null) {
+            String result = new MethodParameter(method, -1).getParameterType().getName();
+            return result.equals(ResultCheck.FLOW) ? work : work.singleOrEmpty();
+        }
+        return adapter.fromPublisher(adapter.isMultiValue() ? work : work.singleOrEmpty());
+    }
+
+    /**
+     * Returns a publisher that makes a call, and cancels it with a {@code LockLostException} if the lease is lost.
+     *
+     * @param users counts code that is still running as a user of the lease, since cancellation does not stop it
+     */
+    static Flux<Object> untilLost(
+            GuardedCall call, CurrentLease.Scope scope, UseCount users, CompletableFuture<?> loss) {
+        AtomicBoolean lost = new AtomicBoolean();
+        return Flux.<Object>from(subscriber -> subscribe(call, scope, users, subscriber))
+                .subscribeOn(Schedulers.boundedElastic(), false)
+                // Signal the loss as a value: takeUntilOther would propagate an error without cancelling the work.
+                .takeUntilOther(Mono.fromFuture(loss)
+                        .publishOn(Schedulers.boundedElastic())
+                        .doOnNext(reason -> lost.set(true)))
+                .concatWith(Mono.fromRunnable(() -> {
+                    if (lost.get()) {
+                        scope.lease().requireHeld();
+                    }
+                }))
+                // Switch threads, so that the caller's downstream operators never run inside subscribe(), where they
+                // would see this method's lease as the current one.
+                .publishOn(Schedulers.boundedElastic())
+                .contextWrite(contextOf(scope));
+    }
+
+    private static Context contextOf(CurrentLease.Scope scope) {
+        return Context.of(FencedLease.class, scope.lease(), CurrentLease.Scope.class, scope);
+    }
+
+    /** Calls the method and subscribes to its result, which runs all operators up to the first asynchronous one. */
+    private static void subscribe(
+            GuardedCall call, CurrentLease.Scope scope, UseCount users, Subscriber<Object> subscriber) {
+        if (!users.retain()) {
+            // The subscription was cancelled and the lease is already released, so do not call the method.
+            Operators.complete(subscriber);
+            return;
+        }
+        CurrentLease.Scope previous = CurrentLease.swap(scope);
+        try {
+            proceed(call, scope, users).subscribe(subscriber);
+        } finally {
+            CurrentLease.swap(previous);
+            users.release();
+        }
+    }
+
+    private static Publisher<?> proceed(GuardedCall call, CurrentLease.Scope scope, UseCount users) {
+        try {
+            ReactiveAdapter adapter = ResultCheck.adapterOf(call.method().getReturnType());
+            if (adapter != null) {
+                return adapter.toPublisher(call.proceed());
+            }
+            Object result = call.body().proceed(Coroutines.withLease(call.arguments(), scope, users));
+            // Spring normally returns a publisher for a suspend function, but another interceptor may return a plain
+            // value instead.
+            return result instanceof Publisher<?> publisher ? publisher : Mono.justOrEmpty(result);
+        } catch (Throwable e) {
+            return Mono.error(e);
+        }
+    }
+
+    /**
+     * Returns the result of a method with {@link LeaderOnly}. Each subscription checks leadership again, because
+     * {@code @Scheduled} calls such a method once and subscribes for each run.
+     *
+     * @param gate returns the gate once its election has a result, or null; it can block
+     */
+    static Object whileLeader(GuardedCall call, Callable<@Nullable LeaderGate> gate) {
+        Flux<Object> work = Mono.fromCallable(() -> Optional.ofNullable(gate.call()))
+                .subscribeOn(Schedulers.boundedElastic())
+                .flatMapMany(found -> Flux.deferContextual(context -> {
+                    LeaderGate.Visit visit = found.map(LeaderGate::enter).orElse(null);
+                    if (visit == null) {
+                        return Flux.empty();
+                    }
+                    CurrentLease.Scope scope = new CurrentLease.Scope(
+                            visit.leadership(), null, context.getOrDefault(CurrentLease.Scope.class, null));
+                    UseCount users = new UseCount(visit::exit);
+                    return untilLost(call, scope, users, visit.lost()).doFinally(signal -> users.release());
+                }));
+        return resultOf(call.method(), work);
+    }
+
+    /** Subscribes to the reactive result of a job on this thread, and waits until it terminates. */
+    static void await(ReactiveAdapter adapter, Object result, Observation observation) throws Throwable {
+        await(adapter.toPublisher(result), observation);
+    }
+
+    /** Runs a job's suspend function and waits for its coroutine to complete, even after an interrupt. */
+    static void awaitSuspending(Method method, Object bean, Observation observation) throws Throwable {
+        CompletableFuture<Boolean> completed = new CompletableFuture<>();
+        UseCount users = new UseCount(() -> completed.complete(true));
+        try {
+            await(Coroutines.invoke(method, bean, Objects.requireNonNull(CurrentLease.scope()), users), observation);
+        } finally {
+            users.release();
+            // Keep the job run open until the coroutine has completed, including its finally blocks after a
+            // cancellation.
+            completed.join();
+        }
+    }
+
+    private static void await(Publisher<?> work, Observation observation) throws Throwable {
+        CompletableFuture<?> done = Flux.from(work)
+                .then()
+                .contextWrite(
+                        contextOf(Objects.requireNonNull(CurrentLease.scope())).put(OBSERVATION, observation))
+                .toFuture();
+        try {
+            done.get();
+        } catch (ExecutionException e) {
+            throw Objects.requireNonNullElse(e.getCause(), e);
+        } finally {
+            done.cancel(false); // cancels the subscription after an interrupt
+        }
+    }
+}

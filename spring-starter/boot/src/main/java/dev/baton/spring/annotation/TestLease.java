@@ -1,0 +1,99 @@
+package dev.baton.spring.annotation;
+
+import dev.baton.client.Transaction;
+import dev.baton.client.error.ErrorContext;
+import dev.baton.recipes.FencedLease;
+import dev.baton.recipes.LockLostException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Provides {@link CurrentLease} to a unit test that calls an annotated method directly, without Spring or a server.
+ *
+ * <pre>{@code
+ * try (TestLease lease = TestLease.open(42)) {
+ *     new Invoices(mail).send(); // CurrentLease.fencingToken() returns 42
+ * }
+ * }</pre>
+ *
+ * <p>The lease does not lock anything and is rejected by a JDBC fence, so do not use it in production code. Close it on
+ * the thread that opened it. All other methods are thread-safe.
+ */
+public final class TestLease implements FencedLease, AutoCloseable {
+    private static final Duration REMAINING = Duration.ofHours(1);
+
+    private final long fencingToken;
+    private final CurrentLease.@Nullable Scope previous = CurrentLease.scope();
+    private volatile boolean held = true;
+    private boolean closed;
+
+    private TestLease(long fencingToken) {
+        this.fencingToken = fencingToken;
+    }
+
+    /** Makes a new lease with the given token the current lease of this thread, until it is closed. */
+    public static TestLease open(long fencingToken) {
+        TestLease lease = new TestLease(fencingToken);
+        CurrentLease.swap(new CurrentLease.Scope(lease, null, lease.previous));
+        return lease;
+    }
+
+    /** Simulates the loss of the lease. From now on, {@link #isHeld()} is false and {@link #requireHeld()} throws. */
+    public void lose() {
+        held = false;
+    }
+
+    @Override
+    public long fencingToken() {
+        return fencingToken;
+    }
+
+    @Override
+    public boolean isHeld() {
+        return held;
+    }
+
+    @Override
+    public void requireHeld() {
+        if (!held) {
+            throw new LockLostException(new ErrorContext("lock", null, 0), "the test has ended the lease");
+        }
+    }
+
+    /** Returns one hour while the lease is held, and zero afterwards. */
+    @Override
+    public Duration remainingLease() {
+        return held ? REMAINING : Duration.ZERO;
+    }
+
+    /**
+     * Returns the transaction unchanged, since this lease has no znode.
+     *
+     * @throws LockLostException if the lease is no longer held
+     */
+    @Override
+    public Transaction fence(Transaction transaction) {
+        requireHeld();
+        return transaction;
+    }
+
+    /**
+     * Releases the lease and restores the previous lease of this thread, if any. Closing it again has no effect.
+     *
+     * @throws IllegalStateException if this is not the current lease of this thread
+     */
+    @Override
+    public void close() {
+        if (closed) {
+            return;
+        }
+        CurrentLease.Scope current = CurrentLease.scope();
+        if (current == null || current.lease() != this) {
+            throw new IllegalStateException(
+                    "close a TestLease on the thread that opened it, and close nested leases first");
+        }
+        closed = true;
+        held = false;
+        CurrentLease.swap(previous);
+    }
+}

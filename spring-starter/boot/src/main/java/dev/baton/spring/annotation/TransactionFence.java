@@ -1,0 +1,131 @@
+package dev.baton.spring.annotation;
+
+import dev.baton.client.error.RequestInterruptedException;
+import dev.baton.recipes.FencedLease;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.CannotCreateTransactionException;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Fences each new transaction with all leases that the current thread holds. */
+final class TransactionFence implements TransactionExecutionListener {
+    private final AbstractPlatformTransactionManager manager;
+    private final FenceTable table;
+
+    TransactionFence(AbstractPlatformTransactionManager manager, FenceTable table) {
+        this.manager = manager;
+        this.table = table;
+    }
+
+    /**
+     * Fences off previous holders in a separate transaction. This applies to read-only transactions too, because a
+     * method may read in one transaction and write in the next, as calls to a Spring Data repository do.
+     */
+    @Override
+    public void beforeBegin(TransactionExecution transaction) {
+        if (!transaction.isNewTransaction()) {
+            return; // a savepoint is covered by the enclosing transaction
+        }
+        forEachLease(leases(), lease -> {
+            table.takeOver(lease);
+            int nesting = OpenTransactions.count(table, lease);
+            if (nesting > 0 && !transaction.isReadOnly()) {
+                table.fence.prepareNested(table.source, lease, nesting);
+            }
+        });
+    }
+
+    @Override
+    public void afterBegin(TransactionExecution transaction, @Nullable Throwable beginFailure) {
+        if (beginFailure != null || !transaction.isNewTransaction() || transaction.isReadOnly()) {
+            return;
+        }
+        List<FencedLease> leases = leases();
+        try {
+            forEachLease(leases, lease -> table.fence.raise(connection(), lease, OpenTransactions.count(table, lease)));
+        } catch (RuntimeException | Error e) {
+            abort((DefaultTransactionStatus) transaction, e);
+            throw e;
+        }
+        OpenTransactions.add(transaction, table, leases);
+    }
+
+    @Override
+    public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+        OpenTransactions.remove(transaction);
+    }
+
+    @Override
+    public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
+        OpenTransactions.remove(transaction);
+    }
+
+    /** Returns the leases of this thread, outermost first, which is the order in which every thread locks their rows. */
+    private static List<FencedLease> leases() {
+        List<FencedLease> leases = new ArrayList<>();
+        for (CurrentLease.Scope scope = CurrentLease.scope(); scope != null; scope = scope.outer()) {
+            // Nested calls with the same lock share a lease. List it only once, at its outermost position.
+            leases.remove(scope.lease());
+            leases.add(0, scope.lease());
+        }
+        return leases;
+    }
+
+    private Connection connection() {
+        if (TransactionSynchronizationManager.getResource(table.source) instanceof ConnectionHolder holder) {
+            return holder.getConnection();
+        }
+        throw new CannotCreateTransactionException(
+                "cannot fence the transaction, because " + manager.getClass().getName()
+                        + " does not expose its JDBC connection. Configure the JpaDialect of your JPA provider");
+    }
+
+    /**
+     * Rolls back a transaction whose fence failed, which Spring does not do when a listener throws. Spring does resume
+     * the suspended transaction, so the status used for the rollback omits it.
+     */
+    private void abort(DefaultTransactionStatus status, Throwable failure) {
+        try {
+            manager.rollback(new DefaultTransactionStatus(
+                    status.getTransactionName(),
+                    status.getTransaction(),
+                    /* newTransaction= */ true,
+                    status.isNewSynchronization(),
+                    /* nested= */ false,
+                    /* readOnly= */ false,
+                    status.isDebug(),
+                    /* suspendedResources= */ null));
+        } catch (RuntimeException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    @FunctionalInterface
+    private interface Step {
+        void run(FencedLease lease) throws SQLException;
+    }
+
+    private void forEachLease(List<FencedLease> leases, Step step) {
+        for (FencedLease lease : leases) {
+            try {
+                step.run(lease);
+            } catch (SQLException e) {
+                throw new CannotCreateTransactionException(
+                        "cannot raise the fence of " + lease + " in the table " + table.fence.table() + ": "
+                                + e.getMessage() + ". After a timeout, look for another open transaction under this"
+                                + " lock, such as that of a paused holder",
+                        e);
+            } catch (RequestInterruptedException e) {
+                throw new CannotCreateTransactionException("interrupted while raising the fence of " + lease, e);
+            }
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package dev.baton.spring.annotation;
+
+import dev.baton.bindings.jdbc.JdbcFence;
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+import org.springframework.transaction.ReactiveTransactionManager;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.util.ReflectionUtils;
+
+/** Adds a {@link TransactionFence} to each transaction manager, and removes unused rows from the fence tables. */
+final class TransactionFences implements BeanPostProcessor, SmartInitializingSingleton, SmartLifecycle {
+    static final String ENABLED = "baton.fence.enabled";
+    private static final String MANAGERS = "baton.fence.transaction-managers";
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionFences.class);
+    private static final long CLEANUP_MILLIS_MIN = 100;
+    private static final long CLEANUP_MILLIS_MAX = 60_000;
+
+    private final ListableBeanFactory beans;
+    private final BatonFenceProperties properties;
+    private final JdbcFence fence;
+    private final Set<String> fenced = ConcurrentHashMap.newKeySet();
+    private final Map<DataSource, FenceTable> tables = new ConcurrentHashMap<>();
+    private volatile @Nullable ScheduledExecutorService cleaner;
+
+    TransactionFences(ListableBeanFactory beans, BatonFenceProperties properties) {
+        this.beans = beans;
+        this.properties = properties;
+        JdbcFence inTable = BatonConfigurationException.checked(
+                "baton.fence.table-name",
+                properties.tableName(),
+                () -> JdbcFence.DEFAULT.withTable(properties.tableName()));
+        this.fence = BatonConfigurationException.checked(
+                "baton.fence.timeout", properties.timeout(), () -> inTable.withTimeout(properties.timeout()));
+    }
+
+    private boolean isSelected(String name) {
+        List<String> selected = properties.transactionManagers();
+        return selected.isEmpty() || selected.contains(name);
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof AbstractPlatformTransactionManager manager && isSelected(name)) {
+            DataSource source = dataSourceOf(manager);
+            if (source != null) {
+                FenceTable table = tables.computeIfAbsent(
+                        source, key -> new FenceTable(key, fence, properties.initializeSchema()));
+                manager.addListener(new TransactionFence(manager, table));
+                fenced.add(name);
+            }
+        }
+        return bean;
+    }
+
+    /** The JDBC, JPA and Hibernate transaction managers all have this method, but no common supertype declares it. */
+    private static @Nullable DataSource dataSourceOf(TransactionManager manager) {
+        Method getter = ReflectionUtils.findMethod(manager.getClass(), "getDataSource");
+        if (getter == null || getter.getReturnType() != DataSource.class) {
+            return null;
+        }
+        ReflectionUtils.makeAccessible(getter); // the class need not be public
+        return (DataSource) ReflectionUtils.invokeMethod(getter, manager);
+    }
+
+    /** Runs after Flyway, Liquibase and SQL scripts, which may create the table or expect an empty schema. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        // This also creates the managers that are initialized lazily.
+        Map<String, TransactionManager> managers = beans.getBeansOfType(TransactionManager.class);
+        for (String name : properties.transactionManagers()) {
+            if (!fenced.contains(name)) {
+                throw new BatonConfigurationException(
+                        MANAGERS,
+                        String.join(",", properties.transactionManagers()),
+                        "there is no JDBC or JPA transaction manager named " + name,
+                        "Use one of the transaction managers " + managers.keySet() + ".");
+            }
+        }
+        managers.forEach((name, manager) -> {
+            if (isSelected(name) && !fenced.contains(name)) {
+                reportUnfenced(name, manager);
+            }
+        });
+        if (fenced.isEmpty()) {
+            throw new BatonConfigurationException(
+                    ENABLED,
+                    "true",
+                    "there is no JDBC or JPA transaction manager to fence",
+                    "Configure a DataSource, or remove the property.");
+        }
+        tables.values().forEach(FenceTable::initializeAtStartup);
+    }
+
+    private void reportUnfenced(String name, TransactionManager manager) {
+        String remedy = "List the transaction managers to fence in " + MANAGERS + ".";
+        if (manager instanceof ReactiveTransactionManager) {
+            LOG.warn("the reactive transactions of {} are not fenced. {}", name, remedy);
+            return;
+        }
+        throw new BatonConfigurationException(
+                ENABLED,
+                "true",
+                "the transactions of " + name + " (" + manager.getClass().getName()
+                        + ") cannot be fenced, because it has no JDBC DataSource",
+                remedy);
+    }
+
+    @Override
+    public void start() {
+        CustomizableThreadFactory threads = new CustomizableThreadFactory("baton-fence-cleanup-");
+        threads.setDaemon(true);
+        ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(threads);
+        Duration retention = properties.retention();
+        long period = Math.max(CLEANUP_MILLIS_MIN, Math.min(CLEANUP_MILLIS_MAX, retention.toMillis()));
+        executor.scheduleWithFixedDelay(
+                () -> tables.values().forEach(table -> table.removeUnused(retention)),
+                period,
+                period,
+                TimeUnit.MILLISECONDS);
+        cleaner = executor;
+    }
+
+    @Override
+    public void stop() {
+        ScheduledExecutorService executor = cleaner;
+        if (executor != null) {
+            executor.shutdown(); // do not interrupt: that would close the files of an H2 database
+            cleaner = null;
+        }
+    }
+
+    @Override
+    public boolean isRunning() {
+        return cleaner != null;
+    }
+}

@@ -1,0 +1,106 @@
+package dev.baton.spring.config;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.env.PropertiesPropertySourceLoader;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.Profiles;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.ByteArrayResource;
+import org.springframework.util.StringUtils;
+
+/** Reads a YAML or properties document with the loaders that Spring Boot uses for local files. */
+final class DocumentProperties {
+    private static final ConfigurationPropertyName ON_PROFILE =
+            ConfigurationPropertyName.of("spring.config.activate.on-profile");
+
+    /**
+     * These apply only while Spring Boot loads the configuration, so a later change to the document would be ignored.
+     */
+    private static final List<ConfigurationPropertyName> UNSUPPORTED = Stream.of(
+                    "spring.config.activate.on-cloud-platform", "spring.config.import", "spring.profiles")
+            .map(ConfigurationPropertyName::of)
+            .toList();
+
+    private DocumentProperties() {}
+
+    /** Merges the parts of a document that apply to the application's profiles. Later parts take precedence. */
+    static Reading read(ConfigSource source, String text) {
+        Map<String, String> values = new TreeMap<>();
+        try {
+            for (PropertySource<?> part : load(source, text)) {
+                // Spring puts a YAML scalar or list under the key "document". The text a=b is such a scalar.
+                if (!text.contains("document")
+                        && Stream.of(((EnumerablePropertySource<?>) part).getPropertyNames())
+                                .anyMatch(key -> withoutIndex(key).equals("document"))) {
+                    throw new IllegalArgumentException("it is not a YAML mapping; expected lines such as 'key: value'");
+                }
+                merge((EnumerablePropertySource<?>) part, source.profiles(), values);
+            }
+        } catch (IOException | RuntimeException e) {
+            // keep only the first line: the rest quotes the document, which may contain passwords
+            String reason = String.valueOf(e.getMessage())
+                    .lines()
+                    .filter(line -> !line.startsWith("  ") && !line.isBlank())
+                    .map(String::strip)
+                    .collect(Collectors.joining(" "));
+            return new Reading.Rejected("the document cannot be used: " + reason, "Correct the data of the znode.");
+        }
+        return new Reading.Found(values);
+    }
+
+    private static List<PropertySource<?>> load(ConfigSource source, String text) throws IOException {
+        if (source.kind() == ConfigSource.Kind.YAML) {
+            return new YamlPropertySourceLoader()
+                    .load(source.path(), new ByteArrayResource(text.getBytes(StandardCharsets.UTF_8)));
+        }
+        // the loader reads ISO 8859-1, but text in znodes is UTF-8
+        StringBuilder ascii = new StringBuilder();
+        text.chars().forEach(c -> ascii.append(c < 0x80 ? Character.toString(c) : String.format("\\u%04x", c)));
+        return new PropertiesPropertySourceLoader()
+                .load(source.path(), new ByteArrayResource(ascii.toString().getBytes(StandardCharsets.US_ASCII)));
+    }
+
+    private static void merge(EnumerablePropertySource<?> part, List<String> profiles, Map<String, String> merged) {
+        Map<String, String> values = new TreeMap<>();
+        List<String> conditions = new ArrayList<>();
+        for (String key : part.getPropertyNames()) {
+            ConfigurationPropertyName name = ConfigurationPropertyName.adapt(key, '.');
+            String value = Objects.toString(part.getProperty(key), "");
+            if (isAtOrBelow(name, ON_PROFILE)) {
+                conditions.addAll(List.of(StringUtils.tokenizeToStringArray(value, ",")));
+            } else if (UNSUPPORTED.stream().anyMatch(unsupported -> isAtOrBelow(name, unsupported))) {
+                throw new IllegalArgumentException(key + " works only in a local file");
+            } else {
+                values.put(key, value);
+            }
+        }
+        if (conditions.isEmpty()
+                || Profiles.of(conditions.toArray(String[]::new)).matches(profiles::contains)) {
+            // as between local files, a list replaces an earlier list as a whole
+            Set<String> replaced = values.keySet().stream()
+                    .map(DocumentProperties::withoutIndex)
+                    .collect(Collectors.toSet());
+            merged.keySet().removeIf(key -> replaced.contains(withoutIndex(key)));
+            merged.putAll(values);
+        }
+    }
+
+    private static String withoutIndex(String key) {
+        return key.replaceFirst("\\[\\d+].*", "");
+    }
+
+    private static boolean isAtOrBelow(ConfigurationPropertyName name, ConfigurationPropertyName prefix) {
+        return prefix.equals(name) || prefix.isAncestorOf(name);
+    }
+}

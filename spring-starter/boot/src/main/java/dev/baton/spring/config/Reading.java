@@ -1,0 +1,51 @@
+package dev.baton.spring.config;
+
+import dev.baton.client.error.NoAuthException;
+import dev.baton.recipes.config.ConfigRefusedException;
+import dev.baton.recipes.config.ConfigVersion;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+
+/** The outcome of reading one source. Only {@link Found} has properties; no other outcome means "empty". */
+sealed interface Reading {
+    /** The servers have sent these properties. */
+    record Found(Map<String, String> values) implements Reading {}
+
+    /** Nothing is stored at the path, for example because the ensemble was wiped. */
+    record Missing() implements Reading {}
+
+    /** The source cannot be used until someone corrects the permissions, the credentials or the data. */
+    record Rejected(String problem, String action) implements Reading {}
+
+    /** The servers have not answered. */
+    record Unavailable(String problem) implements Reading {}
+
+    static Reading of(ConfigVersion version) {
+        return version.equals(ConfigVersion.NONE) ? new Missing() : new Found(version.values());
+    }
+
+    static Reading of(Throwable failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        if (cause instanceof NoAuthException denied) {
+            return notPermitted(String.valueOf(denied.path()));
+        }
+        if (cause instanceof ConfigRefusedException) {
+            return new Rejected(
+                    "it looks like a ConfigStore, but cannot be read: " + cause.getMessage(),
+                    "Repair the znode, or rename the znodes 'current' and 'versions' if they are plain properties.");
+        }
+        return new Unavailable(cause.toString());
+    }
+
+    static Rejected notPermitted(String paths) {
+        return denied("the client has no permission to read " + paths);
+    }
+
+    static Rejected denied(String problem) {
+        return new Rejected(
+                problem,
+                "Correct baton.auth or baton.sasl, or the ACL of the znodes. The import runs before any bean exists, so"
+                        + " a BatonClientCustomizer or a BatonConnectionDetails bean does not apply to it.");
+    }
+}

@@ -1,0 +1,35 @@
+package dev.baton.spring.internal;
+
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.spring.lock.LockPath;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+
+/** Keeps the jobs, elections and ShedLock names of different applications apart. */
+public final class ScopedPath {
+    private static final String ROOT = "/scopes";
+
+    private ScopedPath() {}
+
+    /**
+     * Returns {@code /scopes/<scope>/<kind>}.
+     *
+     * @param user the feature that needs the scope, for the error message
+     * @throws BatonConfigurationException if the application has neither a scope nor a name
+     */
+    public static String of(Environment environment, String kind, String user) {
+        Binder binder = Binder.get(environment);
+        String scope = binder.bind("baton.scope", String.class)
+                .orElseGet(() ->
+                        binder.bind("spring.application.name", String.class).orElse(""));
+        if (scope.isBlank() || scope.contains("${")) {
+            throw new BatonConfigurationException(
+                    "baton.scope",
+                    scope.isBlank() ? null : scope,
+                    user + " needs a scope, but neither baton.scope nor spring.application.name provides one",
+                    "Set spring.application.name or baton.scope, to the same value on all instances. Applications with"
+                            + " the same scope share their jobs, elections and ShedLock names.");
+        }
+        return LockPath.of(ROOT, scope) + "/" + kind;
+    }
+}

@@ -1,0 +1,79 @@
+package dev.baton.spring.queue;
+
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** The puts of one transaction. They share a synchronization, because Spring skips the later ones when one throws. */
+final class PendingPuts implements TransactionSynchronization {
+    private static final Logger LOG = LoggerFactory.getLogger(QueueTemplate.class);
+
+    private final List<Runnable> puts = new ArrayList<>();
+    private final Map<Object, Integer> putsAtSavepoint = new IdentityHashMap<>();
+
+    /** Runs a put after the current transaction has committed. Returns false if there is none. */
+    static boolean defer(Runnable put) {
+        if (!TransactionSynchronizationManager.isSynchronizationActive()
+                || !TransactionSynchronizationManager.isActualTransactionActive()) {
+            return false;
+        }
+        for (TransactionSynchronization registered : TransactionSynchronizationManager.getSynchronizations()) {
+            if (registered instanceof PendingPuts pending) {
+                return pending.puts.add(put);
+            }
+        }
+        PendingPuts pending = new PendingPuts();
+        TransactionSynchronizationManager.registerSynchronization(pending);
+        return pending.puts.add(put);
+    }
+
+    @Override
+    public void savepoint(Object savepoint) {
+        putsAtSavepoint.put(savepoint, puts.size());
+    }
+
+    @Override
+    public void savepointRollback(Object savepoint) {
+        // Discard the puts made since the savepoint. A savepoint that was not recorded predates the first put, so
+        // rolling back to it discards all of them.
+        puts.subList(Math.min(puts.size(), putsAtSavepoint.getOrDefault(savepoint, 0)), puts.size())
+                .clear();
+    }
+
+    @Override
+    public void afterCommit() {
+        List<Runnable> due = List.copyOf(puts);
+        puts.clear();
+        RuntimeException failure = null;
+        for (Runnable put : due) {
+            try {
+                put.run();
+            } catch (RuntimeException e) {
+                if (failure == null) {
+                    failure = e;
+                } else if (failure != e) {
+                    failure.addSuppressed(e);
+                }
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+        if (status == STATUS_COMMITTED) {
+            // Run any remaining puts. Another synchronization may have added some after afterCommit() ran, or may have
+            // thrown an exception that made Spring skip afterCommit().
+            afterCommit();
+        } else if (status == STATUS_UNKNOWN && !puts.isEmpty()) {
+            LOG.warn("the outcome of a transaction is unknown, so its {} queue items were not added", puts.size());
+        }
+    }
+}

@@ -1,0 +1,342 @@
+package dev.baton.spring.annotation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.baton.client.BatonClient;
+import dev.baton.recipes.FencedLease;
+import dev.baton.recipes.LockLostException;
+import dev.baton.recipes.leader.LeaderLatch;
+import dev.baton.recipes.leader.Leadership;
+import dev.baton.recipes.lock.Mutex;
+import dev.baton.recipes.scheduler.JobInspector;
+import dev.baton.recipes.scheduler.JobOutcome;
+import dev.baton.recipes.scheduler.JobRun;
+import dev.baton.recipes.scheduler.MisfirePolicy;
+import dev.baton.recipes.scheduler.ScheduledJob;
+import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import dev.baton.spring.recipes.BatonJobRegistry;
+import dev.baton.testing.BatonTest;
+import dev.baton.testing.ConnectString;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Checks how long jobs and leader methods hold their lease: for each kind of result, in direct calls and at shutdown. */
+@BatonTest
+@Timeout(180)
+class JobRunsTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String NEVER = "0 0 0 30 2 *";
+
+    private final String scope = UUID.randomUUID().toString();
+    private final Works works = new Works();
+    private final BatonClient other;
+    private final ApplicationContextRunner runner;
+
+    JobRunsTest(@ConnectString String servers, BatonClient other) {
+        this.other = other;
+        runner = new ApplicationContextRunner()
+                .withConfiguration(
+                        AutoConfigurations.of(BatonAutoConfiguration.class, BatonAnnotationsAutoConfiguration.class))
+                .withBean(Works.class, () -> works)
+                .withPropertyValues(
+                        "baton.connect-string=" + servers,
+                        "baton.scope=" + scope,
+                        "baton.first-election-timeout=10m",
+                        "spring.lifecycle.timeout-per-shutdown-phase=10m");
+    }
+
+    /** One execution of a method, which the test completes. */
+    record Work(FencedLease lease, CompletableFuture<String> result) {}
+
+    static class Works {
+        private final BlockingQueue<Work> started = new LinkedBlockingQueue<>();
+
+        CompletableFuture<String> start(FencedLease lease) {
+            Work work = new Work(lease, new CompletableFuture<>());
+            started.add(work);
+            return work.result();
+        }
+
+        Mono<String> mono() {
+            return Mono.deferContextual(context -> Mono.fromFuture(start(context.get(FencedLease.class))));
+        }
+
+        Work next() throws InterruptedException {
+            Work work = started.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            assertThat(work).as("an execution").isNotNull();
+            return work;
+        }
+    }
+
+    /** Has an interface that declares none of the jobs. */
+    static class Jobs implements Runnable {
+        @Autowired
+        private Works works;
+
+        @Autowired
+        private ApplicationContext context;
+
+        @Override
+        public void run() {}
+
+        @ClusterScheduled(name = "blocking", cron = NEVER, misfire = MisfirePolicy.SKIP)
+        public void blocking() throws InterruptedException, ExecutionException {
+            CompletableFuture<String> result = works.start(CurrentLease.get());
+            try {
+                if (result.get().equals("again")) {
+                    context.getBean(Jobs.class).blocking();
+                }
+            } finally {
+                result.cancel(false);
+            }
+        }
+
+        @ClusterScheduled(name = "future", cron = NEVER)
+        public CompletionStage<String> future() {
+            return works.start(CurrentLease.get());
+        }
+
+        @ClusterScheduled(name = "mono", cron = NEVER)
+        @ClusterScheduled(name = "second", cron = NEVER)
+        public Mono<String> mono() {
+            return works.mono();
+        }
+
+        @ClusterScheduled(name = "flux", cron = NEVER)
+        public Flux<String> flux() {
+            return Flux.just("first").concatWith(works.mono());
+        }
+    }
+
+    private static ConditionFactory soon() {
+        return await().pollInterval(Duration.ofMillis(5)).atMost(PATIENCE);
+    }
+
+    private String pathOf(String job) {
+        return "/scopes/" + scope + "/jobs/" + job;
+    }
+
+    private static ScheduledJob job(ApplicationContext context, String name) {
+        return context.getBean(BatonJobRegistry.class).get(name);
+    }
+
+    private List<JobRun> ended(String job, int count) {
+        return soon().until(
+                        () -> JobInspector.on(other).status(pathOf(job)).history(),
+                        runs -> runs.size() == count && runs.get(0).outcome() != JobOutcome.RUNNING);
+    }
+
+    private boolean isLocked(String job) {
+        var lock = Mutex.on(other, pathOf(job) + "/lock").tryAcquire();
+        lock.ifPresent(handle -> handle.releaseAsync().join());
+        return lock.isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"blocking", "future", "mono", "flux"})
+    void aRunLastsUntilItsResultCompletesFailsOrIsCancelled(String name) {
+        runner.withBean(Jobs.class).run(context -> {
+            ScheduledJob job = job(context, name);
+            job.runNow();
+            Work succeeding = works.next();
+            assertThat(isLocked(name)).isTrue();
+            assertThat(job.status().running().map(JobRun::fencingToken))
+                    .contains(succeeding.lease().fencingToken());
+            succeeding.result().complete("done");
+            assertThat(ended(name, 1).get(0).outcome()).isEqualTo(JobOutcome.DONE);
+
+            job.runNow();
+            works.next().result().completeExceptionally(new IllegalStateException("no paper"));
+            JobRun failed = ended(name, 2).get(0);
+            assertThat(failed.outcome()).isEqualTo(JobOutcome.FAILED);
+            assertThat(failed.message()).contains("no paper");
+
+            job.runNow();
+            Work losing = works.next();
+            String lock = pathOf(name) + "/lock";
+            other.sync(lock);
+            other.delete(lock + "/" + other.getChildren(lock).names().get(0));
+            soon().until(losing.result()::isCancelled);
+        });
+    }
+
+    @Test
+    void aDirectCallWaitsForARunAndCanBeNested() {
+        runner.withBean(Jobs.class)
+                .withPropertyValues("spring.aop.proxy-target-class=false")
+                .run(context -> {
+                    assertThat(job(context, "blocking").toString()).contains("SKIP");
+                    job(context, "blocking").runNow();
+                    Work run = works.next();
+                    run.result().complete("again");
+                    Work nestedInRun = works.next();
+                    assertThat(nestedInRun.lease()).isSameAs(run.lease());
+
+                    CompletableFuture<Throwable> direct = new CompletableFuture<>();
+                    new Thread(() -> {
+                                try {
+                                    callUntilNotBusy(context.getBean(Jobs.class));
+                                } catch (InterruptedException | ExecutionException e) {
+                                    direct.complete(e);
+                                }
+                            })
+                            .start();
+                    soon().until(() -> other.getChildren(pathOf("blocking") + "/lock")
+                                            .names()
+                                            .size()
+                                    == 2
+                            || !works.started.isEmpty());
+                    assertThat(works.started).isEmpty();
+                    nestedInRun.result().complete("done");
+
+                    Work call = works.next();
+                    assertThat(call.lease().fencingToken())
+                            .isGreaterThan(run.lease().fencingToken());
+                    call.result().complete("again");
+                    Work nestedInCall = works.next();
+                    assertThat(nestedInCall.lease()).isSameAs(call.lease());
+                    nestedInCall.result().completeExceptionally(new IllegalStateException("no paper"));
+                    assertThat(direct.get()).hasRootCauseMessage("no paper");
+                });
+    }
+
+    /** A busy machine can take longer than a direct call waits. */
+    private static void callUntilNotBusy(Jobs jobs) throws InterruptedException, ExecutionException {
+        try {
+            jobs.blocking();
+        } catch (LockNotAcquiredException e) {
+            callUntilNotBusy(jobs);
+        }
+    }
+
+    @Test
+    void aDirectCallHoldsTheLocksOfAllJobsOfItsMethod() {
+        runner.withBean(Jobs.class).run(context -> {
+            CompletableFuture<String> call = context.getBean(Jobs.class)
+                    .mono()
+                    .retry(5) // on a busy machine
+                    .toFuture();
+            Work work = works.next();
+            assertThat(List.of(isLocked("mono"), isLocked("second"))).containsOnly(true);
+            work.result().complete("result");
+            assertThat(call.get()).isEqualTo("result");
+            soon().until(() -> !isLocked("mono") && !isLocked("second"));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"blocking", "mono"})
+    void closingLetsARunFinishAndStartsNoOther(String name) {
+        runner.withBean(Jobs.class).run(context -> {
+            ScheduledJob job = job(context, name);
+            job.runNow();
+            Work work = works.next();
+            job.runNow();
+            JobInspector inspector = JobInspector.on(other);
+            soon().until(() -> inspector.instanceCount(job.path()) == 1);
+            BatonClient client = context.getBean(BatonClient.class);
+
+            Thread closing =
+                    new Thread(context.getSourceApplicationContext(ConfigurableApplicationContext.class)::close);
+            closing.start();
+            soon().until(() -> inspector.instanceCount(job.path()) == 0);
+            client.sync("/");
+            assertThat(work.result().complete("done")).as("not cancelled").isTrue();
+            closing.join();
+
+            assertThat(ended(name, 1).get(0).outcome()).isEqualTo(JobOutcome.DONE);
+            assertThat(inspector.status(job.path()).runRequested()).isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"blocking", "future", "mono"})
+    void closingCancelsARunAfterTheTimeout(String name) {
+        runner.withBean(Jobs.class)
+                .withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=20ms")
+                .run(context -> {
+                    job(context, name).runNow();
+                    Work work = works.next();
+                    context.close();
+                    soon().until(work.result()::isCancelled);
+                });
+    }
+
+    static class Leader {
+        @Autowired
+        private Works works;
+
+        @LeaderOnly("leader")
+        public CompletableFuture<String> future() {
+            return works.start(CurrentLease.get());
+        }
+
+        @LeaderOnly("leader")
+        public Mono<String> mono() {
+            return works.mono();
+        }
+    }
+
+    private static Function<Leader, CompletableFuture<String>> call(String kind) {
+        return kind.equals("future") ? Leader::future : leader -> leader.mono().toFuture();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"future", "mono"})
+    void theNextLeaderWaitsForTheResultOfALeaderMethod(String kind) {
+        runner.withBean(Leader.class).run(context -> {
+            Leader leader = context.getBean(Leader.class);
+            CompletableFuture<String> result = call(kind).apply(leader);
+            Work work = works.next();
+            Leadership leadership = (Leadership) work.lease();
+            try (LeaderLatch next = LeaderLatch.on(other, "/scopes/" + scope + "/leaders/leader")
+                    .start()) {
+                soon().until(() -> next.participants().size() == 2);
+                next.requestRevocation();
+                leadership.ended().get();
+
+                assertThat(call(kind).apply(leader).get()).as("a skipped call").isNull();
+                assertThat(other.exists(leadership.path())).isPresent();
+                work.result().complete("done");
+                assertThat(result.get()).isEqualTo("done");
+                assertThat(next.await(PATIENCE)).isTrue();
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"future", "mono"})
+    void theLossOfTheLeadershipCancelsTheResult(String kind) {
+        runner.withBean(Leader.class).run(context -> {
+            CompletableFuture<String> result = call(kind).apply(context.getBean(Leader.class));
+            Work work = works.next();
+
+            other.delete(((Leadership) work.lease()).path());
+
+            soon().until(work.result()::isCancelled);
+            assertThatThrownBy(result::get).hasCauseInstanceOf(LockLostException.class);
+        });
+    }
+}

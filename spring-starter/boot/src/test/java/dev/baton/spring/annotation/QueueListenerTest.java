@@ -1,0 +1,370 @@
+package dev.baton.spring.annotation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import dev.baton.recipes.queue.WorkItem;
+import dev.baton.spring.TestServer;
+import dev.baton.spring.actuator.BatonEndpoint;
+import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.spring.metrics.BatonMetricsAutoConfiguration;
+import dev.baton.spring.queue.BatonQueueAutoConfiguration;
+import dev.baton.spring.queue.QueueTemplate;
+import dev.baton.spring.recipes.RecipeSource;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationHandler;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.ReceiverContext;
+import io.micrometer.observation.transport.SenderContext;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aot.hint.RuntimeHints;
+import org.springframework.aot.hint.annotation.ReflectiveRuntimeHintsRegistrar;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+@Timeout(180)
+class QueueListenerTest {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static TestServer server;
+
+    private final String queue = "q-" + UUID.randomUUID();
+    private final List<String> calls = new CopyOnWriteArrayList<>();
+    private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(
+                    BatonAutoConfiguration.class,
+                    BatonAnnotationsAutoConfiguration.class,
+                    BatonQueueAutoConfiguration.class,
+                    BatonMetricsAutoConfiguration.class))
+            .withPropertyValues(
+                    "baton.connect-string=" + server.connectString(), "spring.application.name=test", "queue=" + queue)
+            .withBean(
+                    ObjectMapper.class,
+                    () -> new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE));
+
+    @BeforeAll
+    static void start(@TempDir Path dir) {
+        server = TestServer.start(dir);
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
+    record Line(String itemName) {}
+
+    abstract static class Generic<T> {
+        abstract CompletableFuture<?> process(T payload, int attempt);
+
+        @QueueListener(value = "${queue}", maxAttempts = "${attempts:2}", backoff = "1ms", concurrency = "2")
+        @Transactional
+        public CompletableFuture<?> receive(List<T> payload, WorkItem<List<T>> item) {
+            assertThat(TransactionSynchronizationManager.isActualTransactionActive())
+                    .isTrue();
+            assertThat(CurrentLease.get()).isSameAs(item);
+            return process(payload.get(0), item.attempt());
+        }
+    }
+
+    static class Lines extends Generic<Line> {
+        private final List<String> calls;
+
+        Lines(List<String> calls) {
+            this.calls = calls;
+        }
+
+        @Override
+        CompletableFuture<?> process(Line line, int attempt) {
+            calls.add(line.itemName() + attempt);
+            return line.itemName().equals("poison")
+                    ? CompletableFuture.failedFuture(new IllegalStateException("bad line"))
+                    : CompletableFuture.completedFuture(null);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableTransactionManagement(proxyTargetClass = true)
+    static class WithTransactions {}
+
+    @SuppressWarnings("serial")
+    static final class Transactions extends AbstractPlatformTransactionManager {
+        @Override
+        protected Object doGetTransaction() {
+            return this;
+        }
+
+        @Override
+        protected void doBegin(Object transaction, TransactionDefinition definition) {}
+
+        @Override
+        protected void doCommit(DefaultTransactionStatus status) {}
+
+        @Override
+        protected void doRollback(DefaultTransactionStatus status) {}
+    }
+
+    @Test
+    void aListenerGetsTypedPayloadsUntilTheyAreDeadLetters() {
+        runner.withUserConfiguration(WithTransactions.class)
+                .withBean(Transactions.class)
+                .withBean(Lines.class, () -> new Lines(calls))
+                .run(context -> {
+                    SimpleMeterRegistry meters = new SimpleMeterRegistry();
+                    context.getBeansOfType(MeterBinder.class).values().forEach(binder -> binder.bindTo(meters));
+                    QueueTemplate queues = context.getBean(QueueTemplate.class);
+                    queues.put(queue, List.of(new Line("poison")));
+                    queues.put(queue, List.of(new Line("tea")));
+                    queues.put(queue, List.of(new Line("later")), Duration.ofHours(1));
+
+                    await().atMost(LIMIT).until(() -> queues.queue(queue).size() == 1);
+                    assertThat(calls).containsExactlyInAnyOrder("poison1", "poison2", "tea1");
+                    assertThat(queues.queue(queue).deadLetters())
+                            .singleElement()
+                            .satisfies(letter -> {
+                                assertThat(letter.lastError()).isEqualTo("java.lang.IllegalStateException: bad line");
+                                assertThat(new String(letter.value(), StandardCharsets.UTF_8))
+                                        .contains("item_name");
+                            });
+                    for (String gauge : List.of("depth", "delayed", "dead.letters")) {
+                        await().atMost(LIMIT)
+                                .until(() -> meters.get("baton.queue." + gauge)
+                                                .gauge()
+                                                .value()
+                                        == 1);
+                    }
+                    assertThat(new BatonEndpoint(Map.of(), context.getBeanProvider(RecipeSource.class))
+                                    .state()
+                                    .get("consumers")
+                                    .toString())
+                            .contains("/queues/" + queue, "concurrency=2");
+                });
+    }
+
+    @Test
+    void onlyPutAfterCommitFollowsTheTransaction() {
+        runner.run(context -> {
+            QueueTemplate queues = context.getBean(QueueTemplate.class);
+            TransactionTemplate transaction = new TransactionTemplate(new Transactions());
+            transaction.executeWithoutResult(status -> {
+                queues.put(queue, "stays");
+                queues.putAfterCommit(queue, "is dropped");
+                status.setRollbackOnly();
+            });
+            transaction.executeWithoutResult(status -> {
+                queues.putAfterCommit(queue, "follows");
+                assertThat(queues.queue(queue).size()).isEqualTo(1);
+            });
+            queues.putAfterCommit(queue, "without a transaction");
+            assertThat(queues.queue(queue).size()).isEqualTo(3);
+        });
+    }
+
+    @Test
+    void aNameCannotReferToTheZnodesOfAnotherQueue() {
+        runner.run(context -> {
+            QueueTemplate queues = context.getBean(QueueTemplate.class);
+            for (String suffix : List.of("-claims", "-state", "-dead")) {
+                assertThatIllegalArgumentException()
+                        .isThrownBy(() -> queues.put(queue + suffix, "item"))
+                        .withMessageContaining(suffix);
+            }
+            assertThat(queues.put("/queues/" + queue + "-claims", "item")).isNotEmpty();
+        });
+    }
+
+    static class Slow {
+        final CountDownLatch started = new CountDownLatch(1);
+        final CountDownLatch proceed = new CountDownLatch(1);
+
+        @QueueListener(value = "${queue}", maxAttempts = "1")
+        void receive(String text) throws InterruptedException {
+            started.countDown();
+            proceed.await();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shutdownLetsAnItemFinishOrGivesItsAttemptBack(boolean finishes) {
+        Slow slow = new Slow();
+        runner.withBean(Slow.class, () -> slow)
+                .withInitializer(
+                        context -> context.getEnvironment().setConversionService(new ApplicationConversionService()))
+                .withPropertyValues(
+                        "spring.lifecycle.timeout-per-shutdown-phase=" + (finishes ? "60s" : "10ms"),
+                        "baton.close-timeout=60s")
+                .run(context -> {
+                    context.getBean(QueueTemplate.class).put(queue, "item");
+                    assertThat(slow.started.await(60, TimeUnit.SECONDS)).isTrue();
+                    QueueListeners listeners = context.getBean(QueueListeners.class);
+                    Object consumer = listeners.recipes().findFirst().orElseThrow();
+                    CompletableFuture<?> closed = CompletableFuture.runAsync(context::close);
+                    await().atMost(LIMIT).until(() -> consumer.toString().contains("closed"));
+                    if (finishes) {
+                        slow.proceed.countDown();
+                    }
+                    closed.get(60, TimeUnit.SECONDS);
+                });
+        runner.run(context -> assertThat(context.getBean(QueueTemplate.class)
+                        .queue(queue)
+                        .poll()
+                        .map(WorkItem::attempt)
+                        .orElse(0))
+                .isEqualTo(finishes ? 0 : 1));
+    }
+
+    @Test
+    void theSpanOfTheListenerContinuesTheTraceOfThePut() {
+        ObservationRegistry observations = ObservationRegistry.create();
+        observations.observationConfig().observationHandler(new ObservationHandler<>() {
+            @Override
+            public boolean supportsContext(Observation.Context context) {
+                return true;
+            }
+
+            @Override
+            public void onStart(Observation.Context context) {
+                if (context instanceof SenderContext<?> sender) {
+                    inject(sender);
+                } else if (context instanceof ReceiverContext<?> receiver) {
+                    calls.add(context.getName() + " " + extract(receiver));
+                }
+            }
+
+            private <C> void inject(SenderContext<C> sender) {
+                sender.getSetter().set(sender.getCarrier(), "baggage", "x".repeat(1_000));
+                sender.getSetter().set(sender.getCarrier(), "traceparent", "00-17");
+            }
+
+            private <C> String extract(ReceiverContext<C> receiver) {
+                return receiver.getGetter().get(receiver.getCarrier(), "traceparent");
+            }
+        });
+        Slow slow = new Slow();
+        slow.proceed.countDown();
+        runner.withBean(Slow.class, () -> slow)
+                .withBean(ObservationRegistry.class, () -> observations)
+                .run(context -> {
+                    context.getBean(QueueTemplate.class).put(queue, "item");
+                    await().atMost(LIMIT).until(() -> calls.contains("baton.queue.process 00-17"));
+                });
+    }
+
+    static class NoPayload {
+        @QueueListener("a")
+        void receive() {}
+    }
+
+    static class TwoPayloads {
+        @QueueListener("a")
+        void receive(String one, String other) {}
+    }
+
+    static class UnknownPayload {
+        @QueueListener("a")
+        void receive(WorkItem<?> item) {}
+    }
+
+    static class IgnoredResult {
+        @QueueListener("a")
+        boolean receive(String text) {
+            return false;
+        }
+    }
+
+    static class Asynchronous {
+        @Async
+        @QueueListener("a")
+        void receive(String text) {}
+    }
+
+    static class NoAttempts {
+        @QueueListener(value = "a", maxAttempts = "0")
+        void receive(String text) {}
+    }
+
+    static class BadName {
+        @QueueListener("a//b")
+        void receive(String text) {}
+    }
+
+    static class DeadLetterQueue {
+        @QueueListener("a-dead")
+        void receive(String text) {}
+    }
+
+    static class SameQueue {
+        @QueueListener("a")
+        void one(String text) {}
+
+        @QueueListener("/queues/a")
+        void other(String text) {}
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            classes = {
+                NoPayload.class,
+                TwoPayloads.class,
+                UnknownPayload.class,
+                IgnoredResult.class,
+                Asynchronous.class,
+                NoAttempts.class,
+                BadName.class,
+                DeadLetterQueue.class,
+                SameQueue.class
+            })
+    void aListenerThatCannotWorkFailsTheStart(Class<?> type) {
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(BatonAnnotationsAutoConfiguration.class))
+                .withBean(type)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .isInstanceOf(BatonConfigurationException.class)
+                        .hasMessageContaining("@QueueListener"));
+    }
+
+    static class Plain {
+        @QueueListener("a")
+        void receive(WorkItem<List<Line>> item) {}
+    }
+
+    @Test
+    void aNativeImageCanReadThePayload() {
+        RuntimeHints hints = new RuntimeHints();
+        new ReflectiveRuntimeHintsRegistrar().registerRuntimeHints(hints, Plain.class);
+        assertThat(hints.reflection().getTypeHint(Line.class)).isNotNull();
+    }
+}

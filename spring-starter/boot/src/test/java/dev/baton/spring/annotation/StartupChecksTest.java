@@ -1,0 +1,456 @@
+package dev.baton.spring.annotation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.spring.internal.BaseInAnotherPackage;
+import dev.baton.spring.shedlock.BatonLockProviderAutoConfiguration;
+import jakarta.persistence.Entity;
+import java.time.LocalDate;
+import java.util.Date;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import kotlin.Metadata;
+import kotlin.coroutines.Continuation;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.InitializingBean;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.env.RandomValuePropertySource;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
+import org.springframework.http.ResponseEntity;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.web.context.request.async.DeferredResult;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** An annotation that cannot take effect fails startup or causes a warning. These checks need no server. */
+@ExtendWith(OutputCaptureExtension.class)
+class StartupChecksTest {
+    private final ApplicationContextRunner runner = new ApplicationContextRunner()
+            .withInitializer(context -> RandomValuePropertySource.addToEnvironment(context.getEnvironment()))
+            .withUserConfiguration(BatonAnnotationsAutoConfiguration.class);
+
+    static class Order {
+        public long getId() {
+            return 7;
+        }
+    }
+
+    record Shipment(Order order) {}
+
+    static class KeyWithoutToString {
+        @ClusterLock(name = "x", key = "#order")
+        void work(Order order) {}
+    }
+
+    static class PropertyWithoutToString {
+        @ClusterLock(name = "x", key = "#p0.order")
+        void work(Shipment shipment) {}
+    }
+
+    static class ConcatenatedObject {
+        @ClusterLock(name = "x", key = "'a' + #order")
+        void work(Order order) {}
+    }
+
+    static class IdentityHashCode {
+        @ClusterLock(name = "x", key = "#order.hashCode()")
+        void work(Order order) {}
+    }
+
+    @Entity
+    static class Customer {
+        long visits;
+
+        @Override
+        public String toString() {
+            return "Customer(visits=" + visits + ")";
+        }
+    }
+
+    static class EntityKey {
+        @ClusterLock(name = "x", key = "#customer")
+        void work(Customer customer) {}
+    }
+
+    static class ArrayKey {
+        @ClusterLock(name = "x", key = "#id")
+        void work(byte[] id) {}
+    }
+
+    static class SetKey {
+        @ClusterLock(name = "x", key = "#ids")
+        void work(Set<Long> ids) {}
+    }
+
+    static class DateKey {
+        @ClusterLock(name = "x", key = "#day")
+        void work(Date day) {}
+    }
+
+    static class MisspelledParameter {
+        @ClusterLock(name = "x", key = "'a' + #idd")
+        void work(long id) {}
+    }
+
+    static class ParameterOutOfRange {
+        @ClusterLock(name = "x", key = "#p1")
+        void work(long id) {}
+    }
+
+    static class KeyWithoutHash {
+        @ClusterLock(name = "x", key = "id")
+        void work(long id) {}
+    }
+
+    static class EmptyName {
+        @ClusterLock(name = "")
+        void work() {}
+    }
+
+    static class ExpressionAsName {
+        @ClusterLock(name = "#id")
+        void work(long id) {}
+    }
+
+    static class RandomName {
+        @ClusterLock(name = "${random.uuid}")
+        void work() {}
+    }
+
+    static class UnresolvedElection {
+        @LeaderOnly("${missing}")
+        void work() {}
+    }
+
+    static class UnresolvedJob {
+        @ClusterScheduled(name = "${missing}", cron = "@daily")
+        void work() {}
+    }
+
+    static class NegativeTimeout {
+        @ClusterLock(name = "x", timeout = "-1s")
+        void work() {}
+    }
+
+    static class StreamResult {
+        @ClusterLock(name = "x")
+        Stream<String> work() {
+            return null;
+        }
+    }
+
+    static class FutureTaskResult {
+        @ClusterLock(name = "x")
+        FutureTask<String> work() {
+            return null;
+        }
+    }
+
+    static class CallableResult {
+        @ClusterLock(name = "x")
+        Callable<String> work() {
+            return null;
+        }
+    }
+
+    static class ServletResult {
+        @ClusterLock(name = "x")
+        DeferredResult<String> work() {
+            return null;
+        }
+    }
+
+    static class WrappedPublisher {
+        @ClusterLock(name = "x")
+        Mono<ResponseEntity<Flux<String>>> work() {
+            return null;
+        }
+    }
+
+    static class SeveralFutures {
+        @ClusterLock(name = "x")
+        List<CompletableFuture<String>> work() {
+            return null;
+        }
+    }
+
+    /** Looks like a suspend function. The class path has no kotlinx-coroutines-reactor. */
+    @Metadata
+    static class Suspending {
+        @ClusterLock(name = "x")
+        Object work(Continuation<Object> continuation) {
+            return null;
+        }
+    }
+
+    static class JobAndScheduled {
+        @ClusterScheduled(name = "x", cron = "@daily")
+        @Scheduled(cron = "@daily")
+        void work() {}
+    }
+
+    static class JobAndSchedules {
+        @ClusterScheduled(name = "x", cron = "@daily")
+        @Scheduled(cron = "@daily")
+        @Scheduled(cron = "@hourly")
+        void work() {}
+    }
+
+    static class JobAndLeaderOnly {
+        @ClusterScheduled(name = "x", cron = "@daily")
+        @LeaderOnly("x")
+        void work() {}
+    }
+
+    static class JobAndAsync {
+        @ClusterScheduled(name = "x", cron = "@daily")
+        @Async
+        void work() {}
+    }
+
+    @Async
+    static class JobInAsyncClass {
+        @ClusterScheduled(name = "x", cron = "@daily")
+        void work() {}
+    }
+
+    static class LockedInjection {
+        @ClusterLock(name = "x")
+        @Autowired
+        void work(Environment environment) {}
+    }
+
+    static class LeaderOnlyInitializer implements InitializingBean {
+        @LeaderOnly("x")
+        @Override
+        public void afterPropertiesSet() {}
+    }
+
+    static class LeaderOnlyAtClose {
+        @LeaderOnly("x")
+        @EventListener(ContextClosedEvent.class)
+        void work() {}
+    }
+
+    static class InheritedPackagePrivate extends BaseInAnotherPackage {}
+
+    @ParameterizedTest
+    @CsvSource({
+        "KeyWithoutToString, Order does not override toString()",
+        "PropertyWithoutToString, Order does not override toString()",
+        "ConcatenatedObject, Order does not override toString()",
+        "IdentityHashCode, Order does not override hashCode()",
+        "EntityKey, is an entity",
+        "ArrayKey, is an array",
+        "SetKey, has no defined order",
+        "DateKey, time zone",
+        "MisspelledParameter, has no parameter idd",
+        "ParameterOutOfRange, has no parameter p1",
+        "KeyWithoutHash, write #id",
+        "EmptyName, the name is empty",
+        "ExpressionAsName, looks like an expression",
+        "RandomName, different each time",
+        "UnresolvedElection, unresolved placeholder",
+        "UnresolvedJob, unresolved placeholder",
+        "NegativeTimeout, must not be negative",
+        "StreamResult, returns a Stream",
+        "FutureTaskResult, returns a FutureTask",
+        "CallableResult, returns a Callable",
+        "ServletResult, returns a DeferredResult",
+        "WrappedPublisher, returns a Flux",
+        "SeveralFutures, returns a CompletableFuture",
+        "Suspending, kotlinx-coroutines-reactor",
+        "JobAndScheduled, Remove @Scheduled",
+        "JobAndSchedules, Remove @Scheduled",
+        "JobAndLeaderOnly, Remove @LeaderOnly",
+        "JobAndAsync, Remove @Async",
+        "JobInAsyncClass, Remove @Async",
+        "LockedInjection, bypasses the annotation",
+        "LeaderOnlyInitializer, bypasses the annotation",
+        "LeaderOnlyAtClose, no longer the leader",
+        "InheritedPackagePrivate, package-private",
+    })
+    void theStartFails(String type, String message) throws ClassNotFoundException {
+        assertFails(runner.withBean(Class.forName(getClass().getName() + "$" + type)), message);
+    }
+
+    private static void assertFails(ApplicationContextRunner runner, String message) {
+        runner.run(context -> assertThat(context)
+                .getFailure()
+                .rootCause()
+                .isInstanceOfSatisfying(
+                        BatonConfigurationException.class,
+                        e -> assertThat(e.getMessage() + " " + e.action()).contains(message)));
+    }
+
+    static class Locked {
+        @ClusterLock(name = "x")
+        public void work() {}
+    }
+
+    @Test
+    void anInitMethodCannotBeLocked() {
+        assertFails(
+                runner.withBean(
+                        "locked", Locked.class, Locked::new, definition -> definition.setInitMethodName("work")),
+                "bypasses the annotation");
+    }
+
+    interface Repository {
+        @ClusterLock(name = "x")
+        void save();
+    }
+
+    /** Spring Data builds its repositories in this way. */
+    @Test
+    void anInterfaceThatOnlyAProxyImplementsCannotBeLocked() {
+        ProxyFactory proxy = new ProxyFactory(new Order());
+        proxy.addInterface(Repository.class);
+
+        assertFails(runner.withBean(Repository.class, () -> (Repository) proxy.getProxy()), "ignores the annotation");
+    }
+
+    record OrderId(String shop, long number) {}
+
+    static class Usable implements Consumer<String> {
+        @ClusterLock(name = "x", key = "#order.id + ':' + #a1.number + #root.methodName + methodName", timeout = "0s")
+        public Optional<List<String>> composed(Order order, OrderId id) {
+            return Optional.empty();
+        }
+
+        @ClusterLock(name = "x", key = "{#id, #uuid, #day, #unit, #unknown}")
+        public Mono<ResponseEntity<String>> values(
+                OrderId id, UUID uuid, LocalDate day, TimeUnit unit, Object unknown) {
+            return Mono.empty();
+        }
+
+        @ClusterLock(name = "${name:x}", key = "#ids.![#this + 1].size() > 0 ? #ids[0] : @keys.of(#root.args)")
+        public Flow.Publisher<String> computed(List<Long> ids) {
+            return null;
+        }
+
+        @Override
+        @ClusterLock(name = "x", key = "#text.toLowerCase()")
+        public void accept(String text) {}
+    }
+
+    @Test
+    void usableKeysAndResultsCauseNoComplaint(CapturedOutput output) {
+        runner.withBean(Usable.class).run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(output).doesNotContain("Usable.");
+    }
+
+    static class Billing {
+        @LeaderOnly("billing")
+        @Scheduled(cron = "@yearly")
+        public void send() {}
+    }
+
+    @EnableScheduling
+    static class Scheduling {}
+
+    @Test
+    void scheduledWithoutEnableSchedulingCausesAWarning(CapturedOutput output) {
+        runner.withBean(Billing.class)
+                .withUserConfiguration(Scheduling.class)
+                .run(context -> assertThat(context).hasNotFailed());
+        assertThat(output).doesNotContain("@EnableScheduling");
+
+        runner.withBean(Billing.class).run(context -> assertThat(context).hasNotFailed());
+        assertThat(output).contains("Billing.send has @LeaderOnly and @Scheduled", "Add @EnableScheduling");
+    }
+
+    static class EarlyProcessor implements BeanPostProcessor, Ordered {
+        EarlyProcessor(Locked dependency) {}
+
+        @Override
+        public int getOrder() {
+            return 0;
+        }
+    }
+
+    @Test
+    void aBeanThatGetsNoProxyCausesAWarning(CapturedOutput output) {
+        runner.withBean(Locked.class)
+                .withBean(Billing.class)
+                .run(context -> assertThat(context).hasNotFailed());
+        assertThat(output).doesNotContain("has no proxy");
+
+        runner.withBean("early", Locked.class)
+                .withBean(EarlyProcessor.class)
+                .withInitializer(context -> context.getBeanFactory().registerSingleton("registered", new Billing()))
+                .run(context -> assertThat(context).hasNotFailed());
+        assertThat(output)
+                .contains("the bean early has no proxy, so @ClusterLock has no effect")
+                .contains("the bean registered has no proxy, so @LeaderOnly has no effect");
+    }
+
+    static class Template {
+        @ClusterLock(name = "x")
+        public void step(String item) {}
+
+        public void all(List<String> items) {
+            items.forEach(this::step);
+        }
+
+        public void first() {
+            step("first");
+        }
+    }
+
+    static class Concrete extends Template {}
+
+    @Test
+    void callsFromASuperclassAndMethodReferencesCauseAWarning(CapturedOutput output) {
+        runner.withBean(Concrete.class).run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(output).contains("Template.all calls step", "Template.first calls step");
+    }
+
+    static class Job {
+        @ClusterScheduled(name = "clean-up", cron = "@yearly")
+        public void run() {}
+    }
+
+    @Test
+    void jobsElectionsAndShedLockNeedAScope() {
+        ApplicationContextRunner nameless = runner.withConfiguration(
+                        AutoConfigurations.of(BatonAutoConfiguration.class))
+                .withPropertyValues("baton.connect-string=127.0.0.1:1", "baton.close-timeout=10ms");
+        for (ApplicationContextRunner application : List.of(
+                nameless.withBean(Job.class),
+                nameless.withBean(Billing.class),
+                nameless.withConfiguration(AutoConfigurations.of(BatonLockProviderAutoConfiguration.class)))) {
+            application.run(context -> assertThat(context)
+                    .getFailure()
+                    .hasStackTraceContaining("neither baton.scope nor spring.application.name"));
+        }
+        nameless.withBean(Locked.class).run(context -> assertThat(context).hasNotFailed());
+    }
+}

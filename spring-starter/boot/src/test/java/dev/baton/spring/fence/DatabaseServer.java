@@ -1,0 +1,138 @@
+package dev.baton.spring.fence;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.baton.server.PortReservation;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A database server of this machine, started as a child process with its data in a directory of the test. */
+final class DatabaseServer implements AutoCloseable {
+    private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
+
+    private final Process process;
+    private final String url;
+
+    private DatabaseServer(Process process, String url, Path log) throws IOException {
+        this.process = process;
+        this.url = url;
+        try {
+            await().atMost(Duration.ofMinutes(2))
+                    .failFast(() -> !process.isAlive())
+                    .until(this::accepts);
+        } catch (RuntimeException e) {
+            process.destroyForcibly();
+            throw new IllegalStateException("the database did not start: " + Files.readString(log), e);
+        }
+    }
+
+    /** Looks on the path, and where Debian installs servers. */
+    static Optional<Path> find(String program) {
+        File[] versions = new File("/usr/lib/postgresql").listFiles();
+        return Stream.of(
+                        Stream.of(System.getenv("PATH").split(File.pathSeparator)),
+                        Stream.of("/usr/sbin"),
+                        Stream.ofNullable(versions).flatMap(Stream::of).map(version -> version + "/bin"))
+                .flatMap(directories -> directories)
+                .map(directory -> Path.of(directory, program))
+                .filter(Files::isExecutable)
+                .findFirst();
+    }
+
+    static DatabaseServer startPostgres(Path initdb, Path dir) throws IOException, InterruptedException {
+        Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxrwxrwx"));
+        Path log = dir.resolve("log");
+        String data = "--pgdata=" + dir.resolve("data");
+        Process init =
+                run(log, unprivileged(initdb, data, "--username=test", "--auth=trust", "--no-sync", "-E", "UTF8"));
+        if (init.waitFor() != 0) {
+            throw new IllegalStateException("initdb failed: " + Files.readString(log));
+        }
+        int port = freePort();
+        Process server = run(
+                log,
+                unprivileged(
+                        initdb.toRealPath().resolveSibling("postgres"),
+                        "-D" + dir.resolve("data"),
+                        "--port=" + port,
+                        "--listen_addresses=127.0.0.1",
+                        "--unix_socket_directories=",
+                        "--fsync=off"));
+        return new DatabaseServer(server, "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=test", log);
+    }
+
+    /** Without grant tables the server starts on an empty directory, and needs no installation step. */
+    static DatabaseServer startMariaDb(Path mariadbd, Path dir) throws IOException {
+        Path log = dir.resolve("log");
+        Files.createDirectories(dir.resolve("data/shop"));
+        int port = freePort();
+        Process server = run(
+                log,
+                List.of(
+                        mariadbd.toString(),
+                        "--no-defaults",
+                        "--user=" + System.getProperty("user.name"),
+                        "--datadir=" + dir.resolve("data"),
+                        "--socket=" + dir.resolve("socket"),
+                        "--port=" + port,
+                        "--bind-address=127.0.0.1",
+                        "--skip-grant-tables",
+                        "--innodb-stats-persistent=0",
+                        "--innodb-log-file-size=8M",
+                        "--innodb-flush-log-at-trx-commit=0"));
+        return new DatabaseServer(server, "jdbc:mariadb://127.0.0.1:" + port + "/shop?user=test", log);
+    }
+
+    /** PostgreSQL refuses to run as root. */
+    private static List<String> unprivileged(Path program, String... arguments) {
+        List<String> command = new ArrayList<>(
+                IS_ROOT ? List.of("setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups") : List.of());
+        command.add(program.toString());
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
+    private static Process run(Path log, List<String> command) throws IOException {
+        return new ProcessBuilder(command)
+                .directory(log.getParent().toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+    }
+
+    private static int freePort() {
+        try (PortReservation reservation = PortReservation.open()) {
+            return reservation.port();
+        }
+    }
+
+    private boolean accepts() {
+        try {
+            DriverManager.getConnection(url).close();
+            return true;
+        } catch (SQLException e) {
+            return false;
+        }
+    }
+
+    String url() {
+        return url;
+    }
+
+    /** Stops the server. PostgreSQL waits until all connections are closed. */
+    @Override
+    public void close() {
+        process.destroy();
+        process.onExit().join();
+    }
+}

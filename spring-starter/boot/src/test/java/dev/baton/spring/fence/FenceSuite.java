@@ -1,0 +1,466 @@
+package dev.baton.spring.fence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.baton.bindings.jdbc.JdbcFence;
+import dev.baton.bindings.jdbc.TokensRestartedException;
+import dev.baton.client.BatonClient;
+import dev.baton.recipes.LockLostException;
+import dev.baton.spring.annotation.CurrentLease;
+import dev.baton.testing.ClientPause;
+import dev.baton.testing.EmbeddedBaton;
+import jakarta.persistence.EntityManagerFactory;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.Banner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Checks the automatic fence with two instances of an application. Each subclass provides a database. */
+@Timeout(300)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class FenceSuite {
+    private static final int INITIAL_STOCK = 10;
+
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    private Path directory;
+    private HikariDataSource pool;
+    private DataSource source;
+    private EntityManagerFactory entities;
+    private EmbeddedBaton server;
+
+    JdbcTemplate database;
+    Instance first;
+    Instance second;
+
+    /** Starts the database and returns its URL. Aborts the test if the server is not installed. */
+    abstract String startDatabase(Path dir) throws Exception;
+
+    /** Returns whether some transaction waits for a row lock. */
+    abstract boolean hasWaiter();
+
+    <T extends AutoCloseable> T closeAtEnd(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    @BeforeAll
+    void rememberDirectory(@TempDir Path dir) {
+        directory = dir;
+    }
+
+    /** Starts everything with the first test, so that each test is reported as not run if the database is missing. */
+    @BeforeEach
+    void startOnce() throws Exception {
+        if (second == null) {
+            String url = startDatabase(directory);
+            pool = closeAtEnd(new HikariDataSource());
+            pool.setJdbcUrl(url);
+            pool.setMinimumIdle(0);
+            source = new PausableDataSource(pool);
+            database = new JdbcTemplate(source);
+            database.execute("create table stock (name varchar(20) primary key, quantity int, token bigint)");
+            database.update("insert into stock values ('tea', 0, 0)");
+            entities = closeAtEnd(entityManagerFactory());
+            server = closeAtEnd(EmbeddedBaton.start());
+            first = start(true);
+            second = start(true);
+        }
+        database.update("update stock set quantity = ?", INITIAL_STOCK);
+        database.update("delete from baton_fence");
+    }
+
+    private EntityManagerFactory entityManagerFactory() {
+        LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
+        factory.setDataSource(source);
+        factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+        factory.setManagedTypes(PersistenceManagedTypes.of(Shop.Item.class.getName()));
+        factory.afterPropertiesSet();
+        return factory.getObject();
+    }
+
+    private Instance start(boolean fenced) {
+        return new Instance(closeAtEnd(new SpringApplicationBuilder(Shop.class)
+                .web(WebApplicationType.NONE)
+                .bannerMode(Banner.Mode.OFF)
+                .initializers(context -> {
+                    context.getBeanFactory().registerSingleton("dataSource", source);
+                    context.getBeanFactory().registerSingleton("entities", entities);
+                })
+                .run(
+                        "--baton.connect-string=" + server.connectString(),
+                        "--baton.startup=wait",
+                        "--baton.startup-timeout=60s",
+                        "--baton.fence.enabled=" + fenced,
+                        "--baton.fence.initialize-schema=always")));
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        for (AutoCloseable resource : resources) {
+            resource.close();
+        }
+    }
+
+    record Instance(ConfigurableApplicationContext context) {
+        Shop.Stock stock() {
+            return context.getBean(Shop.Stock.class);
+        }
+
+        BatonClient client() {
+            return context.getBean(BatonClient.class);
+        }
+
+        /** Returns a template that always begins a new transaction. */
+        TransactionTemplate transactions(String manager) {
+            TransactionTemplate template =
+                    new TransactionTemplate(context.getBean(manager, PlatformTransactionManager.class));
+            template.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+            return template;
+        }
+    }
+
+    /** The ways in which an application reads the stock and writes it back. */
+    enum Style {
+        JDBC,
+        JPA,
+        /** In two transactions, as with {@code findById} and {@code save} of a repository. */
+        READ_ONLY_THEN_WRITE,
+        /** In a nested transaction. The database aborts the outer one during the pause. */
+        REQUIRES_NEW,
+        /** With a hand-written fence, which is safe without the automatic one. */
+        TOKEN_COLUMN
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "TOKEN_COLUMN")
+    void noUpdateIsLostWhereverTheHolderPauses(Style style) throws Exception {
+        assertThat(pointsThatLoseAnUpdate(first, second, style, false)).isEmpty();
+    }
+
+    @Test
+    void noUpdateIsLostIfTheTableIsCleanedUpAllTheTime() throws Exception {
+        assertThat(pointsThatLoseAnUpdate(first, second, Style.READ_ONLY_THEN_WRITE, true))
+                .isEmpty();
+    }
+
+    @Test
+    void withoutTheFenceOnlyTheHandWrittenPatternLosesNoUpdate() throws Exception {
+        Instance one = start(false);
+        Instance other = start(false);
+        for (Style style : Style.values()) {
+            List<Integer> losing = pointsThatLoseAnUpdate(one, other, style, false);
+            assertThat(losing.isEmpty()).as("%s loses at %s", style, losing).isEqualTo(style == Style.TOKEN_COLUMN);
+        }
+    }
+
+    private List<Integer> pointsThatLoseAnUpdate(Instance holder, Instance successor, Style style, boolean cleanUp)
+            throws Exception {
+        List<Integer> losing = new ArrayList<>();
+        int point = 1;
+        for (; ; point++) {
+            database.update("update stock set quantity = ?", INITIAL_STOCK);
+            int confirmed = race(holder, successor, style, point, cleanUp);
+            if (confirmed == 0) {
+                break;
+            }
+            if (quantity() != INITIAL_STOCK - confirmed) {
+                losing.add(point);
+            }
+        }
+        assertThat(point).as("points around the read, the write and the commit").isGreaterThan(6);
+        return losing;
+    }
+
+    /**
+     * Pauses a sale at one point and lets another instance take over. The holder resumes as soon as its successor has
+     * read the stock or waits for the database, and the successor writes as late as it can.
+     *
+     * @return the number of confirmed sales, or 0 if the sale has fewer points
+     */
+    private int race(Instance holder, Instance successor, Style style, int point, boolean cleanUp) throws Exception {
+        removeRowsIf(cleanUp);
+        CompletableFuture<ClientPause> paused = new CompletableFuture<>();
+        CompletableFuture<Void> resume = new CompletableFuture<>();
+        AtomicInteger passed = new AtomicInteger();
+        Sale former = new Sale(holder, style, () -> {});
+        former.start(() -> {
+            if (passed.incrementAndGet() == point) {
+                // The client is paused too, so it never learns of the loss, and only the fence can stop the sale.
+                paused.complete(ClientPause.of(holder.client()));
+                resume.join();
+            }
+        });
+        CompletableFuture.anyOf(paused, former.done).join();
+        if (!paused.isDone()) {
+            return 0;
+        }
+        CompletableFuture<Void> hasRead = new CompletableFuture<>();
+        CompletableFuture<Void> mayWrite = new CompletableFuture<>();
+        // A successor that also nested would block on the holder's nested row by coincidence.
+        Sale current = new Sale(successor, style == Style.REQUIRES_NEW ? Style.JDBC : style, () -> {
+            hasRead.complete(null);
+            mayWrite.join();
+        });
+        try (ClientPause pause = paused.join()) {
+            former.abortOuterTransaction();
+            revokeLock();
+            current.start(() -> {});
+            until(() -> hasRead.isDone() || current.done.isDone() || hasWaiter());
+            removeRowsIf(cleanUp);
+            resume.complete(null);
+            until(() -> {
+                if (former.asksTheEnsemble()) {
+                    pause.close();
+                }
+                return former.done.isDone() || (hasRead.isDone() && hasWaiter());
+            });
+        } finally {
+            resume.complete(null);
+            mayWrite.complete(null);
+        }
+        current.done.join();
+        assertThat(current.confirmed).isTrue();
+        Throwable failure = former.done.handle((result, error) -> error).join();
+        if (failure != null) {
+            assertThat(failure).as("at point %d", point).isInstanceOf(LockLostException.class);
+        }
+        return former.confirmed ? 2 : 1;
+    }
+
+    private void removeRowsIf(boolean cleanUp) throws SQLException {
+        if (cleanUp) {
+            JdbcFence.DEFAULT.removeUnused(source, Duration.ZERO);
+        }
+    }
+
+    /** Deletes the holder's znode, as the expiry of its session does. */
+    void revokeLock() {
+        BatonClient client = second.client();
+        client.sync("/locks/stock");
+        for (String holder : client.getChildren("/locks/stock").names()) {
+            client.delete("/locks/stock/" + holder);
+        }
+    }
+
+    private final class Sale {
+        final CompletableFuture<Void> done = new CompletableFuture<>();
+        volatile boolean confirmed;
+
+        private final Instance instance;
+        private final Style style;
+        private final Runnable afterRead;
+        private volatile Connection outer;
+        private Thread thread;
+
+        Sale(Instance instance, Style style, Runnable afterRead) {
+            this.instance = instance;
+            this.style = style;
+            this.afterRead = afterRead;
+        }
+
+        void start(Runnable atEachPoint) {
+            thread = new Thread(() -> {
+                PausableDataSource.AT_EACH_POINT.set(atEachPoint);
+                try {
+                    sell();
+                    confirmed = true;
+                    done.complete(null);
+                } catch (Throwable e) {
+                    done.completeExceptionally(e);
+                }
+            });
+            thread.setDaemon(true);
+            thread.start();
+        }
+
+        private void sell() {
+            Shop.Stock stock = instance.stock();
+            switch (style) {
+                case JDBC -> stock.sellWithJdbc(afterRead);
+                case TOKEN_COLUMN -> stock.sellWithTokenColumn(afterRead);
+                case JPA -> stock.sellWithJpa(afterRead);
+                case READ_ONLY_THEN_WRITE -> stock.locked(this::sellInTwoTransactions);
+                case REQUIRES_NEW -> stock.locked(this::sellInNestedTransaction);
+            }
+        }
+
+        private void sellInTwoTransactions() {
+            TransactionTemplate readOnly = instance.transactions("jdbc");
+            readOnly.setReadOnly(true);
+            int quantity = readOnly.execute(status -> quantity());
+            afterRead.run();
+            instance.transactions("jdbc").executeWithoutResult(status -> write(quantity - 1));
+        }
+
+        private void sellInNestedTransaction() {
+            TransactionTemplate transactions = instance.transactions("jdbc");
+            transactions.executeWithoutResult(status -> {
+                outer = DataSourceUtils.getConnection(source);
+                try {
+                    transactions.executeWithoutResult(nested -> {
+                        int quantity = quantity();
+                        afterRead.run();
+                        write(quantity - 1);
+                    });
+                    confirmed = true; // whatever becomes of the outer transaction
+                } finally {
+                    outer = null;
+                }
+            });
+        }
+
+        /** Releases its row locks, as a timeout of the database or an administrator does. */
+        void abortOuterTransaction() throws SQLException {
+            if (outer != null) {
+                outer.rollback();
+            }
+        }
+
+        boolean asksTheEnsemble() {
+            return Stream.of(thread.getStackTrace())
+                    .anyMatch(frame -> frame.getMethodName().equals("confirm"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jdbc", "jpa"})
+    void nestedTransactionsDoNotWaitForTheOuterOnes(String manager) {
+        TransactionTemplate transactions = first.transactions(manager);
+        first.stock()
+                .locked(() -> transactions.executeWithoutResult(outer -> transactions.executeWithoutResult(middle -> {
+                    transactions.executeWithoutResult(inner -> write(1));
+                    transactions.executeWithoutResult(inner -> write(2));
+                })));
+        assertThat(quantity()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jdbc", "jpa"})
+    void aRejectedTransactionIsRolledBackAndTheOuterOneResumes(String manager) {
+        TransactionTemplate transactions = first.transactions(manager);
+        first.stock().locked(() -> {
+            transactions.executeWithoutResult(outer -> transactions.executeWithoutResult(inner -> {}));
+            database.update("update baton_fence set token = ? where nesting = 1", Long.MAX_VALUE);
+            transactions.executeWithoutResult(outer -> {
+                assertThatThrownBy(() -> transactions.executeWithoutResult(inner -> write(1)))
+                        .isInstanceOf(TokensRestartedException.class);
+                write(2);
+            });
+            database.update("update baton_fence set token = ?", Long.MAX_VALUE);
+            assertThatThrownBy(() -> transactions.executeWithoutResult(status -> write(3)))
+                    .isInstanceOf(TokensRestartedException.class);
+        });
+        assertThat(quantity()).isEqualTo(2);
+        assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+        assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isZero();
+    }
+
+    @Test
+    void aHolderThatResumesAfterItsRowWasRemovedIsRejected() {
+        TransactionTemplate transactions = first.transactions("jdbc");
+        assertThatThrownBy(() -> first.stock().locked(() -> {
+                    int quantity = transactions.execute(status -> quantity());
+                    inAnotherThread(() -> {
+                        revokeLock();
+                        second.stock().sellWithJdbc(() -> {});
+                        removeRowsIf(true);
+                        return null;
+                    });
+                    assertThat(rows()).isZero();
+                    transactions.executeWithoutResult(status -> write(quantity - 5));
+                }))
+                .isInstanceOf(LockLostException.class)
+                .hasMessageContaining("is stale: its znode no longer exists");
+        assertThat(quantity()).isEqualTo(INITIAL_STOCK - 1);
+    }
+
+    /** Covers InnoDB's gap locks, collations that ignore case, and paths that are longer than a column. */
+    @Test
+    void anOpenTransactionBlocksNeitherOtherKeysNorTheCleanUp() {
+        TransactionTemplate transactions = first.transactions("jdbc");
+        first.stock()
+                .withItem(
+                        "tea",
+                        () -> transactions.execute(open -> inAnotherThread(() -> {
+                            for (String item : List.of("TEA", "tea ", "茶", "x".repeat(600) + 1, "x".repeat(600) + 2)) {
+                                first.stock().withItem(item, () -> transactions.execute(status -> CurrentLease.get()));
+                            }
+                            assertThat(rows()).isEqualTo(6);
+                            removeRowsIf(true);
+                            assertThat(rows()).isEqualTo(1);
+                            return null;
+                        })));
+    }
+
+    static <T> T inAnotherThread(Callable<T> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        new Thread(() -> {
+                    try {
+                        result.complete(work.call());
+                    } catch (Throwable e) {
+                        result.completeExceptionally(e);
+                    }
+                })
+                .start();
+        return result.join();
+    }
+
+    private static void until(Callable<Boolean> condition) {
+        await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(3))
+                .atMost(Duration.ofSeconds(60))
+                .until(condition);
+    }
+
+    int count(String query) {
+        return database.queryForObject(query, Integer.class);
+    }
+
+    int quantity() {
+        return count("select quantity from stock");
+    }
+
+    private int rows() {
+        return count("select count(*) from baton_fence");
+    }
+
+    private void write(int quantity) {
+        database.update("update stock set quantity = ?", quantity);
+    }
+}

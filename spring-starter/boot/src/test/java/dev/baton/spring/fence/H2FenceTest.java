@@ -1,0 +1,18 @@
+package dev.baton.spring.fence;
+
+import java.nio.file.Path;
+
+class H2FenceTest extends FenceSuite {
+    @Override
+    String startDatabase(Path dir) {
+        return "jdbc:h2:mem:fence;DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=60000";
+    }
+
+    @Override
+    boolean hasWaiter() {
+        // An INSERT that conflicts with an uncommitted row does not block. H2 retries it in a loop.
+        return count("select count(*) from information_schema.sessions"
+                        + " where session_state = 'BLOCKED' or executing_statement like 'INSERT INTO baton_fence%'")
+                > 0;
+    }
+}

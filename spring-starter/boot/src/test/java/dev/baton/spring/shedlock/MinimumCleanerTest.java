@@ -1,0 +1,107 @@
+package dev.baton.spring.shedlock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
+import dev.baton.client.CreateOptions;
+import dev.baton.client.RequestListener;
+import dev.baton.client.error.BatonException;
+import dev.baton.testing.BatonTest;
+import dev.baton.testing.ConnectString;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@BatonTest
+@Timeout(180)
+class MinimumCleanerTest {
+    private static final Duration DAY = Duration.ofDays(1);
+
+    private final String root = "/" + UUID.randomUUID();
+    private final BatonClient client;
+
+    MinimumCleanerTest(BatonClient client) {
+        this.client = client;
+    }
+
+    private void write(String task, long millis) {
+        client.create(
+                root + "/" + task + "#minimum",
+                Long.toString(millis).getBytes(StandardCharsets.US_ASCII),
+                CreateOptions.DEFAULT.withParents());
+    }
+
+    private List<String> minimums() {
+        return client.getChildren(root).names().stream()
+                .filter(name -> name.endsWith("#minimum"))
+                .toList();
+    }
+
+    private static LockConfiguration task(String name, Duration atLeast) {
+        return new LockConfiguration(Instant.now(), name, DAY, atLeast);
+    }
+
+    @Test
+    void deletesOnlyMinimumsThatAreOver() {
+        write("over", 0);
+        write("running", DAY.toMillis());
+
+        new MinimumCleaner(client, root).clean();
+
+        assertThat(minimums()).containsExactly("running#minimum");
+    }
+
+    /** Between the cleaner's read and its deletion, another cleaner passes by and a new holder takes the task. */
+    @Test
+    void keepsTheMinimumOfANewHolder(@ConnectString String servers) {
+        write("task", 0);
+        AtomicBoolean acquired = new AtomicBoolean();
+        Thread cleaning = Thread.currentThread();
+        RequestListener beforeDeletion = new RequestListener() {
+            @Override
+            public Pending onStart(String operation, String path) {
+                if (operation.matches("multi|transaction") && Thread.currentThread() == cleaning) {
+                    new MinimumCleaner(client, root).clean();
+                    acquired.set(new BatonLockProvider(client, root)
+                            .lock(task("task", DAY))
+                            .isPresent());
+                }
+                return null;
+            }
+
+            @Override
+            public void onEnd(String operation, String path, long elapsedNanos, BatonException error) {
+                // only the start of a request matters
+            }
+        };
+
+        try (BatonClient slow = BatonClient.connect(ClientOptions.of(servers).withRequestListener(beforeDeletion))) {
+            new MinimumCleaner(slow, root).clean();
+        }
+
+        assertThat(acquired).isTrue();
+        assertThat(minimums()).containsExactly("task#minimum");
+    }
+
+    @Test
+    @Tag("extended")
+    void aProviderCleansUpInTheBackground() {
+        write("of-a-dead-instance", 0);
+
+        new BatonLockProvider(client, root)
+                .lock(task("own", Duration.ofMillis(1)))
+                .orElseThrow()
+                .unlock();
+
+        await().atMost(Duration.ofSeconds(60)).until(() -> minimums().isEmpty());
+    }
+}

@@ -1,0 +1,117 @@
+package dev.baton.testing.harness;
+
+import dev.baton.server.file.SessionSecret;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.session.SessionPasswords;
+import dev.baton.testing.InProcessEnsemble;
+import dev.baton.testing.SessionExpiry;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Servers that listen on real sockets. Baton's run in this JVM, and Apache ZooKeeper's are processes.
+ *
+ * <p>Each starts when a test first needs it. All suites in this JVM share it, so a test must not stop it.
+ */
+public enum RealBackEnd implements BackEnd {
+    /** One server of Apache ZooKeeper. */
+    APACHE,
+    /** One server of Baton. */
+    BATON,
+    /** Three servers of Apache ZooKeeper, each in a separate process. */
+    APACHE_ENSEMBLE,
+    /** Three servers of Baton in this process, with their logs on disk. */
+    BATON_ENSEMBLE;
+
+    /** The secret from which Baton's ensemble derives the passwords of sessions. */
+    private static final String SECRET = "known to all members and to the tests";
+
+    private static final List<AutoCloseable> RUNNING = new ArrayList<>();
+
+    static {
+        Runtime.getRuntime().addShutdownHook(new Thread(RealBackEnd::closeAll));
+    }
+
+    // guarded by the class
+    private @Nullable String connectString;
+
+    @Override
+    public String connectString() {
+        synchronized (RealBackEnd.class) {
+            if (connectString == null) {
+                connectString = start();
+            }
+            return connectString;
+        }
+    }
+
+    @Override
+    public void endSession(long sessionId) {
+        SessionExpiry.expire(oneMember(), sessionId, passwords().passwordOf(sessionId));
+    }
+
+    @Override
+    public List<String> watchedPaths(long sessionId) {
+        List<String> paths = new ArrayList<>();
+        boolean its = false;
+        for (String line : FourLetterWords.ask(oneMember(), "wchc").lines().toList()) {
+            if (line.startsWith("0x")) {
+                its = line.trim().equals("0x" + Long.toHexString(sessionId));
+            } else if (its) {
+                paths.add(line.trim());
+            }
+        }
+        return paths;
+    }
+
+    private SessionPasswords passwords() {
+        return switch (this) {
+            case APACHE, APACHE_ENSEMBLE -> SessionPasswords.apacheCompatible();
+            case BATON_ENSEMBLE -> SessionPasswords.keyed(SECRET.getBytes(StandardCharsets.UTF_8));
+            case BATON -> {
+                try {
+                    Path directory = SharedServers.of(ServerProduct.BATON).dataDir();
+                    yield SessionPasswords.keyed(SessionSecret.readOrCreate(directory));
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+        };
+    }
+
+    private String start() {
+        return switch (this) {
+            case APACHE -> SharedServers.of(ServerProduct.APACHE).connectString();
+            case BATON -> SharedServers.of(ServerProduct.BATON).connectString();
+            case APACHE_ENSEMBLE -> SharedServers.ensemble(ServerProduct.APACHE).connectString();
+            case BATON_ENSEMBLE -> {
+                InProcessEnsemble ensemble = InProcessEnsemble.startEmpty(
+                        3,
+                        0,
+                        settings -> settings.with(OptionTable.SESSION_SECRET, SECRET)
+                                .with(OptionTable.CONTAINER_CHECK_INTERVAL, ServerSettings.CONTAINER_CHECK_MILLIS)
+                                .with(OptionTable.MIN_SESSION_TIMEOUT, ServerSettings.SESSION_TIMEOUT_MILLIS_MIN)
+                                .with(OptionTable.MAX_SESSION_TIMEOUT, ServerSettings.SESSION_TIMEOUT_MILLIS_MAX));
+                RUNNING.add(ensemble);
+                yield ensemble.connectString();
+            }
+        };
+    }
+
+    private static void closeAll() {
+        synchronized (RealBackEnd.class) {
+            for (AutoCloseable each : RUNNING) {
+                try {
+                    each.close();
+                } catch (Exception e) {
+                    System.err.println("not closed: " + e);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package dev.baton.cli.ensemble;
+
+import dev.baton.cli.ExitCode;
+import dev.baton.server.health.MemberHealth;
+import dev.baton.server.health.Presence;
+import dev.baton.server.health.Verdict;
+import dev.baton.server.health.Verdict.Level;
+import dev.baton.server.quorum.MajorityQuorum;
+import dev.baton.server.quorum.QuorumVerifier;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The health of a probed ensemble, for {@code status}, {@code doctor} and {@code console}. This class detects the faults
+ * that are only visible from outside, such as two leaders. Otherwise it uses the same {@link Verdict} as the servers.
+ *
+ * @param exitCode the exit code of {@code baton status}
+ */
+public record Health(Verdict verdict, int exitCode) {
+    private static final String ADD_MISSING = " If a member is missing here, add it to --connect.";
+
+    /** The ID of a server that the list of members does not account for. */
+    private static final long NO_ID = -1;
+
+    /** Returns the most important finding. */
+    public String sentence() {
+        return verdict.sentence();
+    }
+
+    /** Judges the result of a probe. */
+    public static Health of(EnsembleState ensemble) {
+        List<MemberState> states = ensemble.members();
+        List<MemberHealth> members = membersOf(ensemble);
+        if (states.stream().noneMatch(MemberState::isAnswering)) {
+            return stating(Level.ERROR, "No server is reachable.", members, ExitCode.NOT_CONNECTED);
+        }
+        String fault = faultOf(ensemble);
+        if (fault != null) {
+            return stating(Level.ERROR, fault, members, ExitCode.FAILED);
+        }
+        if (states.size() == 1 && states.get(0).isStandalone()) {
+            MemberState server = states.get(0);
+            return new Health(
+                    Verdict.ofStandalone(
+                            healthOf(server, NO_ID, server.address().toString(), true)),
+                    ExitCode.OK);
+        }
+        boolean voterMissing = members.stream()
+                .anyMatch(member -> member.voter() && !member.isAvailable() && member.presence() != Presence.UNKNOWN);
+        int exitCode = voterMissing ? ExitCode.VOTER_MISSING : ExitCode.OK;
+        if (ensemble.namedMembers().isEmpty()) {
+            return stating(
+                    voterMissing ? Level.WARNING : Level.UNKNOWN,
+                    "Clients can write, but the member list could not be read. Pass"
+                            + " credentials with --auth, or list all servers in --connect.",
+                    members,
+                    exitCode);
+        }
+        QuorumVerifier quorum = quorumOf(ensemble);
+        if (!quorum.isQuorum(id -> members.stream()
+                .anyMatch(member ->
+                        member.id() == id && (member.isAvailable() || member.presence() == Presence.UNKNOWN)))) {
+            // The reachable voters are not a quorum, yet a server is in contact with one. So the other voters are up,
+            // and only this machine cannot reach them.
+            return stating(
+                    Level.WARNING,
+                    "Clients can write, but only " + ensemble.servingVoters() + " of " + ensemble.voters()
+                            + " voters are reachable from this machine.",
+                    members,
+                    exitCode);
+        }
+        return withExitCode(Verdict.of(members, quorum), exitCode);
+    }
+
+    private static Health stating(Level level, String sentence, List<MemberHealth> members, int exitCode) {
+        return withExitCode(Verdict.startingWith(new Verdict.Finding(level, sentence, ""), members), exitCode);
+    }
+
+    private static Health withExitCode(Verdict verdict, int exitCode) {
+        boolean failed = verdict.level() == Level.ERROR && exitCode != ExitCode.NOT_CONNECTED;
+        return new Health(verdict, failed ? ExitCode.FAILED : exitCode);
+    }
+
+    /** Returns why clients cannot write, or cannot rely on their writes, or null if they can. */
+    private static @Nullable String faultOf(EnsembleState ensemble) {
+        List<MemberState> serving = select(ensemble.members(), MemberState::isServing);
+        boolean isPartial = ensemble.namedMembers().isEmpty() || ensemble.votersWithoutAddress() > 0;
+        if (serving.isEmpty()) {
+            return isPartial
+                    ? "No quorum: clients of these servers cannot write." + ADD_MISSING
+                    : "No quorum: clients cannot write.";
+        }
+        Optional<MemberState> separate = serving.stream()
+                .filter(state -> state.isSeparate(ensemble.members()))
+                .findFirst();
+        if (separate.isPresent()) {
+            return separate.get().address() + " " + MemberState.SEPARATE;
+        }
+        List<MemberState> blocked = select(serving, state -> state.isBlocked() || state.isOutOfContact());
+        // Report a fault if any server is blocked or all are out of contact. A single follower that is out of contact
+        // only counts as missing, which is also what its leader reports.
+        if (blocked.size() == serving.size() || blocked.stream().anyMatch(MemberState::isBlocked)) {
+            return "Clients" + (blocked.size() == serving.size() ? "" : " of " + addresses(blocked))
+                    + " cannot write, or their writes are very slow." + (isPartial ? ADD_MISSING : "");
+        }
+        // Two leaders mean two separate ensembles. A deposed leader that has not noticed yet does not count: it is
+        // either blocked, which is handled above, or out of contact.
+        List<MemberState> leaders = select(serving, state -> state.isLeader() && !state.isOutOfContact());
+        return leaders.size() < 2
+                ? null
+                : addresses(leaders) + " each lead a separate ensemble, so their data is diverging."
+                        + " Stop the members of the ensemble that you do not want.";
+    }
+
+    /**
+     * Returns the health of each listed member. A member that was not matched to a server is represented by an
+     * unidentified server if one is left, under that server's address. Otherwise its state is unknown.
+     */
+    private static List<MemberHealth> membersOf(EnsembleState ensemble) {
+        List<MemberHealth> members = new ArrayList<>();
+        List<MemberState> unnamed = new ArrayList<>(select(ensemble.members(), state -> state.member() == null));
+        unnamed.sort(Comparator.comparing(state -> !state.isServing()));
+        if (ensemble.namedMembers().isEmpty()) {
+            // Without a member list, count every server that is not an observer as a voter.
+            unnamed.forEach(
+                    state -> members.add(healthOf(state, NO_ID, state.address().toString(), !isObserver(state))));
+        }
+        List<Member> votersFirst = new ArrayList<>(ensemble.namedMembers());
+        votersFirst.sort(Comparator.comparing(member -> !member.voter()));
+        for (Member member : votersFirst) {
+            String name = Long.toString(member.id());
+            Optional<MemberState> named = ensemble.members().stream()
+                    .filter(state -> state.member() != null && state.member().id() == member.id())
+                    .findFirst();
+            Optional<MemberState> standIn = unnamed.stream()
+                    .filter(state -> !state.isServing() || isObserver(state) != member.voter())
+                    .findFirst();
+            if (named.isPresent()) {
+                members.add(healthOf(named.get(), member.id(), name, member.voter()));
+            } else if (standIn.isPresent()) {
+                MemberState state = standIn.get();
+                unnamed.remove(state);
+                members.add(healthOf(state, member.id(), state.address().toString(), member.voter()));
+            } else {
+                String problem = "its client address is unknown; add it to --connect";
+                members.add(new MemberHealth(member.id(), name, member.voter(), Presence.UNKNOWN, null, problem));
+            }
+        }
+        return members;
+    }
+
+    private static MemberHealth healthOf(MemberState state, long id, String name, boolean voter) {
+        String problem = state.isWithoutQuorum()
+                ? "it has no leader"
+                : state.isOutOfContact() ? "it has lost contact with the others" : state.problem();
+        return new MemberHealth(
+                id, name, voter, state.isServing() ? Presence.SERVING : Presence.MISSING, state.conditions(), problem);
+    }
+
+    private static QuorumVerifier quorumOf(EnsembleState ensemble) {
+        QuorumVerifier groups = ensemble.groups();
+        if (groups != null) {
+            return groups;
+        }
+        SortedSet<Long> voters = ensemble.namedMembers().stream()
+                .filter(Member::voter)
+                .map(Member::id)
+                .collect(Collectors.toCollection(TreeSet::new));
+        return new MajorityQuorum(voters);
+    }
+
+    private static boolean isObserver(MemberState state) {
+        return "observer".equals(state.role());
+    }
+
+    private static List<MemberState> select(List<MemberState> states, Predicate<MemberState> test) {
+        return states.stream().filter(test).toList();
+    }
+
+    private static String addresses(List<MemberState> states) {
+        return states.stream().map(state -> state.address().toString()).collect(Collectors.joining(" and "));
+    }
+}

@@ -1,0 +1,231 @@
+package dev.baton.cli.ensemble;
+
+import dev.baton.cli.CommandException;
+import dev.baton.cli.ServerAddress;
+import dev.baton.cli.ensemble.ServerQueries.Admin;
+import dev.baton.cli.ensemble.ServerQueries.Config;
+import dev.baton.cli.ensemble.ServerQueries.Srvr;
+import dev.baton.cli.net.AdminClient;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Completes a probe's view of the members that this machine cannot reach directly. Admin ports listen on loopback by
+ * default, and through a tunnel or a load balancer not even the client ports are reachable under their listed
+ * addresses. In both cases a single admin port, the gateway, relays the queries.
+ */
+final class RelayedMembers {
+    private final List<Member> list;
+    private final ServerQueries queries;
+    private final UnaryOperator<String> machineOf;
+
+    /** The responses that a gateway has relayed from one member. */
+    private record Relayed(String srvr, Map<String, @Nullable Object> metrics) {}
+
+    /**
+     * An admin port that relays commands to the other members.
+     *
+     * @param id the member that it belongs to
+     * @param local whether it is on this machine, where commands may need no credentials
+     */
+    record Gateway(AdminClient client, long id, boolean local) {}
+
+    /** @param machineOf maps a host name to its machine, as {@link EnsembleProbe#machineOf} does */
+    RelayedMembers(List<Member> list, ServerQueries queries, UnaryOperator<String> machineOf) {
+        this.list = list;
+        this.queries = queries;
+        this.machineOf = machineOf;
+    }
+
+    /** Returns whether an address is not that of any listed member. It may be a tunnel or a load balancer. */
+    boolean isUnlisted(ServerAddress server) {
+        return !list.isEmpty() && list.stream().noneMatch(member -> isListedAt(member, server));
+    }
+
+    private boolean isListedAt(Member member, ServerAddress server) {
+        ServerAddress client = member.client();
+        return machineOf.apply(member.hostForClients()).equals(machineOf.apply(server.host()))
+                && (client == null || queries.usesTls() || client.port() == server.port());
+    }
+
+    /** Returns whether an admin port belongs to a Baton member of this ensemble, rather than of another one. */
+    boolean canRelay(Admin admin) {
+        Map<String, @Nullable Object> metrics = admin.metrics();
+        return metrics != null
+                && String.valueOf(metrics.get("version")).contains("-baton-")
+                && !list.isEmpty()
+                && hasSameVoters(admin.voters());
+    }
+
+    private boolean hasSameVoters(List<Member> others) {
+        // A member's own file can list it under a wildcard address, which then matches any host.
+        Set<Long> wildcards = new HashSet<>();
+        for (List<Member> members : List.of(list, others)) {
+            members.stream().filter(Member::hasWildcardHost).forEach(member -> wildcards.add(member.id()));
+        }
+        return voters(list, wildcards).equals(voters(others, wildcards));
+    }
+
+    private static Set<String> voters(List<Member> members, Set<Long> wildcards) {
+        return members.stream()
+                .filter(Member::voter)
+                .map(one -> one.id() + "=" + (wildcards.contains(one.id()) ? "" : one.host()) + ":" + one.quorumPort())
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * Identifies the servers at unlisted addresses, which would otherwise be reported as removed members.
+     *
+     * @param session returns the result of a session at an address
+     */
+    List<MemberState> identify(List<MemberState> found, Function<ServerAddress, Config> session) {
+        List<MemberState> states = new ArrayList<>(found);
+        for (MemberState state : found) {
+            if (state.member() != null || !state.isServing() || state.isBlocked() || !isUnlisted(state.address())) {
+                continue;
+            }
+            Member member = memberOf(session.apply(state.address()));
+            if (member != null) {
+                states.remove(state);
+                MemberState listed = stateOf(member, states);
+                if (listed == null || !listed.isAnswering()) {
+                    states.remove(listed);
+                    // The admin port is left out, because behind a load balancer it can be any member's.
+                    states.add(new MemberState(state.address(), member, state.answer(), null, Map.of(), null));
+                }
+            }
+        }
+        return sorted(states);
+    }
+
+    private @Nullable Member memberOf(Config session) {
+        String text = session.text();
+        return text == null || !hasSameVoters(Member.ofConfig(text))
+                ? null
+                : list.stream()
+                        .filter(member -> (member.id() & 0xff) == session.serverIdByte())
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    /**
+     * Queries the members whose admin port has not responded through a gateway, concurrently.
+     *
+     * @param port the client port to show for a member whose entry has none
+     * @param brief whether to skip members that are probably down
+     * @param relays false to query only the gateway's own member
+     */
+    List<MemberState> complete(
+            List<MemberState> found, Gateway gateway, int port, boolean brief, boolean relays, Duration timeout)
+            throws InterruptedException {
+        // If this machine reaches client ports on other machines, the network is not the problem, and clients cannot
+        // reach an unresponsive member either. A state relayed through the gateway must not hide that.
+        boolean reachesOthers = found.stream()
+                .anyMatch(state -> isDirect(state)
+                        && !EnsembleProbe.HERE.equals(
+                                machineOf.apply(state.address().host())));
+        Map<Member, FutureTask<Relayed>> tasks = new HashMap<>();
+        for (Member member : list) {
+            MemberState state = stateOf(member, found);
+            boolean direct = state != null && isDirect(state);
+            boolean known = state != null && direct && (state.admin() != null || state.isApache());
+            if (!known && (direct || !brief || !reachesOthers) && (relays || member.id() == gateway.id())) {
+                tasks.put(member, start(gateway.client().forMember(member.id())));
+            }
+        }
+        long deadline = System.nanoTime() + timeout.toNanos();
+        List<MemberState> states = new ArrayList<>(found);
+        for (Member member : list) {
+            MemberState state = stateOf(member, found);
+            FutureTask<Relayed> task = tasks.get(member);
+            Relayed relayed = task == null ? null : await(task, deadline);
+            AdminClient admin = gateway.client().forMember(member.id());
+            if (relayed != null) {
+                states.remove(state);
+                states.add(
+                        state != null && (isDirect(state) || reachesOthers)
+                                ? withAdmin(state, relayed.metrics(), admin)
+                                : relayedState(member, state, relayed, admin, port));
+            } else if (state != null && state.admin() != null && gateway.local() && !state.isApache()) {
+                // The member's own admin port may require credentials from this machine that the local gateway does
+                // not, so fall back to the gateway if permission is denied.
+                AdminClient own = state.admin();
+                states.remove(state);
+                states.add(withAdmin(
+                        state, state.metrics(), own.url().equals(admin.url()) ? own : own.withFallback(admin)));
+            }
+        }
+        return sorted(states);
+    }
+
+    private boolean isDirect(MemberState state) {
+        return state.isAnswering() && !isUnlisted(state.address());
+    }
+
+    private MemberState relayedState(
+            Member member, @Nullable MemberState before, Relayed relayed, AdminClient admin, int port) {
+        ServerAddress client = member.client();
+        ServerAddress address = client == null ? new ServerAddress(member.hostForClients(), port) : client;
+        Srvr srvr = queries.parseSrvr(address, relayed.srvr());
+        String problem = before != null && before.isBlocked() ? before.problem() : srvr.problem();
+        return new MemberState(address, member, srvr.lines(), problem, relayed.metrics(), admin);
+    }
+
+    private static MemberState withAdmin(MemberState state, Map<String, @Nullable Object> metrics, AdminClient admin) {
+        return new MemberState(state.address(), state.member(), state.answer(), state.problem(), metrics, admin);
+    }
+
+    private static FutureTask<Relayed> start(AdminClient admin) {
+        FutureTask<Relayed> task = new FutureTask<>(
+                () -> new Relayed(String.valueOf(admin.get("member_summary").get("srvr")), admin.get("monitor")));
+        Thread thread = new Thread(task, "baton-probe");
+        thread.setDaemon(true);
+        thread.start();
+        return task;
+    }
+
+    /**
+     * Waits for a member's relayed responses. Returns null if there are none, in which case the member keeps the state
+     * that the direct queries found.
+     */
+    private static @Nullable Relayed await(FutureTask<Relayed> task, long deadline) throws InterruptedException {
+        try {
+            return task.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            task.cancel(true);
+            return null;
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof CommandException) {
+                return null;
+            }
+            throw new IllegalStateException("a relayed query failed", e.getCause());
+        }
+    }
+
+    private static @Nullable MemberState stateOf(Member member, List<MemberState> states) {
+        return states.stream()
+                .filter(state -> MemberMatch.number(state) == member.id())
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static List<MemberState> sorted(List<MemberState> states) {
+        return states.stream()
+                .sorted(Comparator.comparingLong(MemberMatch::number))
+                .toList();
+    }
+}

@@ -1,0 +1,163 @@
+package dev.baton.cli.job;
+
+import dev.baton.cli.BatonCommand;
+import dev.baton.cli.ExitCode;
+import dev.baton.cli.output.Table;
+import dev.baton.client.BatonClient;
+import dev.baton.recipes.scheduler.JobInspector;
+import dev.baton.recipes.scheduler.JobOutcome;
+import dev.baton.recipes.scheduler.JobRun;
+import dev.baton.recipes.scheduler.JobStatus;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** Lists, triggers, pauses and resumes scheduled jobs. */
+@Command(
+        name = "jobs",
+        description = {
+            "Lists, triggers, pauses and resumes scheduled jobs.",
+            "Pausing and resuming apply to all instances of a job."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  baton jobs",
+            "  baton jobs run /scopes/shop/jobs/clean-up",
+            "  baton jobs pause /scopes/shop/jobs/clean-up"
+        })
+public final class JobsCommand implements Callable<Integer> {
+    private static final String JOB_HELP = "The job's path, as listed by 'baton jobs'.";
+
+    /**
+     * The paths that are searched for jobs by default: those used by the Spring Boot starter and in the documentation.
+     */
+    private static final List<String> DEFAULT_ROOTS = List.of("/jobs", "/scopes");
+
+    private final BatonCommand baton;
+
+    @Parameters(
+            paramLabel = "PATH",
+            arity = "0..1",
+            description = "A job, or an ancestor of jobs. Default: /jobs and /scopes.")
+    private @Nullable String root;
+
+    private record Row(JobStatus job, int instances) {
+        Optional<JobRun> lastRun() {
+            return job.history().stream()
+                    .filter(run -> run.outcome() != JobOutcome.RUNNING)
+                    .findFirst();
+        }
+
+        String state() {
+            List<String> states = new ArrayList<>();
+            if (job.paused()) {
+                states.add("paused");
+            }
+            if (job.running().isPresent()) {
+                states.add("running");
+            }
+            if (job.runRequested()) {
+                states.add("requested");
+            }
+            return states.isEmpty() ? "idle" : String.join(",", states);
+        }
+    }
+
+    public JobsCommand(BatonCommand baton) {
+        this.baton = baton;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        BatonClient client = baton.client();
+        JobInspector inspector = JobInspector.on(client);
+        List<String> roots = root == null ? DEFAULT_ROOTS : List.of(root);
+        List<Row> rows = new ArrayList<>();
+        for (String path : roots) {
+            inspector.jobs(path).forEach(job -> rows.add(new Row(job, inspector.instanceCount(job.path()))));
+        }
+        baton.printer().print(table(), rows);
+        if (rows.isEmpty()) {
+            baton.printNote(
+                    root != null && client.exists(root).isEmpty()
+                            ? "No jobs found: " + root + " does not exist."
+                            : "There is no job at or below " + String.join(" or ", roots) + ".");
+        }
+        return ExitCode.OK;
+    }
+
+    @Command(
+            name = "run",
+            description = "Triggers one run, even if the job is paused. It starts once no other run is in progress.")
+    int run(@Parameters(paramLabel = "JOB", description = JOB_HELP) String path) throws InterruptedException {
+        JobInspector inspector = JobInspector.on(baton.client());
+        // Count the instances first, so that the command cannot fail after it has triggered the job.
+        int instances = inspector.instanceCount(path);
+        boolean accepted = inspector.runNow(path);
+        baton.printer()
+                .print(
+                        accepted ? "Requested a run of " + path + "." : "A run of " + path + " is already waiting.",
+                        Map.of("job", path, "accepted", accepted, "instances", instances));
+        if (instances == 0) {
+            baton.printNote("No instance of the job is up. The first one that starts will run it.");
+        }
+        return ExitCode.OK;
+    }
+
+    @Command(
+            name = "pause",
+            description = "Suspends scheduled runs until the job is resumed. A run in progress continues.")
+    int pause(@Parameters(paramLabel = "JOB", description = JOB_HELP) String path) throws InterruptedException {
+        Optional<JobRun> running = JobInspector.on(baton.client()).pause(path).running();
+        baton.printer()
+                .print("Paused " + path + ".", Map.of("job", path, "paused", true, "running", running.isPresent()));
+        running.ifPresent(run -> baton.printNote("The current run on " + run.instance() + " continues."));
+        return ExitCode.OK;
+    }
+
+    @Command(
+            name = "resume",
+            description = "Resumes a job at its next scheduled time. Runs missed while it was paused are skipped.")
+    int resume(@Parameters(paramLabel = "JOB", description = JOB_HELP) String path) throws InterruptedException {
+        JobInspector.on(baton.client()).resume(path);
+        baton.printer().print("Resumed " + path + ".", Map.of("job", path, "paused", false));
+        return ExitCode.OK;
+    }
+
+    private static Table<Row> table() {
+        return new Table<Row>()
+                .column("JOB", "job", row -> row.job().path())
+                .column("SCHEDULE", "schedule", row -> row.job().schedule())
+                .column("STATE", "state", Row::state)
+                .column("INSTANCES", "instances", Row::instances)
+                .column(
+                        "LAST RUN",
+                        "lastOutcome",
+                        row -> row.lastRun().map(run -> run.outcome().name()).orElse(null))
+                .column(
+                        "LAST SUCCESS",
+                        "lastSuccess",
+                        row -> time(row.job().lastSuccess().map(JobRun::ended)))
+                .column("NEXT RUN", "nextRun", row -> time(row.job().nextRun()))
+                .field("paused", row -> row.job().paused())
+                .field("runRequested", row -> row.job().runRequested())
+                .field(
+                        "runningOn",
+                        row -> row.job().running().map(JobRun::instance).orElse(null))
+                .field("lastError", row -> row.lastRun().map(JobRun::message).orElse(null))
+                .field("overdueSeconds", row -> row.job().overdue(Instant.now()).toSeconds());
+    }
+
+    private static @Nullable String time(Optional<Instant> time) {
+        return time.map(exact -> exact.truncatedTo(ChronoUnit.SECONDS).toString())
+                .orElse(null);
+    }
+}

@@ -1,0 +1,91 @@
+package dev.baton.cli.queue;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.error.NoAuthException;
+import dev.baton.client.error.NoNodeException;
+import dev.baton.data.Stat;
+import dev.baton.wire.path.ZnodePath;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/** Finds the work queues at and below a path, by their items or by the state that consumers keep beside them. */
+final class QueueFinder {
+    private static final Pattern ITEM = Pattern.compile("queue-.*\\d{10}");
+    private static final List<String> COMPANIONS = List.of("-claims", "-state", "-dead");
+
+    final SortedSet<String> queues = new TreeSet<>();
+
+    /** The znodes that the client may not list, which can hide queues. */
+    final SortedSet<String> refused = new TreeSet<>();
+
+    private final BatonClient client;
+
+    QueueFinder(BatonClient client, String root) {
+        this.client = client;
+        client.sync(root);
+        if (!root.equals(ZnodePath.ROOT) && hasState(root)) {
+            queues.add(root);
+            return;
+        }
+        Deque<String> pending = new ArrayDeque<>(List.of(root));
+        while (!pending.isEmpty()) {
+            String path = pending.pop();
+            List<String> children = children(path);
+            if (!path.equals(ZnodePath.ROOT) && hasItems(path, children)) {
+                queues.add(path);
+                continue;
+            }
+            SortedSet<String> others = new TreeSet<>(children);
+            for (String child : children) {
+                String name = child.replaceFirst("(?<=.)-state$", "");
+                if (!name.equals(child) && hasState(ZnodePath.child(path, name))) {
+                    queues.add(ZnodePath.child(path, name));
+                    others.remove(name);
+                    COMPANIONS.forEach(suffix -> others.remove(name + suffix));
+                }
+            }
+            others.stream()
+                    .filter(child -> !ITEM.matcher(child).matches())
+                    .forEach(child -> pending.push(ZnodePath.child(path, child)));
+        }
+    }
+
+    private boolean hasState(String queue) {
+        return children(queue + "-state").contains("waiters");
+    }
+
+    /**
+     * Returns whether the children are queue items. Claims have the same names but are ephemeral, so this checks one
+     * child's stat, starting with the newest, which is the least likely to have been deleted already.
+     */
+    private boolean hasItems(String path, List<String> children) {
+        try {
+            return children.stream()
+                    .filter(child -> ITEM.matcher(child).matches())
+                    .sorted((one, other) -> other.compareTo(one))
+                    .map(child -> client.exists(ZnodePath.child(path, child)))
+                    .flatMap(Optional::stream)
+                    .findFirst()
+                    .map(Stat::ephemeralOwner)
+                    .equals(Optional.of(0L));
+        } catch (NoAuthException e) {
+            return true; // assume a queue; reading its status then reports the missing permission
+        }
+    }
+
+    private List<String> children(String path) {
+        try {
+            return client.getChildren(path).names();
+        } catch (NoNodeException e) {
+            return List.of();
+        } catch (NoAuthException e) {
+            refused.add(path);
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,214 @@
+package dev.baton.cli.store;
+
+import dev.baton.cli.BatonCommand;
+import dev.baton.cli.CommandException;
+import dev.baton.cli.ExitCode;
+import dev.baton.cli.output.Table;
+import dev.baton.client.BatonClient;
+import dev.baton.recipes.config.ConfigStore;
+import dev.baton.recipes.config.ConfigUpdate;
+import dev.baton.recipes.config.ConfigVersion;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Publishes, lists, shows and rolls back the versions of a {@link ConfigStore}. */
+@Command(
+        name = "settings",
+        description = {
+            "Publishes and rolls back application configuration.",
+            "Applications read the versions with a ConfigStore, or with spring.config.import=baton:PATH."
+        },
+        synopsisSubcommandLabel = "COMMAND",
+        footer = {
+            "",
+            "Examples:",
+            "  baton settings publish /settings/shop shop.tax=19 --reason 'New tax rate'",
+            "  baton settings list /settings/shop",
+            "  baton settings rollback /settings/shop 6"
+        })
+public final class SettingsCommand {
+    private static final String PATH_HELP = "The path of the configuration.";
+    private static final String AUTHOR_HELP = "The author to record in the history. Default: the current user.";
+    private static final Set<String> CHILDREN_OF_A_STORE = Set.of("current", "versions", "acks");
+
+    private final BatonCommand baton;
+
+    public SettingsCommand(BatonCommand baton) {
+        this.baton = baton;
+    }
+
+    @Command(
+            name = "publish",
+            description = "Publishes a new version. Keys that you do not specify keep their values.",
+            footer = {
+                "",
+                "Example:",
+                "  baton settings publish /settings/shop --file shop.yaml --replace --reason 'Release 7'"
+            })
+    int publish(
+            @Parameters(index = "0", paramLabel = "PATH", description = PATH_HELP) String path,
+            @Parameters(index = "1..*", paramLabel = "KEY=VALUE", description = "New values. They override the file.")
+                    @Nullable
+                    Map<String, String> values,
+            @Option(names = "--file", paramLabel = "FILE", description = "Read values from a YAML or properties file.")
+                    @Nullable
+                    Path file,
+            @Option(names = "--remove", paramLabel = "KEY", description = "Remove a key. Can be repeated.") @Nullable
+                    List<String> removed,
+            @Option(names = "--replace", description = "Remove all keys that this command does not set.")
+                    boolean replace,
+            @Option(
+                            names = "--reason",
+                            paramLabel = "TEXT",
+                            required = true,
+                            description = "The reason to record in the history.")
+                    String reason,
+            @Option(names = "--author", paramLabel = "NAME", description = AUTHOR_HELP) @Nullable String author)
+            throws IOException, InterruptedException {
+        Map<String, String> changes = new TreeMap<>(file == null ? Map.of() : SettingsFile.read(file));
+        changes.putAll(Objects.requireNonNullElse(values, Map.of()));
+        if (changes.isEmpty() && (removed == null || replace)) {
+            throw new CommandException(ExitCode.USAGE, "There are no values to publish. Add KEY=VALUE or --file.");
+        }
+        ConfigUpdate update = replace
+                ? ConfigUpdate.replaceAll(changes, authorOr(author), reason)
+                : ConfigUpdate.of(changes, authorOr(author), reason);
+        if (removed != null) {
+            update = update.withRemoved(removed.stream().distinct().toArray(String[]::new));
+        }
+        refusePlainSubtree(path);
+        return printPublished(path, ConfigStore.on(baton.client(), path).publish(update));
+    }
+
+    /**
+     * Fails if the path holds ordinary znodes instead of a store. Applications that import them as properties would
+     * lose them all if the path became a store.
+     */
+    private void refusePlainSubtree(String path) throws InterruptedException {
+        BatonClient client = baton.client();
+        List<String> children = client.exists(path).isEmpty()
+                ? List.of()
+                : client.getChildren(path).names();
+        if (!children.contains("versions") && !CHILDREN_OF_A_STORE.containsAll(children)) {
+            throw new CommandException(
+                    ExitCode.FAILED,
+                    path + " contains ordinary znodes, not published versions. Choose a"
+                            + " new path, or change its znodes with 'baton set'.");
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = "Lists the most recent versions, oldest first.",
+            footer = {"", "Example:", "  baton settings list /settings/shop --last 5"})
+    int list(
+            @Parameters(paramLabel = "PATH", description = PATH_HELP) String path,
+            @Option(
+                            names = "--last",
+                            paramLabel = "COUNT",
+                            defaultValue = "20",
+                            description = "Number of versions to list. Default: 20.")
+                    int last)
+            throws InterruptedException {
+        if (last < 1) {
+            throw new CommandException(ExitCode.USAGE, "Option --last must be at least 1.");
+        }
+        ConfigStore store = ConfigStore.on(baton.client(), path);
+        long active = store.current().number();
+        long staged = store.staged().map(one -> one.version().number()).orElse(0L);
+        if (active == 0 && staged == 0) {
+            throw nothingPublished(path);
+        }
+        List<Long> numbers = store.versionNumbers();
+        List<ConfigVersion> versions = new ArrayList<>();
+        for (long number : numbers.subList(Math.max(0, numbers.size() - last), numbers.size())) {
+            versions.add(store.version(number));
+        }
+        Table<ConfigVersion> table = new Table<ConfigVersion>()
+                .column("VERSION", "version", ConfigVersion::number)
+                .column(
+                        "STATE",
+                        "state",
+                        one -> one.number() == active ? "active" : one.number() == staged ? "staged" : null)
+                .column(
+                        "PUBLISHED",
+                        "published",
+                        one -> Instant.ofEpochMilli(one.publishedAtMillis()).toString())
+                .column("AUTHOR", "author", ConfigVersion::author)
+                .column("REASON", "reason", ConfigVersion::reason);
+        baton.printer().print(table, versions);
+        if (numbers.size() > last) {
+            baton.printNote("Showing " + last + " of " + numbers.size() + " versions. Use --last to show more.");
+        }
+        return ExitCode.OK;
+    }
+
+    @Command(
+            name = "show",
+            description = "Shows the values of a version.",
+            footer = {"", "Example:", "  baton settings show /settings/shop 6"})
+    int show(
+            @Parameters(index = "0", paramLabel = "PATH", description = PATH_HELP) String path,
+            @Parameters(
+                            index = "1",
+                            arity = "0..1",
+                            paramLabel = "VERSION",
+                            description = "Default: the active version.")
+                    @Nullable
+                    Long number)
+            throws InterruptedException {
+        ConfigStore store = ConfigStore.on(baton.client(), path);
+        ConfigVersion version = number == null ? store.current() : store.version(number);
+        if (version.equals(ConfigVersion.NONE)) {
+            throw nothingPublished(path);
+        }
+        Table<Map.Entry<String, String>> table = new Table<Map.Entry<String, String>>()
+                .column("KEY", "key", Map.Entry::getKey)
+                .column("VALUE", "value", Map.Entry::getValue);
+        baton.printer().print(table, List.copyOf(version.values().entrySet()));
+        return ExitCode.OK;
+    }
+
+    @Command(
+            name = "rollback",
+            description = "Publishes the values of an earlier version as a new version.",
+            footer = {"", "Example:", "  baton settings rollback /settings/shop 6"})
+    int rollback(
+            @Parameters(index = "0", paramLabel = "PATH", description = PATH_HELP) String path,
+            @Parameters(index = "1", paramLabel = "VERSION", description = "The version to roll back to.") long number,
+            @Option(names = "--reason", paramLabel = "TEXT", description = "The reason to record in the history.")
+                    @Nullable
+                    String reason,
+            @Option(names = "--author", paramLabel = "NAME", description = AUTHOR_HELP) @Nullable String author)
+            throws InterruptedException {
+        String why = Objects.requireNonNullElse(reason, "Roll back to version " + number);
+        return printPublished(path, ConfigStore.on(baton.client(), path).rollback(number, authorOr(author), why));
+    }
+
+    private int printPublished(String path, ConfigVersion version) {
+        baton.printer()
+                .print(
+                        "Published version " + version.number() + " of " + path + ".",
+                        Map.of("version", version.number()));
+        return ExitCode.OK;
+    }
+
+    private static CommandException nothingPublished(String path) {
+        return new CommandException(ExitCode.NO_ZNODE, "No version is published at " + path + ".");
+    }
+
+    private static String authorOr(@Nullable String author) {
+        return author != null ? author : ProcessHandle.current().info().user().orElse("unknown");
+    }
+}

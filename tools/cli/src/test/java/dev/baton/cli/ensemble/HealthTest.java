@@ -1,0 +1,240 @@
+package dev.baton.cli.ensemble;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.baton.cli.ExitCode;
+import dev.baton.cli.ServerAddress;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.quorum.QuorumVerifier;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HealthTest {
+    private record Result(String sentence, int exitCode) {}
+
+    private static Result resultOf(EnsembleState ensemble) {
+        Health health = Health.of(ensemble);
+        return new Result(health.sentence(), health.exitCode());
+    }
+
+    private static MemberState state(int id, @Nullable String role) {
+        Member member = id == 0 ? null : Member.parse("server." + id + "=h" + id + ":1:2;3");
+        return new MemberState(
+                new ServerAddress("h" + id, 3),
+                member,
+                role == null ? Map.of() : Map.of("Mode", role, "Zookeeper version", "3.9.6-baton-1.0"),
+                role == null ? "timed out" : null,
+                Map.of(),
+                null);
+    }
+
+    private static Result healthOf(MemberState... states) {
+        List<Member> list = Stream.of(states)
+                .flatMap(state -> Stream.ofNullable(state.member()))
+                .toList();
+        return resultOf(new EnsembleState(list, List.of(states)));
+    }
+
+    @Test
+    void oneOfThreeMayFail() {
+        Result health = healthOf(state(1, "follower"), state(2, "follower"), state(3, "leader"));
+        assertThat(health).isEqualTo(new Result("Fine. One member may fail.", ExitCode.OK));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "disk-low | Disk space is low on member 2. One member may fail. | 0",
+                "disk-slow | The disk is slow on member 2. One member may fail. | 0",
+                "disk-low data-differs | Members have different data: clients can read wrong values. | 1",
+                "no-contact | Member 2 is missing. No other member may fail. | 7",
+                "of-a-later-version | Fine. One member may fail. | 0"
+            })
+    void theConditionsOfAMemberDecideTheVerdict(String conditions, String sentence, int exitCode) {
+        MemberState second = with(state(2, "follower"), "Conditions", conditions);
+        assertThat(healthOf(state(1, "follower"), second, state(3, "leader")))
+                .isEqualTo(new Result(sentence, exitCode));
+    }
+
+    private static MemberState with(MemberState state, String line, String value) {
+        Map<String, String> answer = new HashMap<>(state.answer());
+        answer.put(line, value);
+        return new MemberState(state.address(), state.member(), answer, null, Map.of(), null);
+    }
+
+    @Test
+    void aLeaderWithoutContactIsNotEnough() {
+        assertThat(healthOf(state(1, null), state(2, null), with(state(3, "leader"), "Conditions", "no-contact")))
+                .isEqualTo(new Result("Clients cannot write, or their writes are very slow.", ExitCode.FAILED));
+    }
+
+    @Test
+    void nothingIsClaimedAboutTheDisksOfApacheZooKeeper() {
+        MemberState apache = with(state(1, "follower"), "Zookeeper version", "3.9.4-7246445e, built on 2025-08-19");
+        assertThat(healthOf(apache, state(2, "follower"), state(3, "leader")))
+                .isEqualTo(new Result("All members are available. One member may fail.", ExitCode.OK));
+    }
+
+    /** A majority would survive the loss of any member, but member 1 has most of the weight. */
+    @Test
+    void weightsDecideHowManyMayFail() {
+        String config = "server.1=h1:1:2;3\nserver.2=h2:1:2;3\nserver.3=h3:1:2;3\ngroup.1=1:2:3\nweight.1=3";
+        EnsembleState ensemble = new EnsembleState(
+                Member.ofConfig(config),
+                List.of(state(1, "leader"), state(2, "follower"), state(3, "follower")),
+                QuorumVerifier.of(EnsembleConfig.parse(config)));
+        assertThat(resultOf(ensemble).sentence()).isEqualTo("Fine. No member may fail.");
+    }
+
+    @Test
+    void theSpareMemberIsDown() {
+        Result health = healthOf(state(1, null), state(2, "follower"), state(3, "leader"));
+        assertThat(health.sentence()).isEqualTo("Member 1 is missing. No other member may fail.");
+        assertThat(health.exitCode()).isEqualTo(7);
+    }
+
+    @Test
+    void aMissingObserverIsNamedButCostsNoSpareVoter() {
+        Member observer = Member.parse("server.4=h4:1:2:observer;3");
+        MemberState missing =
+                new MemberState(new ServerAddress("h4", 3), observer, Map.of(), "refused", Map.of(), null);
+        assertThat(healthOf(state(1, "follower"), state(2, "follower"), state(3, "leader"), missing))
+                .isEqualTo(new Result("Observer 4 is missing. One member may fail.", ExitCode.OK));
+    }
+
+    @Test
+    void withoutAListEachMissingServerCanBeAVoter() {
+        assertThat(healthOf(state(0, "follower")).exitCode()).isEqualTo(ExitCode.OK);
+        assertThat(healthOf(state(0, "follower"), state(0, null)).exitCode()).isEqualTo(ExitCode.VOTER_MISSING);
+    }
+
+    /** A firewall can be between this machine and most members. */
+    @Test
+    void aFollowerThatServesHasAQuorum() {
+        Result health = healthOf(state(1, "follower"), state(2, null), state(3, null));
+        assertThat(health)
+                .isEqualTo(new Result(
+                        "Clients can write, but only 1 of 3 voters are reachable from this machine.",
+                        ExitCode.VOTER_MISSING));
+    }
+
+    @Test
+    void aServerOutsideOfTheListDoesNotCount() {
+        Result health = healthOf(state(1, "follower"), state(2, "follower"), state(3, "leader"), state(0, null));
+        assertThat(health.sentence()).isEqualTo("Fine. One member may fail.");
+    }
+
+    @Test
+    void noServerAnswers() {
+        assertThat(healthOf(state(0, null))).isEqualTo(new Result("No server is reachable.", ExitCode.NOT_CONNECTED));
+    }
+
+    /** The other members can have a quorum. */
+    @Test
+    void aServerWithoutAQuorumDoesNotKnowTheOthers() {
+        MemberState alone = new MemberState(
+                new ServerAddress("h1", 3),
+                null,
+                Map.of(),
+                "This ZooKeeper instance is not currently serving requests",
+                Map.of(),
+                null);
+        assertThat(healthOf(alone))
+                .isEqualTo(new Result(
+                        "No quorum: clients of these servers cannot write."
+                                + " If a member is missing here, add it to --connect.",
+                        ExitCode.FAILED));
+    }
+
+    /** The servers can require a login before they show the configuration. */
+    @Test
+    void aFollowerWithoutAListOfMembersDoesNotTellHowManyMayFail() {
+        assertThat(healthOf(state(0, "follower")).sentence())
+                .startsWith("Clients can write, but the member list could not be read.");
+    }
+
+    @Test
+    void aStandaloneServerIsFine() {
+        assertThat(healthOf(state(0, "standalone")))
+                .isEqualTo(new Result("Fine. A standalone server has no spare member.", ExitCode.OK));
+    }
+
+    /** A zoo.cfg without server entries separates a member from the others. */
+    @Test
+    void aMemberThatServesAloneIsAnError() {
+        List<MemberState> members = List.of(state(1, "standalone"), state(2, "follower"), state(3, "leader"));
+        Result health = healthOf(members.toArray(MemberState[]::new));
+        assertThat(health.sentence()).startsWith("h1:3 is running standalone");
+        assertThat(health.exitCode()).isEqualTo(ExitCode.FAILED);
+        assertThat(members).extracting(one -> one.isSeparate(members)).containsExactly(true, false, false);
+    }
+
+    /** After a restore onto some of the members, the others can still be a quorum of their old list. */
+    @Test
+    void twoLeadersAreAnError() {
+        Result health = healthOf(
+                state(1, "follower"),
+                state(2, "follower"),
+                state(3, "leader"),
+                state(4, "follower"),
+                state(5, "leader"));
+        assertThat(health.sentence()).startsWith("h3:3 and h5:3 each lead a separate ensemble");
+        assertThat(health.exitCode()).isEqualTo(ExitCode.FAILED);
+    }
+
+    /** A leader that hangs still has its followers for some seconds, but no request succeeds. */
+    @Test
+    void aFollowerWithoutAnAnswerOfItsLeaderIsNotFine() {
+        Result health = healthOf(blocked(1), blocked(2), state(3, null));
+        assertThat(health)
+                .isEqualTo(new Result("Clients cannot write, or their writes are very slow.", ExitCode.FAILED));
+    }
+
+    @Test
+    void oneFollowerHasLostItsLeader() {
+        Result health = healthOf(blocked(1), state(2, "follower"), state(3, "leader"));
+        assertThat(health.sentence()).isEqualTo("Clients of h1:3 cannot write, or their writes are very slow.");
+        assertThat(health.exitCode()).isEqualTo(ExitCode.FAILED);
+    }
+
+    private static MemberState blocked(int id) {
+        MemberState state = state(id, "follower");
+        return new MemberState(
+                state.address(),
+                state.member(),
+                state.answer(),
+                "did not create a session within 400 ms",
+                Map.of(),
+                null);
+    }
+
+    /** The members of one machine can have a list without their ports for clients. */
+    @Test
+    void serversWithoutANumberCountAsVotersOfTheList() {
+        List<Member> list = Member.ofConfig("server.1=h:1:2\nserver.2=h:3:4\nserver.3=h:5:6");
+        MemberState leader = state(0, "leader");
+        MemberState follower = state(0, "follower");
+        assertThat(resultOf(new EnsembleState(list, List.of(leader, follower, follower)))
+                        .sentence())
+                .isEqualTo("Fine. One member may fail.");
+        assertThat(resultOf(new EnsembleState(list, List.of(leader, follower, state(0, null))))
+                        .sentence())
+                .isEqualTo("Member h0:3 is missing. No other member may fail.");
+        assertThat(resultOf(new EnsembleState(list, List.of(leader))).sentence())
+                .isEqualTo("The state of members 2 and 3 is unknown.");
+    }
+
+    /** With readonlymode.enabled, a member without a quorum answers reads. */
+    @Test
+    void aReadOnlyServerHasNoQuorum() {
+        assertThat(healthOf(state(1, "read-only"), state(2, null), state(3, null)))
+                .isEqualTo(new Result("No quorum: clients cannot write.", ExitCode.FAILED));
+    }
+}

@@ -1,0 +1,307 @@
+package dev.baton.cli.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.baton.cli.ExitCode;
+import dev.baton.cli.ServerAddress;
+import dev.baton.cli.config.Settings;
+import dev.baton.cli.net.FourLetterWord;
+import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
+import dev.baton.server.BatonServer;
+import dev.baton.server.PortReservation;
+import dev.baton.server.config.ConfigLoader;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.ensemble.EnsembleMember;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.function.ToIntFunction;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Operates an ensemble through the admin port of a single member, which is all that the default settings offer. */
+class AnyMemberTest {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final String SUPER = " --auth digest:super:secret";
+
+    @TempDir
+    private Path dir;
+
+    private final Map<Integer, BatonServer> servers = new TreeMap<>();
+    private final List<AutoCloseable> resources = new ArrayList<>();
+    private String connect = "";
+    private String admin = "";
+
+    private record Result(int code, String output) {}
+
+    /** Where the operator is. */
+    enum Place {
+        /** Reaches all client ports, and one admin port. */
+        MEMBER,
+        /** Reaches both ports of one member, and none under its listed address. */
+        PORT_FORWARD,
+        /** Reaches another member with every connection. */
+        LOAD_BALANCER
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        for (int i = resources.size() - 1; i >= 0; i--) {
+            resources.get(i).close();
+        }
+    }
+
+    private <T extends AutoCloseable> T keep(T resource) {
+        resources.add(resource);
+        return resource;
+    }
+
+    private int freePort() {
+        return keep(PortReservation.open()).port();
+    }
+
+    private void start(Place place, String settings) throws IOException {
+        List<EnsembleMember> members = new ArrayList<>();
+        for (int id = 1; id <= 3; id++) {
+            members.add(EnsembleMember.of(id, "127.0.0.1", freePort(), freePort())
+                    .withClientAddress("127.0.0.1", freePort()));
+        }
+        for (int id = 1; id <= 3; id++) {
+            int port = place == Place.MEMBER ? members.get(id - 1).clientPort() : 0;
+            Path file = Files.writeString(
+                    dir.resolve(id + ".cfg"),
+                    "dataDir=" + dir.resolve("data" + id) + "\nclientPort=" + port + "\nadmin.serverPort=0\n"
+                            + "admin.serverAddress=127.0.0.1\nadmin.rateLimiterIntervalInMS=0\n"
+                            + "forceSync=no\npreAllocSize=64\ninitLimit=30\nsyncLimit=30\nmaxSessionTimeout=120000\n"
+                            + "DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4=\n"
+                            + settings);
+            servers.put(
+                    id,
+                    keep(BatonServer.start(ConfigLoader.load(file, new Properties(), true)
+                            .options()
+                            .withEnsembleConfig(EnsembleConfig.of(members), id))));
+        }
+        BatonServer follower = servers.get(awaitFollower());
+        boolean balanced = place == Place.LOAD_BALANCER;
+        connect = "127.0.0.1:" + (balanced ? balance(BatonServer::clientPort) : follower.clientPort());
+        admin = "http://127.0.0.1:" + (balanced ? balance(BatonServer::adminPort) : follower.adminPort());
+    }
+
+    private String srvr(int id) throws IOException {
+        return FourLetterWord.ask(
+                new ServerAddress("127.0.0.1", servers.get(id).clientPort()), "srvr", null, (int) LIMIT.toMillis());
+    }
+
+    /** Waits until all members serve, and returns a follower. */
+    private int awaitFollower() throws IOException {
+        for (int id : servers.keySet()) {
+            await().atMost(LIMIT).pollInterval(Duration.ofMillis(10)).until(() -> srvr(id).contains("Mode: "));
+        }
+        return srvr(1).contains("Mode: follower") ? 1 : 2;
+    }
+
+    /** Starts a proxy that sends each connection to the next member. Returns its port. */
+    private int balance(ToIntFunction<BatonServer> portOf) throws IOException {
+        ServerSocket listener = keep(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
+        List<Integer> ports = servers.values().stream().map(portOf::applyAsInt).toList();
+        daemon(() -> {
+            for (int next = 0; ; next++) {
+                Socket in = listener.accept();
+                Socket out = new Socket(InetAddress.getLoopbackAddress(), ports.get(next % ports.size()));
+                daemon(() -> copy(in, out));
+                daemon(() -> copy(out, in));
+            }
+        });
+        return listener.getLocalPort();
+    }
+
+    private static void copy(Socket from, Socket to) throws IOException {
+        try (from;
+                to) {
+            from.getInputStream().transferTo(to.getOutputStream());
+        }
+    }
+
+    private interface Io {
+        void run() throws IOException;
+    }
+
+    private static void daemon(Io work) {
+        Thread thread = new Thread(() -> {
+            try {
+                work.run();
+            } catch (IOException closed) {
+                // The other direction or the test has closed the socket.
+            }
+        });
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private Result run(String line) {
+        StringWriter out = new StringWriter();
+        Settings settings =
+                new Settings(Map.of("BATON_CONNECT", connect, "BATON_ADMIN", admin, "BATON_TIMEOUT", "60"), dir);
+        PrintWriter writer = new PrintWriter(out, true);
+        return new Result(BatonMain.run(settings, writer, writer, line.split(" ")), out.toString());
+    }
+
+    private String run(int exitCode, String line) {
+        Result result = run(line);
+        assertThat(result.code()).as("%s: %s", line, result.output()).isEqualTo(exitCode);
+        return result.output();
+    }
+
+    /** Opens a session on a member, and returns its ID. */
+    private String session(int id) throws InterruptedException {
+        BatonClient client = keep(BatonClient.connect(
+                ClientOptions.of(servers.get(id).connectString()).withSessionTimeout(LIMIT)));
+        assertThat(client.awaitConnected(LIMIT)).isTrue();
+        return "0x" + Long.toHexString(client.sessionId());
+    }
+
+    /** Moves the leadership. On a busy machine the leader may give up, because the follower is too slow. */
+    private void move(String arguments) {
+        await().atMost(LIMIT).pollDelay(Duration.ZERO).untilAsserted(() -> {
+            awaitFollower();
+            assertThat(run(0, "leader move" + arguments)).contains(" is now the leader.");
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("extended")
+    void theCommandsCoverAllMembersWithoutCredentials(Place place) throws IOException, InterruptedException {
+        start(place, "");
+        String[] sessions = {session(1), session(2), session(3)};
+
+        assertThat(run(0, "sessions")).contains(sessions);
+        assertThat(run(0, "metrics znode_count"))
+                .containsPattern("(?s)znode_count +1 .*znode_count +2 .*znode_count +3 ");
+        String status = run("status").output();
+        assertThat(status).doesNotContain("UNREACHABLE", "NO MEMBER").containsOnlyOnce(" leader ");
+        assertThat(status.lines().filter(line -> line.contains("GiB") && line.contains("baton ")))
+                .hasSize(3);
+        assertThat(run("doctor").output())
+                .contains("All members have the same member list.")
+                .doesNotContain("SKIPPED", "myid");
+
+        assertThat(run(0, "kick " + sessions[0])).contains("Expired 1 of 1");
+        run("kick --yes 127.0.0.1");
+        await().atMost(LIMIT)
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(run(0, "sessions")).doesNotContain(sessions));
+
+        int follower = awaitFollower();
+        move(" " + follower);
+        assertThat(srvr(follower)).contains("Mode: leader");
+        awaitFollower();
+
+        assertThat(run(ExitCode.FAILED, "member add --wait server.4=zk4.invalid:2888:3888;2181"))
+                .contains("is fixed by its configuration files", "reconfigEnabled=true")
+                .doesNotContain("RECONFIG_DISABLED", "Helm", "Waiting");
+    }
+
+    @Test
+    void aFollowerForwardsWhatOnlyTheLeaderCanDo() throws IOException, InterruptedException {
+        start(Place.MEMBER, "");
+        int follower = awaitFollower();
+        String session = session(3);
+
+        assertThat(post(follower, "expire_session?id=" + session)).contains("200 OK", "\"expired\" : true");
+        assertThat(post(follower, "move_leader?to=9")).contains("503 ", "Member 9 is not a voter");
+        assertThat(post(follower, "stat_reset?member=9")).contains("400 ", "no member 9");
+        assertThat(post(follower, "snapshot?member=3", "Authorization: ip -")).contains("400 ", "cannot be relayed");
+        assertThat(run(0, "leader move --if-leader")).contains("Nothing to do");
+        await().atMost(LIMIT)
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(
+                        () -> assertThat(post(awaitFollower(), "move_leader")).contains("200 OK"));
+        awaitFollower();
+        assertThat(run(0, "backup save " + dir.resolve("backup.zip"))).contains("backup.zip");
+
+        // The admin port is closed at the first server's address, and the second server is on this machine.
+        int here = awaitFollower();
+        connect = "127.0.0.2:1,localhost:" + servers.get(here).clientPort();
+        admin = "http://{host}:" + servers.get(here).adminPort();
+        assertThat(run(0, "backup save " + dir.resolve("local.zip"))).contains("on this machine", "local.zip");
+    }
+
+    @Test
+    void anonymousOperatorsGetNowhereFromAnotherMachineOrWithAProtectedRoot() throws IOException, InterruptedException {
+        start(Place.MEMBER, "");
+        int follower = awaitFollower();
+        String session = session(3);
+        List<String> commands = List.of("move_leader", "expire_session?id=" + session, "shed?percentage=9&member=3");
+        String remote = "X-Forwarded-For: 10.1.2.3";
+        for (String command : commands) {
+            assertThat(post(follower, command, remote)).contains("401 ", "From another machine");
+            assertThat(post(follower, command, remote, "Authorization: digest made:up"))
+                    .contains("403 ");
+        }
+        assertThat(send("GET", follower, "connections?member=3", remote)).contains("401 ");
+        assertThat(run("doctor").output()).containsPattern("WARN +root ACL +Any client can make itself administrator");
+
+        // This runs on the follower, which has therefore applied the change.
+        run(0, "setAcl / world:anyone:cdrw");
+        assertThat(run("doctor").output()).containsPattern("OK +root ACL");
+        for (String command : commands) {
+            assertThat(post(follower, command)).contains("401 ");
+        }
+        assertThat(run(ExitCode.NO_RIGHT, "leader move")).contains("BATON_AUTH");
+        run(ExitCode.NO_RIGHT, "kick " + session);
+        assertThat(run(0, "kick " + session + SUPER)).contains("Expired 1 of 1");
+    }
+
+    @Test
+    @Tag("extended")
+    void aMemberThatIsDownIsNamedAndLocalSessionsAreClosedToo() throws IOException, InterruptedException {
+        start(Place.MEMBER, "localSessionsEnabled=true\n");
+        int follower = awaitFollower();
+        String local = session(follower);
+        assertThat(run(0, "kick " + local)).contains("Expired 1 of 1");
+
+        int other = srvr(3).contains("Mode: follower") ? 3 : 3 - follower;
+        servers.get(other).close();
+        String remaining = session(follower);
+        String missing = "Incomplete: the sessions of member " + other + " at ";
+        assertThat(run(ExitCode.VOTER_MISSING, "sessions")).contains(remaining, missing);
+        assertThat(run(ExitCode.VOTER_MISSING, "kick --dry-run 127.0.0.1")).contains(remaining, missing);
+        assertThat(run(ExitCode.VOTER_MISSING, "metrics uptime")).contains("the metrics of member " + other + " at ");
+    }
+
+    private String post(int id, String command, String... headers) throws IOException {
+        return send("POST", id, command, headers);
+    }
+
+    private String send(String method, int id, String command, String... headers) throws IOException {
+        try (Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), servers.get(id).adminPort())) {
+            StringBuilder request =
+                    new StringBuilder(method + " /commands/" + command + " HTTP/1.1\r\nHost: localhost\r\n");
+            for (String header : headers) {
+                request.append(header).append("\r\n");
+            }
+            socket.getOutputStream().write((request + "\r\n").getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+}

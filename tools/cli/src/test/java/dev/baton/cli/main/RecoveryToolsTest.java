@@ -1,0 +1,411 @@
+package dev.baton.cli.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.baton.cli.ExitCode;
+import dev.baton.cli.config.Settings;
+import dev.baton.cli.config.Terminal;
+import dev.baton.client.BatonClient;
+import dev.baton.client.CreateOptions;
+import dev.baton.client.DeleteOptions;
+import dev.baton.client.Transaction;
+import dev.baton.data.Acl;
+import dev.baton.data.AclId;
+import dev.baton.data.CreateMode;
+import dev.baton.data.Perms;
+import dev.baton.server.BatonServer;
+import dev.baton.server.config.ConfigLoader;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Uses the recovery tools as an operator does in an emergency, and checks that applications can work afterwards. */
+class RecoveryToolsTest {
+    private static final CreateOptions SEQUENTIAL = CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL);
+    private static final CreateOptions EPHEMERAL = CreateOptions.of(CreateMode.EPHEMERAL);
+    private static final String WITH_HTTP = "admin.enableServer=true\nadmin.serverPort=0\n";
+
+    @TempDir
+    Path dir;
+
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+    private final Deque<Runnable> cleanup = new ArrayDeque<>();
+    private BatonServer server;
+    private BatonClient client;
+
+    @BeforeEach
+    void startServer() throws IOException, InterruptedException {
+        start("data", "");
+        client.sync("/");
+    }
+
+    @AfterEach
+    void stopAll() {
+        cleanup.forEach(Runnable::run);
+    }
+
+    /** Starts a server, which the commands and {@link #client} use from now on. */
+    private void start(String dataDir, String settings) throws IOException {
+        Path file = Files.writeString(
+                dir.resolve("zoo.cfg"),
+                "dataDir=" + dir.resolve(dataDir) + "\nclientPort=0\nadmin.enableServer=false\nforceSync=no\n"
+                        + "preAllocSize=64\n" + settings.replace("DIR", dir.toString()));
+        server = BatonServer.start(
+                ConfigLoader.load(file, new Properties(), true).options());
+        client = BatonClient.connect(server.connectString());
+        cleanup.push(server::close);
+        cleanup.push(client::close);
+    }
+
+    /** Runs a line in which DIR stands for the directory of the test. Returns the standard output. */
+    private String run(int exitCode, String line) {
+        out.getBuffer().setLength(0);
+        err.getBuffer().setLength(0);
+        Settings settings = new Settings(Map.of("BATON_CONNECT", server.connectString()), dir, Terminal.NONE);
+        String[] words = Stream.of(line.split(" "))
+                .map(word -> word.replace("DIR", dir.toString()))
+                .toArray(String[]::new);
+        int code = BatonMain.run(settings, new PrintWriter(out, true), new PrintWriter(err, true), words);
+        assertThat(code).as("%s: %s%s", line, out, err).isEqualTo(exitCode);
+        return out.toString();
+    }
+
+    private HttpResponse<byte[]> post(String command, byte[] body) throws IOException, InterruptedException {
+        URI uri = URI.create("http://127.0.0.1:" + server.adminPort() + "/commands/" + command);
+        HttpResponse<byte[]> answer = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .build()
+                .send(
+                        HttpRequest.newBuilder(uri)
+                                .header("Authorization", "digest operator:any")
+                                .POST(HttpRequest.BodyPublishers.ofByteArray(body))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofByteArray());
+        assertThat(answer.statusCode()).as(command).isEqualTo(200);
+        return answer;
+    }
+
+    private String now() {
+        return "0x" + Long.toHexString(server.lastZxid());
+    }
+
+    private long nextToken() throws InterruptedException {
+        return client.exists(client.create("/token-", null, SEQUENTIAL).path())
+                .orElseThrow()
+                .czxid();
+    }
+
+    /** Creates a queue that has had the items 0 to 6, and still has 2 to 4. */
+    private void createQueue(String path, CreateMode mode) throws InterruptedException {
+        client.create(path, null, CreateOptions.of(mode));
+        for (int i = 0; i < 7; i++) {
+            client.create(path + "/job-", null, SEQUENTIAL);
+        }
+        for (int done : List.of(0, 1, 5, 6)) {
+            client.delete(path + "/job-000000000" + done);
+        }
+    }
+
+    private String nextJob(String queue) throws InterruptedException {
+        return client.create(queue + "/job-", null, SEQUENTIAL).path().substring(queue.length() + 1);
+    }
+
+    private void createChildren(String parent, int count) throws InterruptedException {
+        Transaction all = client.transaction().create(parent, null);
+        for (int i = 0; i < count; i++) {
+            all = all.create(parent + "/n" + i, null);
+        }
+        all.commit();
+    }
+
+    // ---- restore and init ----
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noSessionSurvivesARestore(boolean overHttp) throws IOException, InterruptedException {
+        start("old", WITH_HTTP);
+        client.create("/locks", null);
+        client.create("/locks/held", null, EPHEMERAL);
+        if (overHttp) {
+            byte[] snapshot = post("snapshot", new byte[0]).body();
+            start("restored", WITH_HTTP);
+            client.close();
+            post("restore", snapshot);
+            server.kill();
+        } else {
+            run(0, "restore DIR/old --to DIR/restored");
+        }
+        start("restored", "");
+
+        assertThat(client.getChildren("/locks").names()).isEmpty();
+        assertThat(server.sessionCount()).isEqualTo(1);
+    }
+
+    @Test
+    void tokensGrowWhenANewServerRestoresASnapshotOverHttp() throws IOException, InterruptedException {
+        run(0, "restore DIR/data --to DIR/old");
+        start("old", WITH_HTTP);
+        client.create("/saved", null);
+        byte[] snapshot = post("snapshot", new byte[0]).body();
+        long issuedAfterSnapshot = nextToken();
+        start("new", WITH_HTTP);
+        BatonClient connectedBefore = client;
+
+        post("restore", snapshot);
+
+        connectedBefore.close();
+        client = BatonClient.connect(server.connectString());
+        cleanup.push(client::close);
+        assertThat(nextToken()).isGreaterThan(issuedAfterSnapshot);
+        assertThat(client.exists("/saved")).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"init", "restore DIR/data"})
+    void tokensBeginAboveAGivenOne(String command) throws IOException, InterruptedException {
+        long token = 0x7000_0000_0000_0005L;
+        run(0, command + " --above-token " + token + " --to DIR/new");
+        start("new", "");
+
+        assertThat(nextToken()).isGreaterThan(token);
+
+        run(ExitCode.USAGE, command + " --above-token " + Long.MAX_VALUE + " --to DIR/other");
+        run(ExitCode.USAGE, command + " --above-token -1 --to DIR/other");
+        assertThat(dir.resolve("other")).doesNotExist();
+    }
+
+    // ---- undo and import ----
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PERSISTENT", "CONTAINER"})
+    void aQueueAcceptsItemsAfterAnUndo(CreateMode mode) throws InterruptedException {
+        createQueue("/jobs", mode);
+        String moment = now();
+        run(0, "deleteall /jobs");
+
+        run(0, "undo /jobs --yes --from DIR/data --at " + moment);
+
+        assertThat(client.getChildren("/jobs").names())
+                .containsExactlyInAnyOrder("job-0000000002", "job-0000000003", "job-0000000004");
+        assertThat(nextJob("/jobs")).isGreaterThan("job-0000000006");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/jobs", "/jobs/job-0000000004"})
+    void anUndoAdvancesAParentThatAProducerHasRecreated(String path) throws InterruptedException {
+        createQueue("/jobs", CreateMode.PERSISTENT);
+        String moment = now();
+        run(0, "deleteall /jobs");
+        client.create("/jobs", null);
+
+        run(0, "undo " + path + " --yes --from DIR/data --at " + moment);
+
+        assertThat(nextJob("/jobs")).isGreaterThan("job-0000000006");
+    }
+
+    @Test
+    void anIdGeneratorDoesNotRepeatItsNumbersAfterAnUndo() throws InterruptedException {
+        client.create("/ids", null);
+        String issued = nextJob("/ids");
+        client.delete("/ids/" + issued);
+        String moment = now();
+        client.delete("/ids");
+
+        run(0, "undo /ids --yes --from DIR/data --at " + moment);
+
+        assertThat(nextJob("/ids")).isGreaterThan(issued);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"export /jobs", "at NOW export /jobs --from DIR/data -o ndjson"})
+    void aQueueAcceptsItemsAfterAnImport(String export) throws InterruptedException, IOException {
+        createQueue("/jobs", CreateMode.PERSISTENT);
+        Files.writeString(dir.resolve("jobs"), run(0, export.replace("NOW", now())));
+
+        run(0, "import DIR/jobs /copy");
+
+        assertThat(client.getChildren("/copy").names()).hasSize(3);
+        assertThat(nextJob("/copy")).isGreaterThan("job-0000000006");
+    }
+
+    @Test
+    void anImportWithoutCountersTakesThemFromTheNames() throws InterruptedException, IOException {
+        Files.writeString(dir.resolve("jobs"), """
+                {"path":"/jobs"}
+                {"path":"/jobs/job-0900000000"}
+                {"path":"/jobs/time-1798300800"}
+                {"complete":true}
+                """);
+        long before = server.lastZxid();
+
+        run(0, "import DIR/jobs");
+
+        assertThat(nextJob("/jobs")).isBetween("job-0900000001", "job-0900000009");
+        assertThat(server.lastZxid() - before).as("transactions").isLessThan(10);
+    }
+
+    @Test
+    void aCounterThatCannotBeAdvancedFailsTheCommandAfterTheDataIsBack() throws InterruptedException {
+        createQueue("/jobs", CreateMode.PERSISTENT);
+        String moment = now();
+        List<Acl> noDeletes = List.of(new Acl(Perms.ALL & ~Perms.DELETE, AclId.ANYONE));
+        client.setAcl("/jobs", noDeletes);
+        String protectedMoment = now();
+        client.setAcl("/jobs", Acl.OPEN);
+        run(0, "deleteall /jobs");
+
+        run(ExitCode.FAILED, "undo /jobs --yes --from DIR/data --at " + protectedMoment);
+
+        assertThat(err.toString()).contains("sequence counter of /jobs");
+        assertThat(client.getChildren("/jobs").names()).hasSize(3);
+        run(0, "undo /jobs --yes --from DIR/data --at " + moment);
+        assertThat(nextJob("/jobs")).isGreaterThan("job-0000000006");
+    }
+
+    @Test
+    void withoutTheAdminPermissionACounterAdvancesStepByStep() throws InterruptedException, IOException {
+        Files.writeString(dir.resolve("jobs"), """
+                {"path":"/jobs","acl":["world:anyone:cdrw"],"sequence":300}
+                {"complete":true}
+                """);
+        run(ExitCode.FAILED, "import DIR/jobs --max-sequence-steps 100");
+        assertThat(err.toString()).contains("sequence counter of /jobs", "--max-sequence-steps");
+
+        run(0, "import DIR/jobs");
+
+        assertThat(nextJob("/jobs")).isEqualTo("job-0000000300");
+    }
+
+    @Test
+    void theConsoleRestoresAnItemWithoutJammingItsQueue() throws IOException, InterruptedException {
+        start("http", WITH_HTTP);
+        createQueue("/jobs", CreateMode.PERSISTENT);
+        String moment = now();
+        client.delete("/jobs", DeleteOptions.DEFAULT.withChildren());
+
+        post("undo?path=/jobs&zxid=" + moment, new byte[0]);
+        post("undo?path=/jobs/job-0000000004&zxid=" + moment, new byte[0]);
+
+        assertThat(client.getChildren("/jobs").names()).containsExactly("job-0000000004");
+        assertThat(nextJob("/jobs")).isGreaterThan("job-0000000004");
+    }
+
+    @Test
+    void anUndoSaysWhatItCannotRestore() throws InterruptedException {
+        createChildren("/app", 1);
+        client.create("/app/leader", null, EPHEMERAL);
+        String options = " --yes --from DIR/data --at " + now();
+        run(0, "deleteall /app");
+
+        run(ExitCode.NO_ZNODE, "undo /mistyped" + options);
+        run(ExitCode.NO_ZNODE, "undo /app/n0" + options);
+        assertThat(err.toString()).contains("Undo /app instead");
+        run(0, "undo /app" + options);
+        assertThat(err.toString()).contains("1 znodes differ but are left unchanged", "/app/leader");
+    }
+
+    // ---- log show ----
+
+    @Test
+    void aMassDeletionIsOneLineWithTheCommandThatUndoesIt() throws InterruptedException {
+        client.create("/app", null);
+        createChildren("/app/orders", 600);
+        client.create("/app/other", null);
+        run(0, "deleteall /app/orders");
+        client.setData("/app/other", new byte[] {1});
+
+        List<String> lines = run(0, "log show --from DIR/data").lines().toList();
+
+        List<String> deletions =
+                lines.stream().filter(line -> line.contains(" delete ")).toList();
+        assertThat(deletions).singleElement().asString().contains("601 changes");
+        run(0, deletions.get(0).replaceFirst(".*baton undo", "undo") + " --yes");
+        assertThat(client.countDescendants("/app/orders")).isEqualTo(600);
+        assertThat(client.getData("/app/other").data()).containsExactly(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--expand", "-o ndjson"})
+    void logShowSaysHowManyChangesItLeavesOut(String options) throws InterruptedException {
+        createChildren("/many", 600);
+        createChildren("/more", 599);
+
+        assertThat(run(0, "log show --from DIR/data " + options).lines()).hasSizeBetween(1000, 1001);
+
+        assertThat(err.toString()).contains("201 earlier changes are not shown", "--max");
+    }
+
+    // ---- lost directories ----
+
+    @Test
+    void aServerRefusesToStartWithoutTheLogThatItNeeds() throws IOException, InterruptedException {
+        start("split", "dataLogDir=DIR/log");
+        client.create("/acknowledged", null);
+        client.close();
+        server.kill();
+
+        assertThatThrownBy(() -> start("split", "dataLogDir=DIR/empty")).hasMessageContaining(dir + "/log");
+        assertThatThrownBy(() -> start("split", "")).hasMessageContaining(dir + "/log");
+        assertThatThrownBy(() -> start("empty2", "dataLogDir=DIR/log")).hasMessageContaining("no snapshot");
+
+        start("split", "dataLogDir=DIR/log");
+        assertThat(client.exists("/acknowledged")).isPresent();
+    }
+
+    @Test
+    void afterACleanShutdownTheLogIsNotNeeded() throws IOException, InterruptedException {
+        start("split", "dataLogDir=DIR/log");
+        client.create("/acknowledged", null);
+        client.close();
+        server.close();
+
+        start("split", "dataLogDir=DIR/empty");
+
+        assertThat(client.exists("/acknowledged")).isPresent();
+    }
+
+    @Test
+    void aRestoreWithoutTheLogUsesTheNewestSnapshot() throws IOException, InterruptedException {
+        start("split", WITH_HTTP + "dataLogDir=DIR/log");
+        client.create("/saved", null);
+        post("snapshot", new byte[0]);
+
+        run(0, "restore DIR/split --from-logs DIR/split --to DIR/restored");
+        run(0, "backup save --data-dir DIR/split --data-log-dir DIR/split DIR/backup.zip");
+
+        assertThat(run(0, "backup verify DIR/backup.zip")).contains("5 znodes");
+        start("restored", "");
+        assertThat(client.exists("/saved")).isPresent();
+    }
+
+    @Test
+    void aBackupOfARestoredServerDoesNotOverlookItsLog() throws IOException, InterruptedException {
+        run(0, "restore DIR/data --to DIR/restored");
+        start("restored", "dataLogDir=DIR/log");
+        client.create("/later", null);
+
+        run(ExitCode.FAILED, "backup save --data-dir DIR/restored DIR/backup.zip");
+
+        assertThat(err.toString()).contains("dataLogDir");
+    }
+}

@@ -1,0 +1,261 @@
+package dev.baton.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.CoercionAction;
+import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.type.LogicalType;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import dev.baton.server.config.ConfigLoader;
+import dev.baton.server.config.LoadedConfig;
+import dev.baton.server.options.OptionTable;
+import io.fabric8.certmanager.api.model.v1.Certificate;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.networking.v1.Ingress;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.openshift.api.model.monitoring.v1.PrometheusRule;
+import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks what the Helm chart renders, without a cluster. {@link KubernetesIT} runs it. */
+@Tag("extended")
+class ChartIT {
+    static final String CHART =
+            Path.of("../helm/baton").toAbsolutePath().normalize().toString();
+
+    private static final Path MONITORING = Path.of("../../reference-server/monitoring");
+    private static final ObjectMapper YAML = strictMapper();
+
+    /** Classes that are generated from the OpenAPI schemas of Kubernetes, the Prometheus Operator and cert-manager. */
+    private static final List<Class<?>> SCHEMAS = List.of(
+            StatefulSet.class,
+            Service.class,
+            ConfigMap.class,
+            Secret.class,
+            Pod.class,
+            CronJob.class,
+            Ingress.class,
+            NetworkPolicy.class,
+            PodDisruptionBudget.class,
+            ServiceMonitor.class,
+            PrometheusRule.class,
+            Certificate.class);
+
+    @TempDir
+    Path dir;
+
+    @BeforeEach
+    void needsHelm() {
+        assumeTrue(Programs.isInstalled("helm"), "the tests of the chart need helm");
+    }
+
+    /** Rejects unknown fields, duplicate keys and wrong types. The generated classes would accept them all. */
+    private static ObjectMapper strictMapper() {
+        return YAMLMapper.builder()
+                .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+                .withCoercionConfig(
+                        LogicalType.Textual,
+                        config -> config.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
+                                .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
+                .annotationIntrospector(new JacksonAnnotationIntrospector() {
+                    private static final long serialVersionUID = 1;
+
+                    @Override
+                    public Boolean hasAnySetter(Annotated member) {
+                        return false;
+                    }
+                })
+                .build();
+    }
+
+    private static String file(String values) {
+        return "src/test/chart/" + values + ".yaml";
+    }
+
+    private static List<JsonNode> render(String chart, String values) throws IOException {
+        String text = Programs.run("helm", "template", "baton", chart, "--namespace", "data", "--values", file(values))
+                .success();
+        return YAML.readerFor(JsonNode.class).<JsonNode>readValues(text).readAll().stream()
+                .filter(JsonNode::isObject)
+                .toList();
+    }
+
+    private static JsonNode find(List<JsonNode> manifests, String kind, String name) {
+        return manifests.stream()
+                .filter(one -> one.path("kind").asText().equals(kind)
+                        && one.at("/metadata/name").asText().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static void validate(JsonNode manifest) throws IOException {
+        Class<?> schema = SCHEMAS.stream()
+                .filter(type ->
+                        type.getSimpleName().equals(manifest.path("kind").asText()))
+                .findFirst()
+                .orElseThrow();
+        assertThat(manifest.path("apiVersion").asText()).isEqualTo(HasMetadata.getApiVersion(schema));
+        assertThat((Object) YAML.treeToValue(manifest, schema)).isNotNull();
+    }
+
+    /** Loads the rendered zoo.cfg as the server does, where an unknown option is an error. */
+    private LoadedConfig configOf(List<JsonNode> manifests) throws IOException {
+        String text = "";
+        for (JsonNode variable : find(manifests, "StatefulSet", "baton").at("/spec/template/spec/containers/0/env")) {
+            if (variable.path("name").asText().equals("CHART_CONFIG")) {
+                text = variable.path("value").asText();
+            }
+        }
+        Files.writeString(dir.resolve("superPassword"), "secret");
+        Files.writeString(dir.resolve("sessionSecret"), "0123456789abcdef");
+        Path file = Files.writeString(
+                dir.resolve("zoo.cfg"), text.replaceAll("/etc/baton-auth|/var/lib/baton", dir.toString()));
+        return ConfigLoader.load(file, new Properties(), true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"defaults", "everything", "maintenance"})
+    void theManifestsAreValid(String values) throws IOException {
+        Programs.run("helm", "lint", "--strict", CHART, "--values", file(values))
+                .success();
+        List<JsonNode> manifests = render(CHART, values);
+        assertThat(manifests).hasSizeGreaterThan(4);
+        for (JsonNode manifest : manifests) {
+            validate(manifest);
+        }
+        LoadedConfig config = configOf(manifests);
+        assertThat(config.warnings()).isEmpty();
+        assertThat(config.options().get(OptionTable.FRAME_BYTES_MAX))
+                .isEqualTo(values.equals("everything") ? 4_000_000 : OptionTable.FRAME_BYTES_MAX.defaultValue());
+    }
+
+    @Test
+    void theDefaultsAreSafe() throws IOException {
+        List<JsonNode> manifests = render(CHART, "defaults");
+        assertThat(configOf(manifests).options().format().lines())
+                .contains("protectRoot=true", "membershipOwner=helm", "moveLeaderOnStop=true")
+                .contains("admin.serverAddress=127.0.0.1");
+        assertThat(find(manifests, "PodDisruptionBudget", "baton")
+                        .at("/spec/maxUnavailable")
+                        .asInt())
+                .isEqualTo(1);
+
+        List<String> openToAll = new ArrayList<>();
+        for (JsonNode rule : find(manifests, "NetworkPolicy", "baton").at("/spec/ingress")) {
+            if (!rule.has("from")) {
+                openToAll.addAll(rule.findValuesAsText("port"));
+            }
+        }
+        assertThat(openToAll).containsExactly("2181", "7000");
+
+        // The validation must be able to fail.
+        JsonNode set = find(manifests, "StatefulSet", "baton");
+        ((ObjectNode) set.at("/spec/template/spec/containers/0/env/2")).put("value", 3);
+        assertThatThrownBy(() -> validate(set)).isInstanceOf(JsonMappingException.class);
+        JsonNode service = find(manifests, "Service", "baton");
+        ((ObjectNode) service.at("/spec/ports/0")).put("targetport", 1);
+        assertThatThrownBy(() -> validate(service)).hasMessageContaining("targetport");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            members=4                   | members
+            replicaCount=5              | replicaCount
+            config.reconfigEnabled=true | the chart owns the membership
+            config.sessionSecret=x      | auth.existingSecret
+            tls.enabled=true            | tls.existingSecret
+            backup.enabled=true         | backup.claimName
+            console.enabled=true        | networkPolicy.consoleFrom
+            """)
+    void wrongValuesAreRejected(String value, String message) {
+        assertThat(Programs.run("helm", "template", CHART, "--set", value).failure())
+                .contains(message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1zk", "zk.prod"})
+    void aReleaseNameThatNoServiceCanHaveIsRejected(String release) {
+        assertThat(Programs.run("helm", "template", release, CHART).failure()).contains("fullnameOverride");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"dataDir \": \"/tmp\"}", "{\"x\": \"1\\ndataDir=/tmp\"}", "{\"x\": \"1\\\\\"}"})
+    void anOptionCannotChangeAnotherLineOfTheConfiguration(String config) {
+        assertThat(Programs.run("helm", "template", CHART, "--set-json", "config=" + config)
+                        .failure())
+                .contains("one line of zoo.cfg");
+    }
+
+    @Test
+    void theChartInTheArchiveHasTheServersDashboardAndAlerts() throws IOException {
+        try (Stream<Path> files = Files.list(Path.of("target"))) {
+            Path archive = files.filter(file -> file.toString().endsWith(".tar.gz"))
+                    .findFirst()
+                    .orElseThrow();
+            Programs.run("tar", "-xzf", archive.toString(), "-C", dir.toString(), "--strip-components=1")
+                    .success();
+        }
+        List<JsonNode> manifests = render(dir.resolve("helm/baton").toString(), "everything");
+        assertThat(find(manifests, "ConfigMap", "baton-dashboards")
+                        .at("/data/baton-dashboard.json")
+                        .asText())
+                .isEqualTo(Files.readString(MONITORING.resolve("dashboard.json")));
+        JsonNode alerts = YAML.readTree(MONITORING.resolve("alerts.yml").toFile());
+        for (String field : List.of("alert", "summary")) {
+            assertThat(find(manifests, "PrometheusRule", "baton").findValuesAsText(field))
+                    .isEqualTo(alerts.findValuesAsText(field));
+        }
+    }
+
+    @Test
+    void theAlertsApplyOnlyToTheirOwnRelease() throws IOException {
+        assumeTrue(Programs.isInstalled("promtool"), "the tests of the alerts need promtool of Prometheus");
+        JsonNode rules =
+                find(render(CHART, "everything"), "PrometheusRule", "baton").path("spec");
+        YAML.writeValue(dir.resolve("rules.yml").toFile(), rules);
+        Path test = Files.writeString(dir.resolve("test.yml"), """
+                rule_files: [rules.yml]
+                tests:
+                  - input_series:
+                      - {series: 'baton_ready{job="data/baton"}', values: 0x5}
+                      - {series: 'baton_ready{job="other/baton"}', values: 0x5}
+                    promql_expr_test:
+                      - expr: count by (job, namespace) (ALERTS{alertname="NoQuorum"})
+                        eval_time: 4m
+                        exp_samples: [{labels: '{job="data/baton", namespace="data"}', value: 1}]
+                """);
+        assertThat(Programs.run("promtool", "test", "rules", test.toString()).success())
+                .contains("SUCCESS");
+    }
+}

@@ -1,0 +1,56 @@
+{{- /* "monitoring" is a link to the server's own alert rules and dashboards. A packaged chart contains the files. */ -}}
+{{- with .Values.monitoring.serviceMonitor }}
+{{- if .enabled }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata: {{- include "baton.metadata" (list $ "" .labels) | nindent 2 }}
+spec:
+  # The headless Service also lists the members that are not ready.
+  selector:
+    matchLabels:
+      {{- include "baton.releaseLabels" $ | nindent 6 }}
+      app.kubernetes.io/component: members
+  endpoints:
+    - port: metrics
+      path: /metrics
+      interval: {{ .interval | quote }}
+      relabelings:
+        - {action: replace, targetLabel: job, replacement: {{ include "baton.job" $ | quote }}}
+        # A pod gets a new address with each restart, but keeps its name.
+        - {action: replace, targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
+{{- end }}
+{{- end }}
+{{- with .Values.monitoring.prometheusRule }}
+{{- if .enabled }}
+{{- $rules := $.Files.Get "monitoring/alerts.yml" | required "The chart lacks monitoring/alerts.yml." | fromYaml }}
+{{- range $rules.groups }}
+  {{- range .rules }}
+    {{- /* Other programs have metrics of the same names, and other releases have the same rules. */}}
+    {{- $scoped := printf "(%s) and on (job) label_replace(vector(1), \"job\", %q, \"\", \"\")" (trim .expr) (include "baton.job" $) }}
+    {{- $_ := set . "expr" $scoped }}
+    {{- $_ := set . "labels" (merge (dict "namespace" $.Release.Namespace) (.labels | default dict)) }}
+  {{- end }}
+{{- end }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata: {{- include "baton.metadata" (list $ "" .labels) | nindent 2 }}
+spec: {{- toYaml $rules | nindent 2 }}
+{{- end }}
+{{- end }}
+{{- with .Values.monitoring.dashboards }}
+{{- if .enabled }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {{- include "baton.metadata" (list $ "-dashboards" .labels) | nindent 2 }}
+data:
+  {{- range $path, $content := $.Files.Glob "monitoring/*.json" }}
+  {{- /* Grafana's sidecar writes the dashboards of all ConfigMaps to one directory. */}}
+  baton-{{ base $path }}: {{ toString $content | quote }}
+  {{- else }}
+  {{- fail "The chart lacks the dashboards in its directory 'monitoring'." }}
+  {{- end }}
+{{- end }}
+{{- end }}

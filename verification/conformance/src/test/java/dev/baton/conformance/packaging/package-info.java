@@ -1,3 +1,0 @@
-/** Tests the published jars in programs that use them. */
-@org.jspecify.annotations.NullMarked
-package dev.baton.conformance.packaging;

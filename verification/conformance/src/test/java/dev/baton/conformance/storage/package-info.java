@@ -1,8 +1,0 @@
-/**
- * Tests the files on disk. Each kind of server serves the data that the other has written, and loses no acknowledged
- * write.
- */
-@NullMarked
-package dev.baton.conformance.storage;
-
-import org.jspecify.annotations.NullMarked;

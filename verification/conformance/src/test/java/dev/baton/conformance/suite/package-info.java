@@ -1,8 +1,0 @@
-/**
- * Runs the same tests with two client libraries on two kinds of server, in all four pairings. The tests see what an
- * application sees.
- */
-@NullMarked
-package dev.baton.conformance.suite;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests the replies of the servers on the wire, frame by frame, without a client library. */
-@NullMarked
-package dev.baton.conformance.wire;
-
-import org.jspecify.annotations.NullMarked;

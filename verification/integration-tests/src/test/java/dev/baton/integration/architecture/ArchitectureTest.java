@@ -1,0 +1,167 @@
+package dev.baton.integration.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.lang.ArchRule;
+import dev.baton.server.ensemble.EnsembleConfig;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Checks the rules of {@code ARCHITECTURE.md} on the product, and on fixtures that break each of them. */
+class ArchitectureTest {
+    private static final String FIXTURES = "dev.baton.integration.architecture.fixture";
+    /** The production classes. Importing them takes seconds, so {@link ApiConventionsTest} shares this import. */
+    static final JavaClasses PRODUCT = new ClassFileImporter()
+            .withImportOption(location -> !location.contains("/dev/baton/integration/"))
+            .withImportOption(location -> !location.contains("-tests.jar"))
+            .withImportOption(
+                    location -> !location.contains("/simulation/")) // not part of the product, with separate rules
+            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .importPackages("dev.baton");
+
+    private static JavaClasses fixtures;
+
+    @BeforeAll
+    static void importFixtures() {
+        fixtures = new ClassFileImporter().importPackages(FIXTURES);
+    }
+
+    /** Each rule, with the fixture class that breaks it. */
+    static Stream<Arguments> rules() {
+        return Stream.of(
+                rule("wireKnowsNobody", Rules::wireKnowsNobody, "WireThatKnowsTheClient"),
+                rule("clientKnowsWire", Rules::clientKnowsWire, "ClientThatKnowsTheServer"),
+                rule("recipesKnowTheClient", Rules::recipesKnowTheClient, "RecipeThatKnowsTheServer"),
+                rule("serverCoreKnowsWire", Rules::serverCoreKnowsWire, "TreeThatKnowsFiles"),
+                rule("serverKnowsItsCore", Rules::serverKnowsItsCore, "DriverThatKnowsTheClient"),
+                rule("pureUsesNoWorld", Rules::pureUsesNoWorld, "Impure"),
+                rule("pureAsksNoClock", Rules::pureAsksNoClock, "Impure"),
+                rule("pureAsksNoClock", Rules::pureAsksNoClock, "ClockMachine"),
+                rule("pureHasNoSynchronizedMethods", Rules::pureHasNoSynchronizedMethods, "Impure"),
+                rule("pureTakesNoMonitors", Rules::pureTakesNoMonitors, "Impure"),
+                rule("pureHasNoVolatileFields", Rules::pureHasNoVolatileFields, "Impure"),
+                rule("pureWalksNoHashTables", Rules::pureWalksNoHashTables, "Impure"),
+                rule("recipesDoNotSynchronize", Rules::recipesDoNotSynchronize, "RecipeThatSynchronizes"),
+                rule("nettyStaysAtTheEdge", Rules::nettyStaysAtTheEdge, "ApiThatExposes"),
+                rule("buffersStayInside", Rules::buffersStayInside, "ApiThatExposes"),
+                rule("recipesUseTheApi", Rules::recipesUseTheApi, "RecipeThatKnowsTheServer"),
+                rule("testingUsesTheApi", Rules::testingUsesTheApi, "TestingThatKnowsTheTree"),
+                rule("apiExposesApi", Rules::apiExposesApi, "ApiThatExposes"),
+                rule("packagesFormNoCycles", Rules::packagesFormNoCycles, "fixture.client"),
+                rule("zabDoesNotKnowTheTree", Rules::zabDoesNotKnowTheTree, "ZabThatKnowsTheTree"),
+                rule("treeDoesNotKnowZab", Rules::treeDoesNotKnowZab, "TreeThatKnowsFiles"),
+                rule("onlyConfigurationReadsTheEnvironment", Rules::onlyConfigurationReadsTheEnvironment, "Impure"),
+                rule("onlyMainExits", Rules::onlyMainExits, "Impure"),
+                rule("publicMethodsNameTheirErrors", Rules::publicMethodsNameTheirErrors, "Impure"));
+    }
+
+    private static Arguments rule(String name, Function<PackageMap, ArchRule> rule, String breaker) {
+        return Arguments.of(name, rule, breaker);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("rules")
+    void productKeeps(String name, Function<PackageMap, ArchRule> rule, String breaker) {
+        rule.apply(new PackageMap("dev.baton")).check(PRODUCT);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("rules")
+    void fixtureBreaks(String name, Function<PackageMap, ArchRule> rule, String breaker) {
+        var result = rule.apply(new PackageMap(FIXTURES)).evaluate(fixtures);
+        assertThat(result.hasViolation()).isTrue();
+        assertThat(result.getFailureReport().getDetails()).anyMatch(detail -> detail.contains(breaker));
+    }
+
+    @Test
+    void everyRuleIsTested() {
+        List<String> declared = Arrays.stream(Rules.class.getDeclaredMethods())
+                .filter(method -> method.getReturnType() == ArchRule.class)
+                .filter(method -> !java.lang.reflect.Modifier.isPrivate(method.getModifiers()))
+                .map(java.lang.reflect.Method::getName)
+                .toList();
+        assertThat(rules().map(arguments -> (String) arguments.get()[0]).distinct())
+                .containsExactlyInAnyOrderElementsOf(declared);
+    }
+
+    /** Ensures one parser per storage format. A new reader must use it, and be listed here. */
+    @Test
+    void theParsersOfLogAndSnapshotHaveTheseCallers() {
+        assertThat(usersOf("dev.baton.server.file.LogFiles"))
+                .containsExactly("FileStorage", "HistoryRewriter", "Recovery", "StoredHistory");
+        assertThat(usersOf("dev.baton.server.file.LogTail")).containsExactly("LogFiles");
+        assertThat(usersOf("dev.baton.server.tree.SnapshotParser")).containsExactly("QuorumPort", "SnapshotReader");
+    }
+
+    /**
+     * Checks that the storage leaves no file access out of the simulator. {@code FileStorage} reads facts for operators
+     * directly, and the simulator does not run the others.
+     */
+    @Test
+    void theStorageUsesFilesThroughTheOpener() {
+        assertThat(PRODUCT.getPackage("dev.baton.server.file").getClasses())
+                .filteredOn(type -> type.getMethodCallsFromSelf().stream()
+                        .anyMatch(call -> call.getTargetOwner().isEquivalentTo(Files.class)
+                                || call.getTargetOwner().isEquivalentTo(FileChannel.class)
+                                        && call.getName().equals("open")))
+                .extracting(JavaClass::getSimpleName)
+                .containsOnly("FileOpener", "DirLock", "FileStorage", "ConfigFiles", "ConfigText", "SessionSecret");
+    }
+
+    /** All other code passes the value on. */
+    @Test
+    void theConfigurationIsParsedOnlyWhereTextEnters() {
+        assertThat(PRODUCT.get(EnsembleConfig.class)
+                        .getMethod("parse", String.class)
+                        .getAccessesToSelf())
+                .extracting(access -> access.getOriginOwner().getSimpleName())
+                .containsOnly(
+                        "ConfigFiles",
+                        "EnsembleFile",
+                        "EnsembleProbe",
+                        "Notification",
+                        "LogEntry",
+                        "ConfigZnode",
+                        "ReconfigParser",
+                        "Restore");
+    }
+
+    /** Returns the top-level classes of the server that call a class, in alphabetical order. */
+    private static List<String> usersOf(String name) {
+        return PRODUCT.get(name).getAccessesToSelf().stream()
+                .map(access -> access.getOriginOwner().getName().replaceFirst("\\$.*", ""))
+                .filter(user -> user.startsWith("dev.baton.server.") && !user.equals(name))
+                .map(user -> user.substring(user.lastIndexOf('.') + 1))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Checks that the rules find classes to check. */
+    @Test
+    void theProductIsThere() {
+        assertThat(PRODUCT.contain("dev.baton.wire.op.OpCode")).isTrue();
+        assertThat(PRODUCT.contain("dev.baton.client.BatonClient")).isTrue();
+        assertThat(PRODUCT.contain("dev.baton.server.tree.DataTree")).isTrue();
+        assertThat(PRODUCT.contain("dev.baton.testing.containers.BatonContainer"))
+                .isTrue();
+        assertThat(PRODUCT.size()).isGreaterThan(200);
+        assertThat(PRODUCT.stream()
+                        .noneMatch(type -> type.getName().contains(".integration.")
+                                || type.getName().contains(".harness.")))
+                .isTrue();
+    }
+}

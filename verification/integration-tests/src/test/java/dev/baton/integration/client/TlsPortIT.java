@@ -1,0 +1,449 @@
+package dev.baton.integration.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
+import dev.baton.client.CreateOptions;
+import dev.baton.client.NodeChildren;
+import dev.baton.client.TlsOptions;
+import dev.baton.client.error.NoAuthException;
+import dev.baton.data.Acl;
+import dev.baton.data.AclId;
+import dev.baton.data.ClientInfo;
+import dev.baton.data.Perms;
+import dev.baton.integration.harness.KeyStores;
+import dev.baton.integration.harness.Terminal;
+import dev.baton.integration.harness.TlsSocket;
+import dev.baton.server.BatonServer;
+import dev.baton.server.options.OptionTable;
+import dev.baton.server.options.SecurityOptions;
+import dev.baton.server.options.ServerOptions;
+import dev.baton.testing.InProcessEnsemble;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests the TLS features that only Baton's server has, and how its port handles clients with wrong or slow handshakes.
+ */
+@Timeout(180)
+class TlsPortIT {
+    private static final String NAMES = "dns:localhost,ip:127.0.0.1";
+    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final ClientInfo CLIENT = new ClientInfo("x509", "CN=client");
+
+    @TempDir
+    static Path files;
+
+    private static Path first;
+    private static Path second;
+    private static Path own;
+    private static Path trustOfServer;
+
+    /** The server of the tests that do not change it. It has a TLS port, no plain port, and long time limits. */
+    private static BatonServer shared;
+
+    @TempDir
+    Path dir;
+
+    /** The server of a test with special settings or files. */
+    private @Nullable BatonServer server;
+
+    @BeforeAll
+    static void makeKeys() {
+        first = KeyStores.selfSigned(files.resolve("first.p12"), "server", NAMES);
+        second = KeyStores.selfSigned(files.resolve("second.p12"), "second", NAMES);
+        own = KeyStores.selfSigned(files.resolve("client.p12"), "client", "");
+        trustOfServer = KeyStores.trusting(files.resolve("trust.p12"), own);
+        shared = BatonServer.start(secureOnly(files)
+                .with(OptionTable.HANDSHAKE_TIMEOUT, 60_000)
+                .with(SecurityOptions.X509_SUPER_USER, "CN=client"));
+    }
+
+    @AfterAll
+    static void stopShared() {
+        shared.close();
+    }
+
+    @AfterEach
+    void stop() {
+        if (server != null) {
+            server.close();
+        }
+    }
+
+    private static ServerOptions tls(ServerOptions options) {
+        return options.with(SecurityOptions.KEY_STORE, first.toString())
+                .with(SecurityOptions.KEY_STORE_PASSWORD, KeyStores.PASSWORD)
+                .with(SecurityOptions.TRUST_STORE, trustOfServer.toString())
+                .with(SecurityOptions.TRUST_STORE_PASSWORD, KeyStores.PASSWORD)
+                .with(SecurityOptions.CLIENT_AUTH, "want");
+    }
+
+    private static ServerOptions secureOnly(Path dir) {
+        return tls(ServerOptions.DEFAULT
+                .withDataDir(dir.resolve("data"))
+                .with(SecurityOptions.SECURE_CLIENT_PORT, 0)
+                .with(SecurityOptions.SECURE_CLIENT_PORT_ADDRESS, "127.0.0.1")
+                .with(OptionTable.PRE_ALLOC_SIZE, 64)
+                .with(OptionTable.MAX_CLIENT_CNXNS, 0));
+    }
+
+    private BatonServer start(ServerOptions options) {
+        server = BatonServer.start(options);
+        return server;
+    }
+
+    private static TlsOptions noKey() {
+        return TlsOptions.DEFAULT.withTrust(KeyStores.certificatePem(files.resolve("trusted.pem"), first));
+    }
+
+    private static TlsOptions ownKey() {
+        return noKey().withKeyStore(own, KeyStores.PASSWORD.toCharArray());
+    }
+
+    private static List<ClientInfo> whoIs(String servers, TlsOptions ssl) throws InterruptedException {
+        try (BatonClient client = BatonClient.connect(ClientOptions.of(servers).withTls(ssl))) {
+            return client.whoAmI();
+        }
+    }
+
+    private static String subjectShownBy(BatonServer asked) throws IOException {
+        try (TlsSocket socket = TlsSocket.connect(asked.secureClientPort())) {
+            return socket.serverSubject();
+        }
+    }
+
+    /** The TLS handler merges small writes into one buffer, which must never be the array that replies share. */
+    @Test
+    void aCachedChildListSurvivesBeingEncrypted() throws InterruptedException {
+        List<String> names = IntStream.range(0, 600).mapToObj(i -> "child-" + i).toList();
+        try (BatonClient client =
+                BatonClient.connect(ClientOptions.of(shared.connectString()).withTls(noKey()))) {
+            client.create("/list", null);
+            names.stream()
+                    .map(name -> client.createAsync("/list/" + name, null))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+
+            List<CompletableFuture<NodeChildren>> lists = IntStream.range(0, 50)
+                    .mapToObj(i -> client.getChildrenAsync("/list"))
+                    .toList();
+
+            assertThat(lists)
+                    .allSatisfy(
+                            list -> assertThat(Set.copyOf(list.join().names())).isEqualTo(Set.copyOf(names)));
+        }
+    }
+
+    @Test
+    void aServerMayHaveAPortForTlsOnlyWhereCertificatesAreWelcomeAndNotDemanded() throws InterruptedException {
+        assertThat(shared.clientPort()).isZero();
+        assertThat(shared.connectString()).isEqualTo("127.0.0.1:" + shared.secureClientPort());
+        assertThat(whoIs(shared.connectString(), ownKey())).contains(CLIENT);
+        assertThat(whoIs(shared.connectString(), noKey()))
+                .extracting(ClientInfo::authScheme)
+                .containsExactly("ip");
+    }
+
+    @Test
+    void anAlternativeNameMayBeTheIdentity() throws InterruptedException {
+        Path service = KeyStores.selfSigned(dir.resolve("service.p12"), "any", "uri:spiffe://example.org/orders");
+        Path trust = KeyStores.trusting(dir.resolve("trust.p12"), service);
+        server = start(secureOnly(dir)
+                .with(SecurityOptions.TRUST_STORE, trust.toString())
+                .with(SecurityOptions.IDENTITY_SOURCE, "SAN"));
+        assertThat(whoIs(server.connectString(), noKey().withKeyStore(service, KeyStores.PASSWORD.toCharArray())))
+                .contains(new ClientInfo("x509", "spiffe://example.org/orders"));
+    }
+
+    @Test
+    void keysAndTrustMayBePemOrJksWithThePasswordInAFile() throws IOException, InterruptedException {
+        Path pem = dir.resolve("both.pem");
+        Files.writeString(
+                pem,
+                Files.readString(KeyStores.keyPem(dir.resolve("key.pem"), first))
+                        + Files.readString(KeyStores.certificatePem(dir.resolve("chain.pem"), first)));
+        Path trust = KeyStores.certificatePem(dir.resolve("trust.pem"), own);
+        server = start(secureOnly(dir)
+                .with(SecurityOptions.KEY_STORE, pem.toString())
+                .with(SecurityOptions.KEY_STORE_PASSWORD, "")
+                .with(SecurityOptions.TRUST_STORE, trust.toString())
+                .with(SecurityOptions.CLIENT_AUTH, "need"));
+        assertThat(whoIs(server.connectString(), ownKey())).contains(CLIENT);
+        server.close();
+
+        Path password = Files.writeString(dir.resolve("password"), KeyStores.PASSWORD + "\n");
+        Path jks = KeyStores.as("JKS", dir.resolve("server.jks"), first);
+        server = start(secureOnly(dir)
+                .with(SecurityOptions.KEY_STORE, jks.toString())
+                .with(SecurityOptions.KEY_STORE_PASSWORD, "another")
+                .with(SecurityOptions.KEY_STORE_PASSWORD_PATH, password.toString()));
+        assertThat(whoIs(server.connectString(), ownKey())).contains(CLIENT);
+    }
+
+    @Test
+    void aSubjectMayBeTheSuperUsers() throws InterruptedException {
+        List<Acl> nobodys = List.of(new Acl(Perms.ALL, new AclId("x509", "CN=nobody")));
+        try (BatonClient root =
+                BatonClient.connect(ClientOptions.of(shared.connectString()).withTls(ownKey()))) {
+            root.create("/closed", new byte[] {1}, CreateOptions.DEFAULT.withAcl(nobodys));
+            assertThat(root.getData("/closed").data()).containsExactly(1);
+        }
+        try (BatonClient other =
+                BatonClient.connect(ClientOptions.of(shared.connectString()).withTls(noKey()))) {
+            other.sync("/");
+            assertThatThrownBy(() -> other.getData("/closed")).isInstanceOf(NoAuthException.class);
+        }
+    }
+
+    @Test
+    void aReplacedCertificateIsShownFromTheNextConnectionOnAndABrokenOneIsNot() throws IOException {
+        Path keyStore = Files.copy(first, dir.resolve("server.p12"));
+        server = start(secureOnly(dir).with(SecurityOptions.KEY_STORE, keyStore.toString()));
+        assertThat(subjectShownBy(server)).isEqualTo("CN=server");
+        try (TlsSocket before = TlsSocket.connect(server.secureClientPort())) {
+            Files.copy(second, keyStore, StandardCopyOption.REPLACE_EXISTING);
+            assertThat(subjectShownBy(server)).isEqualTo("CN=second");
+            assertThat(before.ask("srvr")).contains("Mode: standalone");
+        }
+        Files.writeString(keyStore, "half");
+        assertThat(subjectShownBy(server)).isEqualTo("CN=second");
+        Files.delete(keyStore);
+        assertThat(subjectShownBy(server)).isEqualTo("CN=second");
+        Files.copy(first, keyStore);
+        assertThat(subjectShownBy(server)).isEqualTo("CN=server");
+    }
+
+    @Test
+    void whoIsNotTrustedAnyMoreDoesNotComeBackByResumption() throws IOException {
+        Path trust = Files.copy(trustOfServer, dir.resolve("trust.p12"));
+        server = start(secureOnly(dir).with(SecurityOptions.TRUST_STORE, trust.toString()));
+        try (TlsSocket known = TlsSocket.showing(server.secureClientPort(), own, "TLSv1.2")) {
+            assertThat(known.ask("srvr")).contains("Mode: standalone");
+            try (TlsSocket back = known.again()) {
+                assertThat(back.agreedMillis()).isEqualTo(known.agreedMillis());
+                assertThat(back.ask("srvr")).contains("Mode: standalone");
+            }
+            KeyStores.trusting(trust, second);
+            assertThatThrownBy(known::again).isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
+    void aWordIsAnsweredAfterTheEndOfTheInput() throws IOException {
+        server = start(secureOnly(dir).with(OptionTable.FOUR_LETTER_WORDS, List.of("*")));
+        try (TlsSocket socket = TlsSocket.connect(server.secureClientPort(), "TLSv1.3")) {
+            assertThat(socket.askAndEndOutput("envi")).contains("java.version=");
+        }
+    }
+
+    @Test
+    void whatIsNotTlsIsClosedOnAPortForTls() throws IOException {
+        List<String> garbage =
+                List.of("srvr", "GET / HTTP/1.1\r\n\r\n", "\0\0\0\u002c\0\0\0\0", "\u0016garbage without any meaning");
+        for (String bytes : garbage) {
+            try (TlsSocket other = TlsSocket.plain(shared.secureClientPort())) {
+                other.send(bytes.getBytes(StandardCharsets.ISO_8859_1));
+                // The server sends at most an alert, which is a record of seven bytes.
+                assertThat(other.readToEnd()).as(bytes).hasSizeLessThan(8);
+            }
+        }
+        assertThat(subjectShownBy(shared)).isEqualTo("CN=server");
+    }
+
+    /** Opens connections that announce 512 bytes each and send eleven. */
+    private static List<TlsSocket> stalled(BatonServer server, int count) throws IOException {
+        List<TlsSocket> stalled = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            TlsSocket socket = TlsSocket.plain(server.secureClientPort());
+            stalled.add(socket);
+            socket.send(new byte[] {22, 3, 1, 2, 0, 1, 0, 1, (byte) 0xFC, 3, 3});
+        }
+        return stalled;
+    }
+
+    private static void close(List<TlsSocket> sockets) throws IOException {
+        for (TlsSocket socket : sockets) {
+            socket.close();
+        }
+    }
+
+    @Test
+    void stalledHandshakesHoldUpNobody() throws Exception {
+        List<TlsSocket> stalled = stalled(shared, 100);
+        ExecutorService callers = Executors.newFixedThreadPool(2);
+        try {
+            List<Future<String>> answers = new ArrayList<>();
+            for (int i = 0; i < 200; i++) {
+                // One in ten connections does a full handshake. The others resume a session, which saves time in the
+                // client and the test.
+                boolean whole = i % 10 == 0;
+                int port = shared.secureClientPort();
+                answers.add(callers.submit(() -> {
+                    try (TlsSocket socket = whole ? TlsSocket.connect(port) : TlsSocket.resuming(port)) {
+                        return socket.ask("srvr");
+                    }
+                }));
+            }
+            for (Future<String> answer : answers) {
+                assertThat(answer.get(60, TimeUnit.SECONDS)).contains("Mode: standalone");
+            }
+        } finally {
+            callers.shutdownNow();
+            close(stalled);
+        }
+    }
+
+    @Test
+    void stalledHandshakesAreClosedInTime() throws IOException {
+        server = start(secureOnly(dir).with(OptionTable.HANDSHAKE_TIMEOUT, 200));
+        List<TlsSocket> stalled = stalled(server, 10);
+        stalled.add(TlsSocket.plain(server.secureClientPort()));
+        for (TlsSocket socket : stalled) {
+            assertThat(socket.readToEnd()).hasSizeLessThan(8);
+        }
+        close(stalled);
+    }
+
+    @Test
+    void moreHandshakesThanMayBeUnderWayAreTurnedAway() throws IOException {
+        BatonServer narrow = start(secureOnly(dir).with(SecurityOptions.HANDSHAKES_MAX, 1));
+        try (TlsSocket stalled = TlsSocket.plain(narrow.secureClientPort())) {
+            stalled.send(new byte[] {22, 3, 1, 2, 0});
+            // The server counts a connection from its first byte on. That byte has arrived when the server rejects
+            // another connection.
+            await("the limit").atMost(LONG).until(() -> {
+                try (TlsSocket other = TlsSocket.connect(narrow.secureClientPort())) {
+                    return false;
+                } catch (IOException e) {
+                    return true;
+                }
+            });
+        }
+        await("room again")
+                .atMost(LONG)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(subjectShownBy(narrow)).isEqualTo("CN=server"));
+    }
+
+    @Test
+    void aClientBeginsNoSecondHandshake() throws IOException {
+        try (TlsSocket socket = TlsSocket.connect(shared.secureClientPort(), "TLSv1.2")) {
+            assertThatThrownBy(() -> {
+                        socket.handshakeAgain();
+                        socket.ask("srvr");
+                    })
+                    .isInstanceOf(IOException.class);
+        }
+        try (TlsSocket socket = TlsSocket.connect(shared.secureClientPort(), "TLSv1.2")) {
+            assertThat(socket.ask("srvr")).contains("Mode: standalone");
+        }
+    }
+
+    @Test
+    void aCertificateThatNobodyTrustsIsRefusedAlsoWhereNoneWillDo() throws IOException {
+        // With TLS 1.3, the client's handshake can complete before the server has checked the client's certificate.
+        assertThatThrownBy(() -> {
+                    try (TlsSocket stranger = TlsSocket.showing(shared.secureClientPort(), second)) {
+                        stranger.ask("srvr");
+                    }
+                })
+                .isInstanceOf(IOException.class);
+        try (TlsSocket known = TlsSocket.showing(shared.secureClientPort(), own)) {
+            assertThat(known.ask("srvr")).contains("Mode: standalone");
+        }
+    }
+
+    @Test
+    void onlyVersionsAreSpokenThatAreEnabled() throws IOException {
+        server = start(secureOnly(dir).withText(SecurityOptions.ENABLED_PROTOCOLS, "TLSv1.3"));
+        assertThatThrownBy(() -> TlsSocket.connect(server.secureClientPort(), "TLSv1.2"))
+                .isInstanceOf(IOException.class);
+        assertThat(subjectShownBy(server)).isEqualTo("CN=server");
+    }
+
+    /** The member list has only the plaintext ports, which reject the CLI. */
+    @Test
+    void theCommandLineFindsTheMembersAtTheirPortsForTls() throws InterruptedException {
+        Path trust = KeyStores.trusting(dir.resolve("trust.p12"), first);
+        try (InProcessEnsemble ensemble = InProcessEnsemble.start(
+                3,
+                0,
+                options -> tls(options)
+                        .with(SecurityOptions.SECURE_CLIENT_PORT, 0)
+                        .with(OptionTable.RECONFIG_ENABLED, true))) {
+            String servers = ensemble.ids().stream()
+                    .map(id -> "127.0.0.1:" + ensemble.member(id).secureClientPort())
+                    .collect(Collectors.joining(","));
+            Terminal terminal = new Terminal(Map.of(
+                    "CONNECT",
+                    servers,
+                    "TLS",
+                    "true",
+                    "TLS_TRUST",
+                    trust.toString(),
+                    "TLS_TRUST_PASSWORD",
+                    KeyStores.PASSWORD,
+                    "ADMIN",
+                    "http://127.0.0.1:1"));
+
+            assertThat(terminal.run("doctor")).contains("is serving as leader").doesNotContain("is not serving");
+            assertThat(terminal.exitCode()).isZero();
+
+            // The port in a new member's entry is the plaintext one, too.
+            assertThat(terminal.run("member", "add", "--dry-run", "server.9=zk9.invalid:1:2;3"))
+                    .contains("is not serving at zk9.invalid:"
+                            + ensemble.member(1).secureClientPort());
+        }
+    }
+
+    @Test
+    void onePortOfAMemberTakesClientsInClearAndWithTlsAndEveryMemberKnowsWhoAsks()
+            throws IOException, InterruptedException {
+        List<Acl> mine = List.of(new Acl(Perms.ALL, new AclId("x509", "CN=client")));
+        try (InProcessEnsemble ensemble =
+                InProcessEnsemble.start(2, 1, options -> tls(options).with(SecurityOptions.PORT_UNIFICATION, true))) {
+            for (long id : ensemble.ids()) {
+                String path = "/from-" + id;
+                String member = ensemble.connectString(id);
+                try (BatonClient client =
+                        BatonClient.connect(ClientOptions.of(member).withTls(ownKey()))) {
+                    client.create(path, new byte[] {1}, CreateOptions.DEFAULT.withAcl(mine));
+                    assertThat(client.setData(path, new byte[] {2}).version()).isEqualTo(1);
+                }
+                try (BatonClient plain = BatonClient.connect(member)) {
+                    assertThatThrownBy(() -> plain.setData(path, new byte[] {3}))
+                            .isInstanceOf(NoAuthException.class);
+                }
+                try (TlsSocket socket = TlsSocket.connect(ensemble.member(id).clientPort())) {
+                    assertThat(socket.ask("srvr")).contains("Mode: ");
+                }
+            }
+        }
+    }
+}

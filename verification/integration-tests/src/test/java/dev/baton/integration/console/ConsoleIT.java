@@ -1,0 +1,837 @@
+package dev.baton.integration.console;
+
+import static dev.baton.testing.harness.EnsembleUnderTest.Part.BATON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.baton.cli.net.AdminClient;
+import dev.baton.client.AuthInfo;
+import dev.baton.client.BatonClient;
+import dev.baton.client.CreateOptions;
+import dev.baton.client.Transaction;
+import dev.baton.data.Acl;
+import dev.baton.data.AclId;
+import dev.baton.data.Perms;
+import dev.baton.integration.harness.Terminal;
+import dev.baton.recipes.LostReason;
+import dev.baton.recipes.lock.LockHandle;
+import dev.baton.recipes.lock.Mutex;
+import dev.baton.server.backup.Backup;
+import dev.baton.testing.harness.EnsembleUnderTest;
+import dev.baton.testing.harness.Ports;
+import dev.baton.testing.harness.ServerLogs;
+import dev.baton.testing.harness.ServerProduct;
+import dev.baton.testing.harness.ServerSettings;
+import dev.baton.testing.harness.ServerUnderTest;
+import dev.baton.testing.harness.SharedServers;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.openqa.selenium.Keys;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks at each page of the console of an ensemble with three members, and at the console of the command line for a
+ * server of Apache ZooKeeper. One class has all tests with a browser, whose start takes longer than most tests. The pictures go to {@code target/console}. {@code docs/images} has copies of six of them.
+ * With {@code -Dbaton.full=true}, the test also checks the times that it logs.
+ */
+@ExtendWith({Browser.Needed.class, ServerLogs.class})
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("extended")
+class ConsoleIT {
+    private static final Logger LOG = LoggerFactory.getLogger(ConsoleIT.class);
+    private static final Path IMAGES = Path.of("target/console");
+    private static final boolean TIMED = Boolean.getBoolean("baton.full");
+    private static final int WAITERS = 50;
+    private static final int ZNODES = 10_000;
+    private static final int MARGIN = 8;
+    private static final String LOCK = "/locks/ledger";
+    private static final String EVENTS = "Events in the last";
+    private static final int VICTIM = 1;
+    private static final int LEADER = 3;
+
+    /** Grants everything to the user that {@link #signIn} enters, operator:secret. */
+    private static final List<Acl> OPERATOR_ONLY =
+            List.of(new Acl(Perms.ALL, new AclId("digest", "operator:7jWRZ6rRChO2XKqMVWLii1hb7YQ=")));
+
+    private static final List<Integer> ADMIN_PORTS = new ArrayList<>();
+
+    @TempDir
+    private static Path backups;
+
+    @TempDir
+    private static Path logs;
+
+    private static EnsembleUnderTest ensemble;
+    private static BatonClient client;
+    private static Browser browser;
+
+    @BeforeAll
+    static void start() throws InterruptedException {
+        ensemble = EnsembleUnderTest.of(List.of(BATON, BATON, BATON), settings -> {
+            ADMIN_PORTS.add(Ports.free());
+            ServerSettings changed = ADMIN_PORTS.size() == LEADER
+                    ? settings.withConfig("admin.backupDir", backups.toString())
+                    : settings.withConfig(
+                            "dataLogDir",
+                            logs.resolve("member" + ADMIN_PORTS.size()).toString());
+            return changed.withConfig("admin.enableServer", "true")
+                    .withConfig("admin.displayName", "orders-production")
+                    .withConfig(
+                            "admin.serverPort",
+                            ADMIN_PORTS.get(ADMIN_PORTS.size() - 1).toString());
+        });
+        ensemble.start();
+        client = BatonClient.connect(ensemble.member(LEADER).connectString());
+        browser = new Browser("http://127.0.0.1:" + ADMIN_PORTS.get(LEADER - 1));
+        browser.open("now", EVENTS);
+    }
+
+    @AfterAll
+    static void stop() {
+        browser.close();
+        client.close();
+        ensemble.close();
+    }
+
+    @Test
+    @Order(-2)
+    void everyPageSaysThatItIsEmpty() {
+        browser.awaitText("Fine. One member may fail.");
+        assertThat(browser.text()).contains("since this member started").doesNotContain("last day");
+        assertThat(browser.run("return document.querySelector('td time').textContent"))
+                .asString()
+                .matches(".*\\d\\d:\\d\\d:\\d\\d");
+        check("empty-now");
+        Map.of(
+                        "locks", "No locks are held",
+                        "sessions", "in the ensemble",
+                        "tree", "Modified\nnever",
+                        "slow", "No slow writes",
+                        "backups", "There are no backups",
+                        "members", "3 voters",
+                        "settings", "tickTime")
+                .forEach((page, text) -> {
+                    browser.follow(page, text);
+                    assertThat(header()).as(page).contains("orders-production");
+                    browser.awaitText("Fine. One member may fail.");
+                    check("empty-" + page);
+                });
+    }
+
+    @Test
+    @Order(-1)
+    void everyPageShowsItsDataAlsoOnANarrowScreenAndInTheDark() throws InterruptedException {
+        client.create("/config", text("{\"currency\":\"EUR\"}"));
+        client.create("/orders", text(""));
+        try (BatonClient waiting = BatonClient.connect(ensemble.member(2).connectString());
+                LockHandle lock = Mutex.on(client, LOCK).acquire(Duration.ofSeconds(30))) {
+            List<CompletableFuture<LockHandle>> waiters = new ArrayList<>();
+            for (int i = 0; i < ZNODES; i += ZNODES / WAITERS) {
+                waiters.add(Mutex.on(waiting, LOCK).acquireAsync(Duration.ofMinutes(5)));
+                CompletableFuture.allOf(IntStream.range(i, i + ZNODES / WAITERS)
+                                .mapToObj(order -> client.createAsync("/orders/order-" + order, text("open")))
+                                .toArray(CompletableFuture<?>[]::new))
+                        .join();
+            }
+            see("now", "now", EVENTS);
+            see("50-waiting", "locks?path=" + LOCK, "50 clients are waiting");
+            browser.awaitReload();
+            browser.save(IMAGES.resolve("console-50-waiting.png"), "#page", 2 * MARGIN);
+            assertThat(count(".queue .track i")).as("bars after a reload").isEqualTo(1 + WAITERS);
+            assertThat(count(".queue tbody tr")).isEqualTo(1 + WAITERS);
+            see("sessions", "sessions", "127.0.0.1");
+            see("10000-znodes", "tree?path=/orders", "Show 9,990 more");
+            browser.save(IMAGES.resolve("console-10000-znodes.png"), "#page", 2 * MARGIN);
+            see("slow", "slow", "Busiest clients");
+            see("tree", "tree?path=/config", "\"currency\": \"EUR\"");
+            see("backups", "backups", "latest snapshot");
+            see("members", "members", "3 voters, 0 observers.");
+            see("settings", "settings", "tickTime");
+            assertThat(lock.isHeld()).isTrue();
+            assertThat(waiters).noneMatch(CompletableFuture::isDone);
+        }
+    }
+
+    /** Looks at a page on a wide screen, on a dark one, and on a narrow one. */
+    private static void see(String name, String page, String text) {
+        browser.follow(page, text);
+        check(name);
+        browser.screen(Browser.WIDE, true);
+        check(name + "-dark");
+        browser.screen(Browser.NARROW, false);
+        check(name + "-400");
+        browser.screen(Browser.WIDE, false);
+    }
+
+    /** Writes a picture. No button and no value may be outside of the screen, and no short part of a path may break. */
+    private static void check(String name) {
+        browser.save(IMAGES.resolve("console-" + name + ".png"));
+        assertThat(browser.errors()).as(name).isEmpty();
+        assertThat(browser.run("const box = (one) => one.getBoundingClientRect();"
+                        + "const outside = [...document.querySelectorAll('td, button, figure')].filter(one => box(one).right > innerWidth);"
+                        + "const broken = [...document.querySelectorAll('.part')].filter(one => one.textContent.length < 20 && box(one).height > 20);"
+                        + "return [...outside, ...broken].map(one => one.textContent).join()"))
+                .as(name)
+                .isEqualTo("");
+    }
+
+    private static String header() {
+        return String.valueOf(browser.run("return document.querySelector('header').innerText"));
+    }
+
+    private static long count(String selector) {
+        return (Long) browser.run("return document.querySelectorAll(arguments[0]).length", selector);
+    }
+
+    /** The server forbids caches, so each load fetches all files. The first one also warms up the server. */
+    @Test
+    @Order(1)
+    void theFirstViewIsSmallAndFast() {
+        long fastest = Long.MAX_VALUE;
+        for (int load = 0; load < 3; load++) {
+            browser.open("now", EVENTS);
+            List<?> measured = (List<?>) browser.run("const shown = performance.getEntriesByName('view')[0].startTime;"
+                    + "const loaded = performance.getEntries().filter(one => one.startTime < shown);"
+                    + "return [Math.round(shown), loaded.reduce((sum, one) => sum + (one.transferSize ?? 0), 0)]");
+            LOG.warn("the first view took {} ms and {} bytes", measured.get(0), measured.get(1));
+            assertThat((Long) measured.get(1)).isBetween(20_000L, 150_000L);
+            fastest = Math.min(fastest, (Long) measured.get(0));
+        }
+        if (TIMED) {
+            assertThat(fastest).isLessThan(300);
+        }
+    }
+
+    @Test
+    @Order(0)
+    void theKeyboardWalksThroughATreeWithManyChildren() {
+        browser.open("tree?path=/orders/order-5000", "baton get -s /orders/order-5000");
+        assertThat(treeText())
+                .as("the siblings of the znode and of its parent")
+                .containsSubsequence(
+                        "config",
+                        "orders",
+                        "Show 4,995 earlier",
+                        "order-4999",
+                        "order-5001",
+                        "Show 4,995 more",
+                        "zookeeper");
+        browser.run("document.querySelector('[role=tree]').focus()");
+        browser.press(Keys.ARROW_DOWN);
+        awaitActiveRow("order-5001, level 3, 5002 of 10000");
+
+        browser.press(Keys.END, Keys.ARROW_UP, Keys.ENTER);
+        awaitActiveRow("order-5005, level 3, 5006 of 10000");
+        browser.press(Keys.END, Keys.ARROW_UP);
+        awaitActiveRow("order-9999, level 3, 10000 of 10000");
+        browser.awaitText("order-9990");
+        assertThat(count("[role=treeitem]")).as("rendered rows").isLessThan(100);
+        browser.press(Keys.ENTER);
+        browser.awaitText("baton get -s /orders/order-9999");
+
+        browser.press("z");
+        awaitActiveRow("zookeeper");
+        browser.press(Keys.ARROW_RIGHT, Keys.END);
+        browser.awaitText("quota");
+        browser.press(Keys.HOME, Keys.PAGE_DOWN, Keys.ARROW_LEFT);
+        awaitActiveRow("orders, level 2");
+        browser.press(Keys.ARROW_LEFT);
+        browser.awaitReload();
+        assertThat(treeText()).contains("config", "quota").doesNotContain("order-");
+        assertThat(browser.errors()).isEmpty();
+    }
+
+    private static String treeText() {
+        return String.valueOf(browser.run("return document.querySelector('[role=tree]').innerText"));
+    }
+
+    /** Waits for what a screen reader would announce. */
+    private static void awaitActiveRow(String start) {
+        await().atMost(Duration.ofSeconds(60))
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(
+                                browser.run(
+                                        "const row = document.getElementById(document.activeElement.getAttribute('aria-activedescendant'));"
+                                                + "return `${row.querySelector('.label').textContent}, level ${row.ariaLevel}, ${row.ariaPosInSet} of ${row.ariaSetSize}`"))
+                        .asString()
+                        .startsWith(start));
+    }
+
+    @Test
+    @Order(1)
+    void aSearchSaysWhenItIsIncompleteOrNotPermitted() {
+        browser.open("tree", "zookeeper");
+        browser.press("/", "ORDER-9997", Keys.ENTER);
+        browser.awaitText("1 match in all ");
+        assertThat(browser.text()).doesNotContain("incomplete");
+        browser.press(Keys.ARROW_DOWN, Keys.ENTER);
+        browser.awaitText("baton get -s /orders/order-9997");
+
+        // More parents than one round lists, and a subtree that only the signed-in operator can read.
+        Transaction wide = client.transaction().create("/wide", null);
+        for (int i = 0; i < 210; i++) {
+            wide = wide.create("/wide/" + i, null).create("/wide/" + i + "/leaf" + i, null);
+        }
+        wide.create("/vault", null).create("/vault/leaf209", null).commit();
+        client.setAcl("/vault", OPERATOR_ONLY, BatonClient.ANY_VERSION);
+        browser.press("/", "leaf209", Keys.ENTER);
+        browser.awaitText("The search is incomplete.");
+        assertThat(browser.text()).contains("You do not have permission to list /vault.", "left to search.");
+        browser.follow("locks", "");
+        see("search", "tree?path=/vault", "No permission to list the children");
+
+        browser.click("Continue searching");
+        browser.awaitText("permission to list /vault.\n/wide/209/leaf209");
+        signIn();
+        browser.click("Search");
+        browser.awaitText("left to search.");
+        browser.click("Continue searching");
+        browser.awaitText("2 matches in all ");
+        browser.awaitText("baton get -s /vault");
+        assertThat(browser.errors()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @Order(1)
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "zk-0.zk.shop.svc.cluster.local zk-1.zk.shop.svc.cluster.local | zk.shop",
+                "zk1.example zk2.example | zk1.example, zk2.example"
+            })
+    void anEnsembleWithoutANameIsNamedAfterItsHosts(String hosts, String name) {
+        assertThat(browser.run(
+                        "return (await import('/console/ensemble.js')).nameOfHosts(arguments[0].split(' '))", hosts))
+                .isEqualTo(name);
+    }
+
+    /** Requests never complete, as with a hung server. The console's ten-second timer is shortened. */
+    @Test
+    @Order(1)
+    void theHeaderDoesNotKeepAVerdictWhileTheServerHangs() {
+        browser.open("settings", "One member may fail.");
+        browser.run(
+                "window.fetch = () => new Promise(() => {}); const schedule = setTimeout;"
+                        + "window.setTimeout = (task, millis, ...rest) => schedule(task, millis === 10000 ? 0 : millis, ...rest)");
+        browser.awaitText("Waiting for the server.");
+        assertThat(header()).contains("Health unknown").doesNotContain("may fail");
+    }
+
+    @Test
+    @Order(1)
+    void theKeyboardSelectsATimeInTheCharts() {
+        browser.open("now", EVENTS);
+        browser.run("document.querySelector('.plot').focus()");
+        browser.press(Keys.ARROW_LEFT);
+        browser.awaitText("values at ");
+        assertThat(browser.errors()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @Order(1)
+    @CsvSource({
+        "a__lock__01 b__lock__02, lock",
+        "a__lock__01 b__rlock__02, read-write lock",
+        "a-__WRIT__01, read-write lock"
+    })
+    void theNamesOfTheZnodesShowTheKindOfALock(String names, String kind) {
+        assertThat(browser.run("return (await import('/console/queues.js')).kindOf(arguments[0].split(' '))", names))
+                .isEqualTo(kind);
+    }
+
+    /** Each change is a time in seconds, a member, its state and its leader. Member 1 shows the gap near the second 100. */
+    @ParameterizedTest
+    @Order(1)
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "a leader hangs | 90 3 lost, 100 1 election, 100 2 election, 101 2 leading 2, 102 1 following 2 | 90-102",
+                "a follower dies | 100 2 lost | none",
+                "no quorum is left | 50 2 lost, 100 3 lost, 100 1 election | 100-200",
+                "a leader is only slow | 98 3 lost, 101 3 returned | 98-101",
+                "the others report nothing | 100 3 lost, 100 1 election, 103 1 following 2 | 100-103"
+            })
+    void theChangesOfStateShowTheGapInWrites(String what, String changes, String gap) {
+        assertThat(browser.run(
+                        "const {failOver} = await import('/console/states.js');"
+                                + "const all = ['1 1 following 3', ...arguments[0].split(', ')].map(one => one.split(' '));"
+                                + "const ids = [1, 2, 3];"
+                                + "const members = ids.map(id => ({id, changes: all.filter(one => +one[1] === id)"
+                                + ".map(([time, , state, leader]) => ({time: time * 1000, state, leader: +(leader ?? -1)}))}));"
+                                + "const {gap} = failOver({now: 200000, members}, {ids, voters: ids, self: 1}, 100000);"
+                                + "return gap ? `${gap.from / 1000}-${gap.to / 1000}` : 'none'",
+                        changes))
+                .as(what)
+                .isEqualTo(gap);
+    }
+
+    @Test
+    @Order(1)
+    void withoutAVerdictOfTheServerTheHealthIsUnknown() {
+        assertThat(browser.run("const [first] = (await import('/console/verdict.js')).findings({health: null});"
+                        + "return `${first.severity}: ${first.sentence}`"))
+                .isEqualTo("warning: The health of the ensemble is unknown.");
+    }
+
+    @Test
+    @Order(2)
+    void aHolderThatMayHaveWaitedIsNotShownAsHoldingSinceItQueued() throws InterruptedException {
+        String path = "/locks/busy";
+        try (BatonClient other = BatonClient.connect(ensemble.member(LEADER).connectString())) {
+            LockHandle first = Mutex.on(client, path).acquire(Duration.ofSeconds(30));
+            CompletableFuture<LockHandle> second = Mutex.on(other, path).acquireAsync(Duration.ofMinutes(5));
+            browser.open("locks?path=" + path, "1 client is waiting");
+            assertThat(browser.text()).contains("Held for ");
+            Terminal terminal =
+                    new Terminal(Map.of("CONNECT", ensemble.member(LEADER).connectString()));
+            assertThat(terminal.run("locks", path)).doesNotContain("unknown");
+
+            first.close();
+            try (LockHandle next = second.orTimeout(60, TimeUnit.SECONDS).join()) {
+                browser.awaitText("Queued since");
+                assertThat(terminal.run("locks", path)).containsPattern("unknown +\\d+ \\w+ ago");
+                assertThat(next.isHeld()).isTrue();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @Order(1)
+    @CsvSource({
+        "'a b c', 'a x c', ' a -b +x  c'",
+        "'', 'a', +a",
+        "'a b', 'a b', 2 unchanged lines",
+        "'1 2 3 4 5 6 7', '1 2 3 4 5 6 8', '4 unchanged lines  5  6 -7 +8'",
+        "'a b c d', 'b c d e', '-a  b  c  d +e'"
+    })
+    void aChangeShowsTheLinesThatDiffer(String before, String after, String expected) {
+        assertThat(browser.run(
+                        "const {difference} = await import('/console/history.js');"
+                                + "const signs = {same: ' ', removed: '-', added: '+', gap: ''};"
+                                + "const lines = text => text.replaceAll(' ', '\\n');"
+                                + "return difference(lines(arguments[0]), lines(arguments[1]))"
+                                + ".map(({kind, text}) => signs[kind] + text).join(' ')",
+                        before,
+                        after))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    @Order(2)
+    void anOperatorSignsInAndEndsASession() throws InterruptedException {
+        try (BatonClient victim = BatonClient.connect(ensemble.member(LEADER).connectString())) {
+            assertThat(victim.exists("/")).isPresent();
+            long session = victim.sessionId();
+            browser.open("sessions?host=127.0.0.1", "0x" + Long.toHexString(session));
+            signIn();
+            clickInRow("0x" + Long.toHexString(session));
+            browser.click("Expire this session");
+            browser.awaitText("Done.");
+            browser.click("Close");
+            assertThat(browser.errors()).isEmpty();
+        }
+    }
+
+    /** Clicks the button in the table row that contains a text. */
+    private static void clickInRow(String text) {
+        browser.run(
+                "[...document.querySelectorAll('tr')].find(row => row.textContent.includes(arguments[0]))"
+                        + ".querySelector('button').click()",
+                text);
+    }
+
+    private static void signIn() {
+        browser.click("Read-only");
+        browser.type("input[type=password]", "secret");
+        browser.run("document.querySelector('dialog input[type=checkbox]').click()");
+        browser.type("input[type=password]", Keys.ENTER.toString());
+        browser.awaitText("Changes enabled");
+    }
+
+    @Test
+    @Order(2)
+    void anOperatorSeesTheHistoryOfAZnodeAndRestoresAVersion() throws InterruptedException {
+        String limits = "{\"currency\":\"EUR\",\"limit\":%d,\"retries\":3}";
+        client.create("/limits", text(limits.formatted(500)));
+        client.setData("/limits", text(limits.formatted(5000)));
+        client.setData("/limits", text(limits.formatted(50)));
+        browser.open("tree?path=/limits&history", "Data changed");
+        assertThat(browser.text())
+                .contains("−   \"limit\": 5000,", "+   \"limit\": 50,", "Created", "session 0x", "127.0.0.1");
+        assertThat(browser.errors()).isEmpty();
+        browser.save(IMAGES.resolve("console-history.png"), ".history", MARGIN);
+        signIn();
+
+        browser.click("Restore…");
+        browser.awaitText("baton undo /limits --at 0x");
+        client.setData("/limits", text("another client"));
+        browser.click("Restore this version");
+        browser.awaitText("Another client has changed /limits in the meantime.");
+        assertThat(client.getData("/limits").data()).isEqualTo(text("another client"));
+        browser.click("Close");
+
+        browser.awaitText("+ another client");
+        browser.click("Restore…");
+        browser.click("Restore this version");
+        browser.awaitText("Done.");
+        assertThat(client.getData("/limits").data()).isEqualTo(text(limits.formatted(50)));
+        browser.click("Close");
+        client.delete("/limits");
+        browser.awaitText("This znode does not exist.");
+        browser.awaitText("Deleted");
+        browser.click("Restore…");
+        browser.click("Restore this version");
+        browser.awaitText("Done.");
+        assertThat(client.getData("/limits").data()).isEqualTo(text(limits.formatted(50)));
+    }
+
+    @Test
+    @Order(2)
+    void aFollowerPassesTheChangesOfAnOperatorToTheLeader() throws InterruptedException {
+        client.create("/passed", text("1"));
+        String first = "0x" + Long.toHexString(client.getData("/passed").stat().czxid());
+        client.setData("/passed", text("2"));
+        String follower = "http://127.0.0.1:" + ADMIN_PORTS.get(VICTIM - 1);
+        AdminClient admin = new AdminClient(follower, AuthInfo.digest("operator", "secret"), null, 30_000);
+        try (BatonClient other = BatonClient.connect(ensemble.member(VICTIM).connectString())) {
+            other.sync("/");
+            assertThat(admin.post("undo?path=/passed&zxid=" + first)).containsEntry("changed", true);
+            assertThat(client.getData("/passed").data()).isEqualTo(text("1"));
+
+            LockHandle held = Mutex.on(client, "/locks/passed").acquire(Duration.ofSeconds(30));
+            other.sync("/");
+            String token = "0x" + Long.toHexString(held.fencingToken());
+            assertThat(admin.post("release_lock?path=/locks/passed&holders=" + token))
+                    .containsEntry("released", 1L);
+            assertThat(held.lost().orTimeout(30, TimeUnit.SECONDS).join()).isEqualTo(LostReason.NODE_DELETED);
+        }
+    }
+
+    /** An operator copies the commands of the console, and a client chooses the names of znodes. */
+    @Test
+    @Order(2)
+    void aNameOfAZnodeIsOneWordOfTheCommandsToCopy() throws InterruptedException {
+        client.create("/it's $(reboot); a", text("1"));
+        browser.open("tree?path=%2Fit%27s%20%24(reboot)%3B%20a&history", "Created");
+        String quoted = "'/it'\\''s $(reboot); a'";
+        assertThat(browser.text()).contains("baton get -s " + quoted, "baton log blame " + quoted + " --from /");
+        assertThat(browser.errors()).isEmpty();
+    }
+
+    private static byte[] text(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    @Order(2)
+    void anOperatorTakesALockFromItsHolder() throws InterruptedException {
+        String path = "/locks/stock";
+        try (BatonClient other = BatonClient.connect(ensemble.member(VICTIM).connectString())) {
+            LockHandle held = Mutex.on(client, path).acquire(Duration.ofSeconds(30));
+            CompletableFuture<LockHandle> next = Mutex.on(other, path).acquireAsync(Duration.ofSeconds(30));
+            browser.open("locks", path);
+            signIn();
+            clickInRow(path);
+            browser.awaitText("The holder loses the lock");
+            assertThat(browser.text())
+                    .contains("process " + ProcessHandle.current().pid(), "Holder", "Next");
+            browser.save(IMAGES.resolve("console-release.png"), "dialog", 0);
+            browser.click("Release " + path);
+            browser.awaitText("Done.");
+            assertThat(next.orTimeout(30, TimeUnit.SECONDS).join().isHeld()).isTrue();
+            assertThat(held.lost().orTimeout(30, TimeUnit.SECONDS).join()).isEqualTo(LostReason.NODE_DELETED);
+            assertThat(browser.errors()).isEmpty();
+        }
+    }
+
+    @Test
+    @Order(2)
+    void theBackupsOfTheMemberAreInAList() throws IOException {
+        browser.open("backups", "There are no backups in " + backups);
+        Path data = ensemble.member(LEADER).dataDir();
+        Instant now = Instant.now();
+        for (int hours = 3; hours > 0; hours--) {
+            Backup.save(data, data, backups, now.minus(Duration.ofHours(hours)));
+        }
+        browser.awaitText("3 backups, the latest from 1 h ago.");
+        Terminal terminal = new Terminal(Map.of());
+        Path first = Backup.list(backups).get(0).file();
+        terminal.run("backup", "verify", first.toString());
+        assertThat(terminal.exitCode()).isZero();
+        assertThat(terminal.run("backup", "list", backups.toString())).contains("VERIFIED", "yes", "no");
+        browser.awaitText(" s ago\nThis member's latest snapshot");
+        assertThat(browser.text()).contains(first.getFileName().toString(), "not yet");
+        browser.run("const slider = document.querySelector('input[type=range]');"
+                + "slider.value = slider.min; slider.dispatchEvent(new Event('input'))");
+        browser.awaitText("baton restore " + Backup.list(backups).get(1).file() + " --at ");
+        assertThat(browser.errors()).isEmpty();
+        browser.save(IMAGES.resolve("console-backups.png"), "table", MARGIN);
+        browser.at("http://127.0.0.1:" + ADMIN_PORTS.get(VICTIM - 1))
+                .open("backups", "No backup directory is configured");
+        assertThat(browser.text())
+                .contains("admin.backupDir=", "baton backup save --data-dir ")
+                .contains(" --data-log-dir " + logs.resolve("member" + VICTIM) + " --every 1h");
+    }
+
+    @Test
+    @Order(3)
+    void aPageOfAnotherSiteCannotChangeAnything() throws IOException, InterruptedException {
+        HttpServer other = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        other.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+        other.start();
+        try {
+            browser.at("http://127.0.0.1:" + other.getAddress().getPort()).open("", "");
+            String command = "http://127.0.0.1:" + ADMIN_PORTS.get(LEADER - 1) + "/commands/expire_session?id="
+                    + client.sessionId();
+            Object result = browser.run(
+                    "const send = (options) => fetch(arguments[0], {method: 'POST', ...options}).then(() => 'sent', () => 'refused');"
+                            + "return [await send({headers: {Authorization: 'digest a:b'}}), await send({mode: 'no-cors'})].join()",
+                    command);
+            assertThat(result).asString().startsWith("refused");
+            assertThat(browser.errors()).first().asString().contains("blocked by CORS policy");
+            assertThat(client.exists("/config")).isPresent();
+        } finally {
+            other.stop(0);
+        }
+    }
+
+    @Test
+    @Order(3)
+    void withApacheEachPageAndActionWorksOrIsHidden() throws InterruptedException {
+        String path = "/apache/stock";
+        int port = Ports.free();
+        ServerUnderTest server = SharedServers.of(ServerProduct.APACHE);
+        try (BatonClient user = BatonClient.connect(server.connectString());
+                LockHandle lock = Mutex.on(user, path).acquire(Duration.ofSeconds(30))) {
+            user.create("/apache/vault", text("secret data"), CreateOptions.DEFAULT.withAcl(OPERATOR_ONLY));
+            // Apache's admin HTTP API needs Jetty, which these tests lack, so the console uses four-letter words.
+            Terminal terminal = new Terminal(
+                    Map.of("CONNECT", server.connectString(), "ADMIN", "http://127.0.0.1:1", "TIMEOUT", "60"));
+            Thread console = new Thread(
+                    () -> terminal.run("console", "--port", Integer.toString(port), "--name", "legacy"), "console");
+            console.start();
+            try {
+                await("the console")
+                        .atMost(Duration.ofSeconds(60))
+                        .ignoreExceptions()
+                        .until(() -> {
+                            new Socket(InetAddress.getLoopbackAddress(), port).close();
+                            return true;
+                        });
+                Browser local = browser.at("http://127.0.0.1:" + port);
+                local.open("slow", "Apache ZooKeeper does not record slow writes.");
+                assertThat(header()).contains("legacy", "Sessions").doesNotContain("Slow", "Members");
+                Map<String, String> pages = new LinkedHashMap<>();
+                pages.put("now", "there are no charts");
+                pages.put("sessions?host=127.0.0.1", "0x" + Long.toHexString(user.sessionId()));
+                pages.put("tree?path=" + path + "&history", "ephemeral");
+                pages.put("backups", "baton backup save --data-dir " + server.dataDir());
+                pages.put("settings", "tickTime");
+                pages.put("members", "This is a standalone server");
+                pages.forEach((page, text) -> {
+                    local.follow(page, text);
+                    assertThat(count(".notice.error")).as(local::text).isZero();
+                    assertThat(local.text())
+                            .doesNotContain("Expire…", "Show history", "History", "Log level", "Events");
+                    check("apache-" + page.replaceFirst("[?].*", ""));
+                });
+
+                local.follow("tree?path=/apache/vault", "Sign in");
+                local.follow("locks", path);
+                signIn();
+                clickInRow(path);
+                local.click("Release " + path);
+                local.awaitText("Done.");
+                assertThat(lock.lost().orTimeout(60, TimeUnit.SECONDS).join()).isEqualTo(LostReason.NODE_DELETED);
+                local.click("Close");
+                local.follow("tree?path=/apache/vault", "secret data");
+                assertThat(local.errors()).isEmpty();
+            } finally {
+                console.interrupt();
+                console.join();
+            }
+        }
+    }
+
+    private static String adminOf(int member) {
+        return "http://127.0.0.1:" + ADMIN_PORTS.get(member - 1);
+    }
+
+    /** Looks from a follower, which knows the figures and the loss of the others only from the leader. */
+    @Test
+    @Order(4)
+    void aMemberThatDiesUnderLoadIsInTheTopologyTheEventsAndTheCharts() throws InterruptedException {
+        Browser follower = browser.at(adminOf(ensemble.leader().orElseThrow() == 2 ? 3 : 2));
+        AtomicBoolean loaded = new AtomicBoolean(true);
+        try (BatonClient second = BatonClient.connect(ensemble.member(2).connectString())) {
+            load(second, loaded);
+            load(client, loaded);
+            follower.open("now", EVENTS);
+            await("a value of the victim")
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> count("#connections-1:not([value=''])") == 1);
+            browser.screen(Browser.WIDE, true);
+            check("three-members-dark");
+            browser.screen(Browser.WIDE, false);
+            long begun = System.nanoTime();
+            ensemble.kill(VICTIM);
+            follower.awaitText("Member 1 is missing. No other member may fail.");
+            follower.awaitText("ost member 1");
+            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
+            LOG.warn("the console showed the dead member after {} ms", millis);
+            assertThat(count(".topology .missing[data-member='1']")).isOne();
+            if (TIMED) {
+                assertThat(millis).isLessThan(3_000);
+            }
+            await("the next value")
+                    .atMost(Duration.ofMinutes(1))
+                    .pollInterval(Duration.ofMillis(500))
+                    .untilAsserted(ConsoleIT::chartsEndWithTheMetrics);
+            check("dead-member");
+        } finally {
+            loaded.set(false);
+        }
+        for (String page : List.of("locks", "sessions", "tree", "slow", "backups", "members", "settings")) {
+            follower.follow(page, "Member 1 is missing. No other member may fail.");
+            check("dead-member-" + page);
+        }
+    }
+
+    /** Writes and reads 50 times a second until the flag is off. A request may fail while a member dies. */
+    private static void load(BatonClient user, AtomicBoolean on) {
+        if (on.get()) {
+            var unused = user.setDataAsync("/orders", text("load"))
+                    .thenCompose(written -> user.getDataAsync("/orders"))
+                    .whenCompleteAsync(
+                            (read, failure) -> load(user, on),
+                            CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS));
+        }
+    }
+
+    /** Compares the end of each line, and the table below it, with the metrics of its member. */
+    private static void chartsEndWithTheMetrics() throws IOException {
+        record Figure(String name, int curve, int place, int count, String metric, double unit) {}
+        List<Figure> figures = List.of(
+                new Figure("requests_per_second", 0, 0, 1, "baton_recent_requests_per_second", 1),
+                new Figure("write_p99_millis", 1, 0, 2, "baton_recent_p99_seconds{of=\"write\"}", 1000),
+                new Figure("read_p99_millis", 1, 1, 2, "baton_recent_p99_seconds{of=\"read\"}", 1000),
+                new Figure("sync_p99_millis", 2, 0, 1, "baton_recent_p99_seconds{of=\"sync\"}", 1000),
+                new Figure("connections", 3, 0, 1, "num_alive_connections", 1));
+        for (int member = 1; member <= 3; member++) {
+            String metrics = member == VICTIM ? "" : metricsOf(member);
+            for (Figure figure : figures) {
+                List<?> shown = (List<?>) browser.run(
+                        "return [document.querySelectorAll('.plot')[arguments[0]].plot.data[arguments[1]].at(-1) ?? '',"
+                                + "document.getElementById(arguments[2]).value].map(String)",
+                        figure.curve(),
+                        1 + (member - 1) * figure.count() + figure.place(),
+                        figure.name() + "-" + member);
+                assertThat(shown.get(1)).as("table and line of " + figure).isEqualTo(shown.get(0));
+                String last = (String) shown.get(0);
+                assertThat(last.isEmpty())
+                        .as(figure + " of member " + member + " is missing")
+                        .isEqualTo(member == VICTIM);
+                if (member != VICTIM) {
+                    String line = metrics.lines()
+                            .filter(one -> one.startsWith(figure.metric() + " "))
+                            .findFirst()
+                            .orElseThrow();
+                    double expected =
+                            Double.parseDouble(line.substring(figure.metric().length())) * figure.unit();
+                    assertThat(Double.parseDouble(last)).as(line).isCloseTo(expected, within(1e-6));
+                }
+            }
+        }
+    }
+
+    private static String metricsOf(int member) throws IOException {
+        try (InputStream in = URI.create(adminOf(member) + "/metrics").toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
+    @Order(5)
+    void anEventOpensItsFailOverAndAMemberWithoutAQuorumSaysThatItServesNoClients() {
+        ensemble.restart(VICTIM);
+        ensemble.awaitServing();
+        int leader = ensemble.leader().orElseThrow();
+        int viewer = leader == 2 ? 3 : 2;
+        browser.at(adminOf(viewer)).open("now", "Fine. One member may fail.");
+        ensemble.kill(leader);
+        browser.awaitText("Member " + leader + " is missing. No other member may fail.");
+        browser.awaitText("Lost member " + leader);
+        // The newest such event. On a busy machine the leader may have been too slow to answer earlier, without an
+        // election.
+        browser.run(
+                "[...document.querySelectorAll('a.opens')].find(one => one.textContent.startsWith(arguments[0])).focus()",
+                "Lost member " + leader);
+        browser.press(Keys.ENTER);
+        browser.awaitText("Clients could not write for ");
+        await("the states of both survivors").atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+            String figure = String.valueOf(browser.run("return document.querySelector('.failover').innerText"));
+            assertThat(count(".failover .track:not(.writes):has(.leading, .following)"))
+                    .as(figure)
+                    .isEqualTo(3);
+            assertThat(count(".failover .track:not([data-member='" + leader + "']):has(.election, .synchronization)"))
+                    .as(figure)
+                    .isEqualTo(2);
+        });
+        assertThat(count(".failover .track[data-member='" + leader + "'] .lost"))
+                .isOne();
+        assertThat(count(".failover .track .gap")).isOne();
+        check("fail-over-page");
+        browser.screen(Browser.NARROW, false);
+        browser.run("document.querySelector('.failover').scrollIntoView()");
+        check("fail-over-400");
+        browser.screen(Browser.WIDE, true);
+        browser.save(IMAGES.resolve("console-fail-over-dark.png"), ".failover", MARGIN);
+        browser.screen(Browser.WIDE, false);
+
+        ensemble.kill(1 + 2 + 3 - leader - viewer);
+        browser.awaitText("This member does not serve clients.");
+        assertThat(browser.run("return document.querySelector('tr.self').innerText"))
+                .asString()
+                .contains("not serving clients")
+                .doesNotContainPattern("(?<!not )serving clients");
+        browser.run("scrollTo(0, 0)");
+        check("no-quorum");
+
+        ensemble.kill(viewer);
+        browser.awaitText("Health unknown: the server is not responding.");
+        assertThat(header()).contains("orders-production");
+    }
+}

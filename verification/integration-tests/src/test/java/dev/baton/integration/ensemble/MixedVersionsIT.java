@@ -1,0 +1,156 @@
+package dev.baton.integration.ensemble;
+
+import static dev.baton.testing.harness.EnsembleUnderTest.Part.BATON;
+import static dev.baton.testing.harness.EnsembleUnderTest.Part.BATON_OBSERVER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.baton.data.CreateMode;
+import dev.baton.integration.harness.ClientKind;
+import dev.baton.integration.harness.ClientUnderTest;
+import dev.baton.integration.harness.RawConnection;
+import dev.baton.integration.storage.MixedWorkload;
+import dev.baton.integration.storage.TreeImage;
+import dev.baton.testing.harness.EnsembleUnderTest;
+import dev.baton.testing.harness.ServerLogs;
+import dev.baton.testing.harness.ServerProduct;
+import dev.baton.testing.harness.ServerSettings;
+import dev.baton.testing.harness.ServerUnderTest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Tests that servers of this build and of an earlier one understand each other's messages and files. The system property
+ * {@code baton.earlier.jar} names the runnable jar of the earlier server. Without it, the tests are reported as skipped.
+ */
+@ExtendWith(ServerLogs.class)
+@EnabledIfSystemProperty(
+        named = MixedVersionsIT.EARLIER_JAR,
+        matches = ".+",
+        disabledReason = "needs -Dbaton.earlier.jar=<baton-server.jar of an earlier build>")
+@Tag("extended")
+class MixedVersionsIT {
+    static final String EARLIER_JAR = "baton.earlier.jar";
+
+    enum Version {
+        EARLIER,
+        CURRENT;
+
+        ServerSettings applyTo(ServerSettings settings) {
+            return settings.withJar(this == EARLIER ? Path.of(System.getProperty(EARLIER_JAR)) : null);
+        }
+
+        Version other() {
+            return this == EARLIER ? CURRENT : EARLIER;
+        }
+    }
+
+    @BeforeAll
+    static void theEarlierJarExists() {
+        assertThat(Path.of(System.getProperty(EARLIER_JAR))).isRegularFile();
+    }
+
+    /** Returns settings with which a server writes snapshots during a test. */
+    private static ServerSettings withSnapshots(ServerSettings settings) {
+        return settings.withProperty("zookeeper.snapCount", "200");
+    }
+
+    /**
+     * The first member and the observer have the other version than the two members that lead in turn. The first member
+     * gets their history by DIFF, SNAP and TRUNC.
+     */
+    @ParameterizedTest
+    @EnumSource(Version.class)
+    void aLeaderServesLearnersOfTheOtherVersion(Version leaders) throws IOException {
+        try (EnsembleUnderTest ensemble =
+                EnsembleUnderTest.of(List.of(BATON, BATON, BATON, BATON_OBSERVER), MixedVersionsIT::withSnapshots)) {
+            for (int id = 1; id <= ensemble.size(); id++) {
+                ensemble.configure(id, (id == 2 || id == 3 ? leaders : leaders.other())::applyTo);
+            }
+            ensemble.start();
+            assertThat(ensemble.leader().orElseThrow()).isIn(2, 3);
+            MixedEnsembleIT.configurationReadsAlike(ensemble);
+            MixedEnsembleIT.writeThroughEverybody(ensemble, "first");
+            EnsembleChecks.equalTrees(ensemble);
+            MixedEnsembleIT.joinByDiff(ensemble);
+            MixedEnsembleIT.joinBySnap(ensemble);
+            MixedEnsembleIT.joinByTrunc(ensemble);
+            MixedEnsembleIT.writeThroughEverybody(ensemble, "last");
+            EnsembleChecks.equalTrees(ensemble);
+        }
+    }
+
+    /** Each member keeps its directory. Meanwhile one client writes, and another one keeps its session. */
+    @Test
+    void aRollingUpgradeAndDowngradeLoseNothing() {
+        try (EnsembleUnderTest ensemble = EnsembleUnderTest.of(
+                                List.of(BATON, BATON, BATON),
+                                settings -> Version.EARLIER.applyTo(withSnapshots(settings)))
+                        .start();
+                ClientUnderTest owner = ClientKind.BATON.connect(ensemble.connectString())) {
+            owner.create(Ledger.BASE, "");
+            owner.create("/ephemeral", new byte[0], CreateMode.EPHEMERAL);
+            try (Ledger ledger = Ledger.open(ensemble.connectString(), 1)) {
+                for (Version next : List.of(Version.CURRENT, Version.EARLIER)) {
+                    for (int id = 1; id <= ensemble.size(); id++) {
+                        ledger.awaitProgress(200);
+                        ensemble.member(id).stop();
+                        ensemble.configure(id, next::applyTo);
+                        ensemble.restart(id);
+                        EnsembleChecks.writeThroughAll(ensemble, next + "-" + id);
+                    }
+                }
+                ledger.awaitProgress(30);
+                ledger.stop();
+                EnsembleChecks.nothingLost(ensemble, ledger.acknowledged());
+            }
+            assertThat(owner.exists("/ephemeral")).isPresent();
+            EnsembleChecks.equalTrees(ensemble);
+        }
+    }
+
+    /** The versions take turns on one directory. Each reads what the other has left after a crash and after a stop. */
+    @Test
+    void aStandaloneServerContinuesWithTheDataOfTheOtherVersion() {
+        ServerSettings settings =
+                withSnapshots(ServerSettings.forSuites()).withProperty("znode.container.checkIntervalMs", "3600000");
+        List<ServerUnderTest> servers = new ArrayList<>();
+        try {
+            Version version = Version.EARLIER;
+            TreeImage before = null;
+            for (int round = 0; round < 5; round++) {
+                ServerUnderTest server = ServerProduct.BATON.server(version.applyTo(settings));
+                servers.add(server);
+                server.start();
+                if (before != null) {
+                    assertThat(TreeImage.of(server).nodes())
+                            .as("round %s", round)
+                            .isEqualTo(before.nodes());
+                }
+                try (RawConnection session = new MixedWorkload(server, round).run(400)) {
+                    before = TreeImage.of(server);
+                    assertThat(server.lastZxid() >>> Integer.SIZE)
+                            .as("the epoch")
+                            .isZero();
+                    if (round < 2) {
+                        server.kill();
+                    } else {
+                        server.stop();
+                    }
+                }
+                version = version.other();
+            }
+            assertThat(before.size()).isGreaterThan(60);
+        } finally {
+            servers.forEach(ServerUnderTest::close);
+        }
+    }
+}

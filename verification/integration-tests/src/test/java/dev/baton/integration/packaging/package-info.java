@@ -1,0 +1,3 @@
+/** Tests the published jars in programs that use them. */
+@org.jspecify.annotations.NullMarked
+package dev.baton.integration.packaging;

@@ -1,0 +1,26 @@
+package dev.baton.integration.suite;
+
+import dev.baton.data.ErrorCode;
+import dev.baton.integration.harness.ClientUnderTest;
+import dev.baton.wire.op.OpCode;
+
+/**
+ * One result of one operation, which a test causes through a client library.
+ *
+ * @param op the operation that the test must see on the wire
+ * @param result the error code of the reply
+ * @param name the special condition in a word or two
+ * @param prepare creates the condition
+ * @param act runs the operation once
+ */
+record ClientCase(OpCode op, ErrorCode result, String name, Step prepare, Step act) {
+    /** An action of a client below a path. A second client without special permissions is available. */
+    interface Step {
+        void run(ClientUnderTest client, ClientUnderTest stranger, String root);
+    }
+
+    @Override
+    public String toString() {
+        return op + " " + result + (name.isEmpty() ? "" : ", " + name);
+    }
+}

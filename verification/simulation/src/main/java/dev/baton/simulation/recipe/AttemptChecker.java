@@ -1,0 +1,221 @@
+package dev.baton.simulation.recipe;
+
+import dev.baton.server.tree.Znode;
+import dev.baton.simulation.context.CoveragePoint;
+import dev.baton.simulation.context.ViolationError;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the attempts and dead letters of a work queue against the committed history. Every attempt is counted, no item is
+ * delivered more often than allowed, and no item becomes a dead letter too early or because of the items beside it.
+ */
+final class AttemptChecker implements RecipeChecker {
+    /** One claim of an item. */
+    private static final class Claim {
+        final Item item;
+        final long token;
+        final long session;
+
+        /**
+         * Whether the claim ended without updating the item's attempts, as happens when its session expires or closes.
+         */
+        boolean crashed;
+
+        boolean besideOthers;
+        boolean failRequested;
+        boolean failConfirmed;
+        long retryNotBeforeMillis;
+
+        Claim(Item item, long token, long session) {
+            this.item = item;
+            this.token = token;
+            this.session = session;
+        }
+    }
+
+    /** One znode of the queue. A requeued dead letter is a new one. */
+    private record Item(String name, long czxid, List<Claim> claims) {}
+
+    final int maxAttempts;
+
+    private final RecipeWorkloads recipeWorkloads;
+    private final QueueChecker queueChecker;
+    private final String root;
+    private final Map<String, Item> items = new HashMap<>();
+    private final Map<Long, Claim> claims = new HashMap<>();
+    private final Map<Long, Claim> open = new LinkedHashMap<>();
+    private final Set<Long> purged = new HashSet<>();
+
+    AttemptChecker(RecipeWorkloads recipeWorkloads, QueueChecker queueChecker, int maxAttempts) {
+        this.recipeWorkloads = recipeWorkloads;
+        this.queueChecker = queueChecker;
+        this.maxAttempts = maxAttempts;
+        this.root = recipeWorkloads.root;
+        recipeWorkloads.historyChecker.watch(zxid -> recipeWorkloads.guarded(() -> onDecided(zxid)));
+    }
+
+    private @Nullable Znode find(String path) {
+        return recipeWorkloads.historyChecker.tree().find(path);
+    }
+
+    private List<Znode> childrenChangedAt(String path, long zxid) {
+        List<Znode> children = new ArrayList<>();
+        Znode parent = find(path);
+        if (parent != null && parent.pzxid() == zxid) {
+            parent.forEachChild(children::add);
+        }
+        return children;
+    }
+
+    private void onDecided(long zxid) {
+        for (Claim claim : List.copyOf(open.values())) {
+            if (!recipeWorkloads.exists(root + "-claims/" + claim.item.name(), claim.token)) {
+                open.remove(claim.token);
+                claim.crashed = recipeWorkloads.exists(root + "/" + claim.item.name(), claim.item.czxid())
+                        && !notesChangedAt(claim.item, zxid);
+            }
+        }
+        for (Znode claim : childrenChangedAt(root + "-claims", zxid)) {
+            Znode item = claim.czxid() == zxid ? find(root + "/" + claim.name()) : null;
+            if (item != null) {
+                claimed(item, claim);
+            }
+        }
+        for (Znode letter : childrenChangedAt(root + "-dead", zxid)) {
+            if (letter.czxid() == zxid) {
+                died(letter);
+            }
+        }
+    }
+
+    private boolean notesChangedAt(Item item, long zxid) {
+        List<Znode> notes = new ArrayList<>();
+        Znode state = find(root + "-state");
+        if (state != null) {
+            state.forEachChild(shard -> shard.forEachChild(notes::add));
+        }
+        return notes.stream().anyMatch(note -> note.name().startsWith(item.name()) && note.mzxid() == zxid);
+    }
+
+    private void claimed(Znode node, Znode claimNode) {
+        Item item = items.get(node.name());
+        if (item == null || item.czxid() != node.czxid()) {
+            item = new Item(node.name(), node.czxid(), new ArrayList<>());
+            items.put(node.name(), item);
+        }
+        Claim claim = new Claim(item, claimNode.czxid(), claimNode.ephemeralOwner());
+        item.claims().add(claim);
+        claims.put(claim.token, claim);
+        open.put(claim.token, claim);
+    }
+
+    private void died(Znode letter) {
+        String name = letter.name().substring(0, letter.name().indexOf('~'));
+        Item item = items.get(name);
+        if (item == null || find(root + "/" + name) != null) {
+            throw new ViolationError("RECIPE", name + " is a dead letter, but was never claimed or is still queued");
+        }
+        long failures = item.claims().stream()
+                .filter(c -> c.failRequested && !c.crashed)
+                .count();
+        long crashes = item.claims().stream().filter(c -> c.crashed).count();
+        long alone =
+                item.claims().stream().filter(c -> c.crashed && !c.besideOthers).count();
+        ViolationError.unless(
+                failures >= maxAttempts || (alone > 0 && failures + crashes >= maxAttempts),
+                "RECIPE",
+                "%s is a dead letter after %s, but has %s attempts",
+                name,
+                failures + " failures, " + alone + " crashes alone and " + (crashes - alone) + " beside other items",
+                maxAttempts);
+        recipeWorkloads.reached(
+                failures >= maxAttempts ? CoveragePoint.RECIPE_WORK_DEAD : CoveragePoint.RECIPE_WORK_DEAD_BY_CRASH);
+    }
+
+    private Claim claim(long token) {
+        Claim claim = claims.get(token);
+        if (claim == null) {
+            throw new ViolationError("RECIPE", "an item is given out without a claim");
+        }
+        return claim;
+    }
+
+    /**
+     * Records that a program has received an item.
+     *
+     * @param held the tokens of the other items that the program is working on
+     */
+    void delivered(long token, int attempt, List<Long> held, long nowMillis) {
+        Claim claim = claim(token);
+        for (long other : held) {
+            if (claim(other).session == claim.session) {
+                claim(other).besideOthers = true;
+                claim.besideOthers = true;
+            }
+        }
+        List<Claim> earlier =
+                claim.item.claims().stream().filter(c -> c.token < token).toList();
+        long crashes = earlier.stream().filter(c -> c.crashed).count();
+        long certain =
+                earlier.stream().filter(c -> c.crashed || c.failConfirmed).count();
+        long possible =
+                earlier.stream().filter(c -> c.crashed || c.failRequested).count();
+        String name = claim.item.name();
+        ViolationError.unless(
+                attempt > certain && attempt <= possible + 1,
+                "RECIPE",
+                "%s is given out as attempt %s after %s attempts",
+                name,
+                attempt,
+                certain + " to " + possible);
+        ViolationError.unless(
+                attempt <= maxAttempts + crashes, "RECIPE", "%s gets attempt %s of %s", name, attempt, maxAttempts);
+        ViolationError.unless(
+                earlier.stream().allMatch(c -> !c.failConfirmed || c.retryNotBeforeMillis <= nowMillis),
+                "RECIPE",
+                "%s is given out during its backoff",
+                name);
+        if (attempt > maxAttempts) {
+            recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_CRASH_FORGIVEN);
+        } else if (attempt > 1) {
+            recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_RETRIED);
+        }
+        // After a crash, the last attempt runs alone, so that another crash can be blamed on this item.
+        ViolationError.unless(
+                crashes
+                        <= maxAttempts
+                                + earlier.stream().filter(c -> c.failRequested).count(),
+                "RECIPE",
+                "%s is given out after %s crashes, but has %s attempts",
+                name,
+                crashes,
+                maxAttempts);
+    }
+
+    void failRequested(long token, long retryNotBeforeMillis) {
+        claim(token).failRequested = true;
+        claim(token).retryNotBeforeMillis = retryNotBeforeMillis;
+    }
+
+    void failConfirmed(long token) {
+        claim(token).failConfirmed = true;
+    }
+
+    /** Records that a program is about to purge a dead letter. */
+    void purging(long item) {
+        purged.add(item);
+    }
+
+    @Override
+    public void finish() {
+        purged.forEach(queueChecker::uncertain);
+        queueChecker.finish(List.of(root, root + "-dead"));
+    }
+}
