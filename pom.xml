@@ -61,9 +61,13 @@
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
 
-    <!-- The extended profile changes both: it runs the tests with @Tag("extended") and adds Apache's servers to the others. -->
+    <!-- The extended profile changes both: it runs the tests with @Tag("extended") and runs the others on more servers. -->
     <baton.extended>false</baton.extended>
     <baton.test.excludedTags>extended</baton.test.excludedTags>
+
+    <!-- In seconds: the timeout of a test without @Timeout, and that of a forked JVM, for tests that ignore interrupts. -->
+    <baton.test.timeout>180</baton.test.timeout>
+    <baton.test.jvmTimeout>900</baton.test.jvmTimeout>
 
     <!-- Lets -Dtest and -Dit.test be combined with -am, whose other modules do not have the test. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
@@ -453,8 +457,12 @@
             </excludes>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
+            <forkedProcessTimeoutInSeconds>${baton.test.jvmTimeout}</forkedProcessTimeoutInSeconds>
             <excludedGroups>${baton.test.excludedTags}</excludedGroups>
             <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>${baton.test.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
               <baton.extended>${baton.extended}</baton.extended>
               <logback.configurationFile>${maven.multiModuleProjectDirectory}/verification/config/logback-test.xml</logback.configurationFile>
               <baton.test.console>WARN</baton.test.console>
@@ -470,8 +478,12 @@
             <argLine>${baton.test.args} ${baton.test.jit}</argLine>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
+            <forkedProcessTimeoutInSeconds>${baton.test.jvmTimeout}</forkedProcessTimeoutInSeconds>
             <excludedGroups>${baton.test.excludedTags}</excludedGroups>
             <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>${baton.test.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
               <baton.extended>${baton.extended}</baton.extended>
               <logback.configurationFile>${maven.multiModuleProjectDirectory}/verification/config/logback-test.xml</logback.configurationFile>
               <baton.test.console>WARN</baton.test.console>
@@ -765,7 +777,7 @@
   </build>
 
   <profiles>
-    <!-- -Pextended adds the tests that need more than a JDK or take long: Apache ZooKeeper processes, containers, a browser,
+    <!-- -Pextended adds the tests that need more than a JDK or take long: ensembles of processes, containers, a browser,
          the release rehearsal, the site, other Spring Boot versions and interoperability. The long runs include it. -->
     <profile>
       <id>extended</id>
@@ -789,6 +801,8 @@
       <properties>
         <baton.extended>true</baton.extended>
         <baton.test.excludedTags/>
+        <baton.test.timeout>1800</baton.test.timeout>
+        <baton.test.jvmTimeout>7200</baton.test.jvmTimeout>
       </properties>
     </profile>
 

@@ -18,8 +18,7 @@ jobs:
         with: { persist-credentials: false }
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 17, cache: maven }
-      - run: .ci/install-tools --full
-      - run: .ci/test --require-containers -T1 --fail-at-end -Dbaton.full=true
+      - run: .ci/extended --require-containers -Dbaton.full=true
       - if: failure()
         uses: actions/upload-artifact@v7
         with: { name: reports, path: "**/target/*-reports/" }

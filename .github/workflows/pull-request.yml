@@ -13,8 +13,8 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  test:
-    name: Tests on JDK ${{ matrix.jdk }}
+  gate:
+    name: Gate on JDK ${{ matrix.jdk }}
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     strategy:
@@ -26,22 +26,25 @@ jobs:
         with: { persist-credentials: false }
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: "${{ matrix.jdk }}", cache: maven }
-      - run: .ci/install-tools
-      - run: .ci/test --require-containers
+      # The static checks depend on the compiler's internals, so only the oldest JDK runs them.
+      - if: matrix.jdk == 17
+        run: .ci/run
+      - if: matrix.jdk != 17
+        run: mvn -B -ntp verify --fail-at-end
       - if: failure()
         uses: actions/upload-artifact@v7
         with: { name: "reports-jdk-${{ matrix.jdk }}", path: "**/target/*-reports/" }
 
-  check:
-    name: Static checks
+  extended:
+    name: Extended tests
     runs-on: ubuntu-24.04
-    timeout-minutes: 20
+    timeout-minutes: 240
     steps:
       - uses: actions/checkout@v6
         with: { persist-credentials: false }
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 17, cache: maven }
-      - run: .ci/check
-      - run: .ci/install-tools
-      - run: ~/.cache/baton-tools/bin/actionlint
-      - run: shellcheck -x --severity=warning .ci/* reference-server/image/*.sh reference-server/image/bin/* tools/cli/bin/*
+      - run: .ci/extended --require-containers
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with: { name: reports-extended, path: "**/target/*-reports/" }

@@ -14,14 +14,14 @@ jobs:
   test:
     name: Tests
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 240
     steps:
       - uses: actions/checkout@v6
         with: { persist-credentials: false }
       - uses: actions/setup-java@v5
         with: { distribution: temurin, java-version: 17 }
-      - run: .ci/install-tools
-      - run: .ci/test --require-containers
+      - run: .ci/check
+      - run: .ci/extended --require-containers
 
   central:
     name: Build, and publish on Maven Central

@@ -77,6 +77,16 @@
       <properties>
         <skipITs>false</skipITs>
       </properties>
+      <dependencies>
+        <!-- Records the containers that the tests start, for .ci/remove-leftovers. -->
+        <dependency>
+          <groupId>dev.baton</groupId>
+          <artifactId>baton-testing</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
     </profile>
   </profiles>
 

@@ -18,8 +18,6 @@
     published</description>
 
   <properties>
-    <!-- These tests run with -Dbaton.full=true. -->
-    <skipTests>true</skipTests>
     <maven.deploy.skip>true</maven.deploy.skip>
     <baton.module.name>dev.baton.spring.interop</baton.module.name>
     <spring-cloud.version>5.0.2</spring-cloud.version>
@@ -145,18 +143,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <profiles>
-    <profile>
-      <id>full</id>
-      <activation>
-        <property>
-          <name>baton.full</name>
-        </property>
-      </activation>
-      <properties>
-        <skipTests>false</skipTests>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -14,8 +14,6 @@
   <description>Starts the same application with each supported version of Spring Boot</description>
 
   <properties>
-    <!-- These tests run with -Dbaton.full=true. -->
-    <skipTests>true</skipTests>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <baton.starter>baton-spring-boot-starter</baton.starter>
@@ -120,20 +118,6 @@
     </dependency>
   </dependencies>
 
-  <profiles>
-    <profile>
-      <id>full</id>
-      <activation>
-        <property>
-          <name>baton.full</name>
-        </property>
-      </activation>
-      <properties>
-        <skipTests>false</skipTests>
-      </properties>
-    </profile>
-  </profiles>
-
   <build>
     <testSourceDirectory>${project.basedir}/../src/test/java</testSourceDirectory>
     <pluginManagement>
@@ -164,7 +148,9 @@
           <configuration>
             <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
             <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>300</junit.jupiter.execution.timeout.default>
               <spring-boot.version>${spring-boot.version}</spring-boot.version>
               <server.class-path>${project.basedir}/../server/target/class-path</server.class-path>
             </systemPropertyVariables>

@@ -23,11 +23,10 @@
   </properties>
 
   <dependencies>
-    <!-- Only for the build order. The integration tests saturate a small machine, and a container that starts
-         beside them takes so long that sessions expire. They also need the command line, which goes into the image. -->
+    <!-- Only for the build order: the test image contains the command-line tool. -->
     <dependency>
       <groupId>dev.baton</groupId>
-      <artifactId>baton-integration-tests</artifactId>
+      <artifactId>baton-cli</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>

@@ -50,6 +50,20 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Records the containers that the tests start, for .ci/remove-leftovers. -->
+    <dependency>
+      <groupId>dev.baton</groupId>
+      <artifactId>baton-testing</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- The schemas that ChartIT validates the rendered chart against. -->
     <dependency>
       <groupId>io.fabric8</groupId>
@@ -155,27 +169,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>extended</id>
-      <dependencies>
-        <!-- Only for build ordering. The runbook is tested with the shipped timeouts, which are too short while the
-             integration tests saturate a small machine. -->
-        <dependency>
-          <groupId>dev.baton</groupId>
-          <artifactId>baton-integration-tests</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

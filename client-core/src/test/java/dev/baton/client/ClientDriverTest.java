@@ -36,6 +36,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -345,6 +346,7 @@ class ClientDriverTest {
     }
 
     @Test
+    @Tag("extended")
     void aSlowCallbackNeverCostsTheSessionAndNothingIsDropped() throws Exception {
         int events = 150_000;
         FakeServer.Script flooding = connection -> {

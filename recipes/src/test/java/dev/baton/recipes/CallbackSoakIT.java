@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
  * expire. For a long run, use {@code -Dbaton.soak.seconds=600}.
  */
 @Timeout(900)
+@Tag("extended")
 class CallbackSoakIT extends RecipeSuite {
     private static final Duration RUN = Duration.ofSeconds(Long.getLong("baton.soak.seconds", 9));
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);

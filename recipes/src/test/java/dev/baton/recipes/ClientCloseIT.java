@@ -23,6 +23,7 @@ import dev.baton.testing.harness.OnBackEnds;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Closing a client hands its locks to other clients, so its holders must have stopped by then. */
@@ -36,6 +37,7 @@ class ClientCloseIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(calm = true)
+    @Tag("extended")
     void everyHolderHasStoppedBeforeTheNextOneStarts(BackEnd kind) throws Exception {
         BatonClient other = client(kind);
         SoftAssertions softly = new SoftAssertions();

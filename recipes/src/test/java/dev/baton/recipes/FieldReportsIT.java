@@ -22,6 +22,7 @@ import dev.baton.testing.harness.OnBackEnds;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests for recipe bugs that were reported against other libraries and that no other suite covers. */
@@ -97,6 +98,7 @@ class FieldReportsIT extends RecipeSuite {
     /** ETCD-11456 and ETCD-16221: a client acquired a lock for a session that had expired during the wait. */
     @ParameterizedTest
     @OnBackEnds(slow = true)
+    @Tag("extended")
     void whoeverLosesItsSessionWhileItWaitsIsAdmittedWithTheNextOne(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient waiter = client(link, SHORT_SESSION);

@@ -548,7 +548,7 @@ class KeyedRecipesIT extends RecipeSuite {
         Stat created = operator.exists(path + "/busy").orElseThrow();
         get(busy.releaseAsync());
         useOnce(operator, path + "/busy");
-        loseSession(link, creator);
+        timeOutSession(link, creator);
         get(lost.lost());
 
         await().atMost(LIMIT).until(() -> {

@@ -39,15 +39,15 @@ public abstract class RecipeSuite {
     protected static final Duration LIMIT = Duration.ofSeconds(60);
     protected static final Duration LONG_SESSION = Duration.ofSeconds(30);
 
-    /** A session timeout that is long enough for a busy machine to prove that it holds a lock. */
+    /**
+     * The timeout for a session that a test lets time out. A stall of the machine can expire it early, so such a test
+     * needs {@code @Tag("extended")}. The gate then runs it only in the simulator.
+     */
     protected static final Duration SHORT_SESSION = Duration.ofSeconds(4);
 
-    /**
-     * The timeout for a session that a test is about to lose. Until then it must survive the stalls of a busy machine,
-     * which do not occur in the simulator.
-     */
-    protected static final Duration BRIEF_SESSION = Duration.ofSeconds(
-            ServiceLoader.load(BackEnd.class).stream().findAny().isPresent() ? 1 : 3);
+    /** The timeout for a session that a test passes to {@link #loseSession}. It is short only in the simulator. */
+    protected static final Duration SESSION_TO_LOSE =
+            ServiceLoader.load(BackEnd.class).stream().findAny().isPresent() ? Duration.ofSeconds(1) : LONG_SESSION;
 
     protected final String path = "/recipe-" + UUID.randomUUID() + "/of/this/test";
     private final List<AutoCloseable> open = new ArrayList<>();
@@ -146,8 +146,33 @@ public abstract class RecipeSuite {
         return observer;
     }
 
-    /** Breaks the link and keeps it down until the client has lost its session. */
-    protected final void loseSession(FaultProxy link, BatonClient client) {
+    /**
+     * Breaks the link, makes the client lose its session, and heals the link. The session times out in the simulator. On
+     * a real server it is expired explicitly, so that its timeout can be long enough for a busy machine.
+     */
+    protected static void loseSession(BackEnd on, FaultProxy link, BatonClient client) {
+        if (on.isSimulated()) {
+            timeOutSession(link, client);
+            return;
+        }
+        await("a session").atMost(LIMIT).until(() -> client.sessionId() != 0);
+        CompletableFuture<Void> lost = sessionLoss(client);
+        cut(link, client);
+        on.endSession(client.sessionId());
+        link.heal();
+        await("loss of the session").atMost(LIMIT).until(lost::isDone);
+    }
+
+    /** Breaks the link and keeps it down until the client gives up its session. */
+    protected static void timeOutSession(FaultProxy link, BatonClient client) {
+        CompletableFuture<Void> lost = sessionLoss(client);
+        link.refuse();
+        link.cut();
+        await("loss of the session").atMost(LIMIT).until(lost::isDone);
+        link.heal();
+    }
+
+    private static CompletableFuture<Void> sessionLoss(BatonClient client) {
         long session = client.sessionId();
         CompletableFuture<Void> lost = new CompletableFuture<>();
         client.addConnectionStateListener(change -> {
@@ -159,10 +184,7 @@ public abstract class RecipeSuite {
         if (client.sessionId() != session || session == 0) {
             lost.complete(null);
         }
-        link.refuse();
-        link.cut();
-        await("loss of the session").atMost(LIMIT).until(lost::isDone);
-        link.heal();
+        return lost;
     }
 
     /**

@@ -30,14 +30,14 @@ class RefusedUpdatesIT extends RecipeSuite {
     @OnBackEnds
     void aRefusedUpdateFailsAndChangesNothing(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         Membership member = ProcessGroup.on(client, path).join("m", bytes("one"));
         get(member.joined());
         assertThatThrownBy(() -> get(member.setDataAsync(new byte[TOO_MUCH])))
                 .hasCauseInstanceOf(RequestTooLargeException.class);
         assertThat(member.isPresent()).isTrue();
         long token = member.fencingToken();
-        loseSession(link, client);
+        loseSession(kind, link, client);
         await("again").atMost(LIMIT).until(() -> member.isPresent() && member.fencingToken() > token);
         assertThat(text(get(observer(kind).getDataAsync(path + "/m")).data())).isEqualTo("one");
         get(member.setDataAsync(bytes("two")));

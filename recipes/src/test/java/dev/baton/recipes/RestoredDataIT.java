@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -29,10 +30,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RestoredDataIT extends RecipeSuite {
     @ParameterizedTest
     @MethodSource("dev.baton.testing.harness.ServerProduct#tested")
+    @Tag("extended")
     void allCopiesShowTheDataOfARestoredBackup(ServerProduct kind) throws Exception {
         ServerUnderTest live = closing(kind.server()).start();
         writeAll(live, 1);
-        BatonClient client = client(live.connectString(), BRIEF_SESSION);
+        BatonClient client = client(live.connectString(), SHORT_SESSION);
         PersistentNode node = PersistentNode.withTtl(client, path + "/ttl", bytes("1"), Duration.ofHours(1))
                 .start();
         node.setData(bytes("1"));
@@ -97,6 +99,7 @@ class RestoredDataIT extends RecipeSuite {
 
     @ParameterizedTest
     @MethodSource("dev.baton.testing.harness.ServerProduct#tested")
+    @Tag("extended")
     void allCopiesShowOtherDataUnderTheSameZxids(ServerProduct kind) throws Exception {
         ServerUnderTest old = closing(kind.server()).start();
         ServerUnderTest rebuilt = closing(kind.server()).start();
@@ -105,7 +108,7 @@ class RestoredDataIT extends RecipeSuite {
         NodeValue.Versioned<String> before = valueOn(old).getVersioned();
         NodeValue<String> value = valueOn(rebuilt);
         assertThat(value.getVersioned().zxid()).isEqualTo(before.zxid());
-        BatonClient client = client(old.connectString(), BRIEF_SESSION);
+        BatonClient client = client(old.connectString(), SHORT_SESSION);
         var copies = LocalCopy.openAll(client, path);
         LocalCopy.awaitAll(copies, 1);
 

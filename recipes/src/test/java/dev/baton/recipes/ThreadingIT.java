@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** What the recipes promise while the event loop or the callback thread is stuck, and about the order of calls. */
@@ -48,6 +49,7 @@ class ThreadingIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(simulated = false, slow = true)
+    @Tag("extended")
     void aStalledEventLoopMakesNothingLookHeld(BackEnd on) throws Exception {
         SharedThreads.separate(); // other tests must not share the loop that stalls
         BatonClient client = client(on.connectString(), SHORT_SESSION);

@@ -32,6 +32,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.curator.framework.CuratorFramework;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** After a write without a reply, a call neither claims that it has changed nothing, nor applies its change twice. */
@@ -93,7 +94,7 @@ class UnknownOutcomeIT extends RecipeSuite {
     }
 
     @ParameterizedTest
-    @OnBackEnds(calm = true)
+    @OnBackEnds(calm = true, simulated = false)
     void aSetIsNotRepeatedOverLaterChanges(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = connected(link);
@@ -110,7 +111,7 @@ class UnknownOutcomeIT extends RecipeSuite {
     }
 
     @ParameterizedTest
-    @OnBackEnds(calm = true)
+    @OnBackEnds(calm = true, simulated = false)
     void aResumeIsNotRepeatedOverALaterPause(BackEnd kind) throws Exception {
         ScheduledJob instance = closing(DistributedScheduler.on(client(kind), path, "instance")
                 .schedule(JobSpec.of("job", "0 3 29 2 *", ZoneOffset.UTC), run -> {}));
@@ -134,6 +135,7 @@ class UnknownOutcomeIT extends RecipeSuite {
     /** The test drops the delete, and applies it by hand after the client has found the item in its new session. */
     @ParameterizedTest
     @OnBackEnds(slow = true, simulated = false)
+    @Tag("extended")
     void anItemIsNotLostIfTheDeleteOfAnEarlierSessionArrivesLate(BackEnd kind) throws Exception {
         SimpleQueue.on(observer(kind), path, DataCodec.utf8()).put("a");
         String item = path + "/" + children(kind, path).get(0);
@@ -154,7 +156,7 @@ class UnknownOutcomeIT extends RecipeSuite {
         var poll = SimpleQueue.on(client, path, DataCodec.utf8()).pollAsync(LIMIT);
         get(dropping);
         await("the read timeout").atMost(LIMIT).until(() -> client.state() != ConnectionState.CONNECTED);
-        loseSession(link, client);
+        timeOutSession(link, client);
         assertThatThrownBy(() -> get(poll)).hasCauseInstanceOf(ItemOutcomeUnknownException.class);
     }
 

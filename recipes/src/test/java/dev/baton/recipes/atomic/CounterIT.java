@@ -211,7 +211,7 @@ class CounterIT extends RecipeSuite {
     @OnBackEnds
     void aClientThatLostTheLockStoresNoResult(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         CompletableFuture<byte[]> late = new CompletableFuture<>();
         CompletableFuture<Long> begun = new CompletableFuture<>();
         CompletableFuture<IdempotentExecutor.Result> first = IdempotentExecutor.on(client, path)
@@ -220,7 +220,7 @@ class CounterIT extends RecipeSuite {
                     return late;
                 });
         long firstToken = get(begun);
-        loseSession(link, client);
+        loseSession(kind, link, client);
         IdempotentExecutor.Result second = IdempotentExecutor.on(observer(kind), path)
                 .run("k", LIMIT, token -> {
                     assertThat(token).isGreaterThan(firstToken);

@@ -30,6 +30,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests barriers on both servers, and with znodes that Curator's clients share. */
@@ -159,7 +160,7 @@ class BarrierIT extends RecipeSuite {
     @OnBackEnds
     void waitingSurvivesTheSession(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         DistributedBarrier.on(observer(kind), path).setBarrier();
         CompletableFuture<Void> barrier =
                 inTime(DistributedBarrier.on(client, path).awaitAsync(LIMIT));
@@ -171,7 +172,7 @@ class BarrierIT extends RecipeSuite {
         cut(link, client);
         latch.countDown();
         latch.countDown();
-        loseSession(link, client);
+        loseSession(kind, link, client);
         get(counted);
         assertThat(barrier).isNotDone();
         DistributedBarrier.on(observer(kind), path).removeBarrier();
@@ -344,6 +345,7 @@ class BarrierIT extends RecipeSuite {
     /** All members that should create the ready znode have failed, but their znodes still exist. */
     @ParameterizedTest
     @OnBackEnds
+    @Tag("extended")
     void aMemberCountsAgainIfNoOtherCreatesReady(BackEnd kind) throws Exception {
         BatonClient client = client(kind.connectString(), SHORT_SESSION);
         CompletableFuture<DoubleBarrierEntry> waiting =
@@ -480,13 +482,13 @@ class BarrierIT extends RecipeSuite {
     @OnBackEnds
     void enterSurvivesALostSessionAndADeletedZnode(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         CompletableFuture<DoubleBarrierEntry> first =
                 DistributedDoubleBarrier.on(client, path, 2).enterAsync(LIMIT);
         awaitChildren(kind, path, 1);
         get(observer(kind).deleteAsync(path + "/" + children(kind, path).get(0)));
         awaitChildren(kind, path, 1);
-        loseSession(link, client);
+        loseSession(kind, link, client);
         awaitAnswer(client);
         awaitChildren(kind, path, 1);
         CompletableFuture<DoubleBarrierEntry> second =

@@ -135,7 +135,7 @@ class ConfigurationIT extends RecipeSuite {
     }
 
     @ParameterizedTest
-    @OnBackEnds(slow = true)
+    @OnBackEnds(slow = true, simulated = false)
     void aPromotionWhoseReplyIsLostIsNotReportedAsNotApplied(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         ConfigStore direct = ConfigStore.on(client(kind), path);
@@ -157,7 +157,7 @@ class ConfigurationIT extends RecipeSuite {
     }
 
     @ParameterizedTest
-    @OnBackEnds(calm = true)
+    @OnBackEnds(calm = true, simulated = false)
     void aPublicationThatIsPrunedAfterItsReplyWasLostIsNotRepeated(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         ConfigStore direct = ConfigStore.on(client(kind), path).withMaxHistory(2);

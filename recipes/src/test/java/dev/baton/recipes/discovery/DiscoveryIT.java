@@ -112,7 +112,7 @@ class DiscoveryIT extends RecipeSuite {
     @OnBackEnds
     void theNextSessionRegistersTheInstanceWithItsLastUpdate(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         ServiceRegistration mine = ServiceDiscovery.on(client, path).register(instance("a"));
         get(mine.registered());
         long token = mine.fencingToken();
@@ -120,7 +120,7 @@ class DiscoveryIT extends RecipeSuite {
         cut(link, client);
         CompletableFuture<Void> update = mine.updateAsync(now -> now.withZone("later"));
         await().atMost(LIMIT).until(() -> !mine.isRegistered());
-        loseSession(link, client);
+        loseSession(kind, link, client);
         get(update);
         await().atMost(LIMIT).until(mine::isRegistered);
         assertThat(mine.fencingToken()).isGreaterThan(token);
@@ -137,7 +137,7 @@ class DiscoveryIT extends RecipeSuite {
     @OnBackEnds
     void aRegistrationReplacesThatOfTheFormerRunOnce(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient former = client(link, BRIEF_SESSION);
+        BatonClient former = client(link, SESSION_TO_LOSE);
         ServiceRegistration stale =
                 ServiceDiscovery.on(former, path).register(instance("a").withZone("stale"));
         get(stale.registered());
@@ -152,7 +152,7 @@ class DiscoveryIT extends RecipeSuite {
                 .atMost(LIMIT)
                 .untilAsserted(() -> assertThat(log.messagesWith(stale.path()))
                         .anyMatch(line -> line.contains("another process has registered the same id")));
-        loseSession(link, former);
+        loseSession(kind, link, former);
         awaitAnswer(former);
         ServiceInstance seen = get(ServiceDiscovery.on(observer(kind), path).queryForInstancesAsync("orders"))
                 .get(0);
@@ -193,7 +193,7 @@ class DiscoveryIT extends RecipeSuite {
     @OnBackEnds
     void anOperatorsEditStays(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, SHORT_SESSION);
+        BatonClient client = client(link, kind.isSimulated() ? SHORT_SESSION : LONG_SESSION);
         ServiceRegistration mine = ServiceDiscovery.on(client, path).register(instance("a"));
         get(mine.registered());
         ServiceView view = closing(ServiceDiscovery.on(observer(kind), path).view("orders"));
@@ -204,7 +204,7 @@ class DiscoveryIT extends RecipeSuite {
         get(mine.updateAsync(now -> now.withState(InstanceState.UP).withZone("z")));
         edit(kind, mine, "\"weight\":100", "\"weight\":7");
         await().atMost(LIMIT).until(() -> mine.instance().weight() == 7);
-        loseSession(link, client);
+        loseSession(kind, link, client);
         await().atMost(LIMIT).until(mine::isRegistered);
         get(mine.setStateAsync(InstanceState.UP));
         await().atMost(LIMIT).until(() -> view.snapshot().instances().size() == 1);
@@ -284,7 +284,7 @@ class DiscoveryIT extends RecipeSuite {
         get(a.registered());
         get(b.registered());
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         ServiceView view = closing(ServiceDiscovery.on(client, path).view("orders"));
         awaitUp(view, "a", "b");
         cut(link, client);
@@ -292,7 +292,7 @@ class DiscoveryIT extends RecipeSuite {
         awaitUp(view, "a", "b");
         get(a.closeAsync());
         get(b.updateAsync(now -> now.withZone("z")));
-        loseSession(link, client);
+        loseSession(kind, link, client);
         await().atMost(LIMIT).until(() -> view.snapshot().current());
         awaitUp(view, "b");
         assertThat(view.snapshot().instances().get(0).zone()).isEqualTo("z");

@@ -147,7 +147,7 @@ class ServiceHealthIT extends RecipeSuite {
         AtomicBoolean healthyNow = new AtomicBoolean(true);
         ServiceView view = view(kind);
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         ServiceRegistration mine =
                 ServiceDiscovery.on(client, path).register(instance, HealthCheck.polling(healthyNow::get, OFTEN));
         awaitState(view, InstanceState.UP);
@@ -155,7 +155,7 @@ class ServiceHealthIT extends RecipeSuite {
         cut(link, client);
         healthyNow.set(false);
         await().atMost(LIMIT).until(() -> mine.instance().state() == InstanceState.STARTING);
-        loseSession(link, client);
+        loseSession(kind, link, client);
         await().atMost(LIMIT).until(() -> mine.isRegistered() && mine.fencingToken() > token);
         awaitState(view, InstanceState.STARTING);
         healthyNow.set(true);

@@ -47,14 +47,14 @@ class GroupIT extends RecipeSuite {
     void aMemberJoinsAgainWithTheNextSession(BackEnd kind) throws Exception {
         GroupView view = closing(ProcessGroup.on(client(kind), path).view());
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         Membership a = ProcessGroup.on(client, path).join("a", bytes("one"));
         Membership b = ProcessGroup.on(client(kind), path).join("b", bytes("two"));
         assertThat(a.awaitJoined(LIMIT)).isTrue();
         get(b.joined());
         await().atMost(LIMIT).until(() -> view.snapshot().ids().equals(List.of("a", "b")));
         long token = a.fencingToken();
-        loseSession(link, client);
+        loseSession(kind, link, client);
         await().atMost(LIMIT).until(() -> a.isPresent() && a.fencingToken() > token);
         get(a.setDataAsync(bytes("again")));
         await().atMost(LIMIT)
@@ -77,7 +77,7 @@ class GroupIT extends RecipeSuite {
     @OnBackEnds
     void viewsCanOmitDataAndWaitForQuietPeriods(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         ProcessGroup group = ProcessGroup.on(client, path);
         GroupView names = closing(group.view(GroupViewOptions.DEFAULT.withoutData()));
         GroupView quiet = closing(group.view(GroupViewOptions.DEFAULT.withQuietPeriod(Duration.ofMillis(100))));
@@ -96,7 +96,7 @@ class GroupIT extends RecipeSuite {
                         && received.get(received.size() - 1).ids().equals(List.of("a", "b")));
         cut(link, client);
         get(a.closeAsync());
-        loseSession(link, client);
+        loseSession(kind, link, client);
         await().atMost(LIMIT)
                 .until(() ->
                         names.snapshot().current() && names.snapshot().ids().equals(List.of("b")));
@@ -238,7 +238,7 @@ class GroupIT extends RecipeSuite {
     void aViewFollowsVersionsAndReadsItsFileWithoutAConnection(BackEnd kind) throws Exception {
         Path file = directory.resolve("config");
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         ConfigView view = closing(ConfigStore.on(client, path).view(file));
         List<Long> received = Collections.synchronizedList(new ArrayList<>());
         closing(view.addListener(version -> received.add(version.number())));
@@ -249,7 +249,7 @@ class GroupIT extends RecipeSuite {
         cut(link, client);
         store.publish(update("a", "2"));
         assertThat(view.version().number()).isEqualTo(1);
-        loseSession(link, client);
+        loseSession(kind, link, client);
         await().atMost(LIMIT).until(() -> view.version().number() == 2);
         await().atMost(LIMIT).until(() -> received.equals(List.of(1L, 2L)));
         await().atMost(LIMIT)

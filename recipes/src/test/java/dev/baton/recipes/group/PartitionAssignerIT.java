@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests that partitions have one owner at a time with growing fencing tokens, and move only if necessary. */
@@ -166,10 +167,11 @@ class PartitionAssignerIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(slow = true)
+    @Tag("extended")
     void othersGetThePartitionsOfALostMemberWithLargerTokens(BackEnd kind) throws Exception {
         Board board = new Board();
         FaultProxy link = link(kind);
-        BatonClient failing = client(link, BRIEF_SESSION);
+        BatonClient failing = client(link, SHORT_SESSION);
         Worker a = new Worker(board, "a");
         Worker b = new Worker(board, "b");
         PartitionAssigner first = closing(join(failing, a));

@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /**
@@ -155,11 +156,11 @@ class LeaderTaskIT extends RecipeSuite {
     @OnBackEnds(slow = true)
     void anotherLeaderIsElectedAfterALostSessionWhileTheTaskRuns(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         LeaderLatch latch = leader(client, LeaderOptions.of("one"));
         Leadership leadership = get(work.begun);
         LeaderLatch next = nextInLine(kind);
-        loseSession(link, client);
+        loseSession(kind, link, client);
         get(next.elected());
         assertThat(get(leadership.ended())).isEqualTo(EndReason.SESSION_LOST);
         get(work.interrupted);
@@ -170,6 +171,7 @@ class LeaderTaskIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(slow = true)
+    @Tag("extended")
     void aTaskThatEndsWithTheLeaseHasNotResigned(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = client(link, SHORT_SESSION);

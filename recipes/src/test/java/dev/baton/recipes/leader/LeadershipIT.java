@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.leader.LeaderSelectorListenerAdapter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 
@@ -278,6 +279,7 @@ class LeadershipIT extends RecipeSuite {
     /** Field reports CURATOR-498, 620, 652, 653 and 696: two leaders after sessions were lost. */
     @ParameterizedTest
     @OnBackEnds
+    @Tag("extended")
     void aDisconnectedLeaderStopsBeforeTheNextIsElected(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         LeaderLatch first =
@@ -555,6 +557,7 @@ class LeadershipIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(slow = true)
+    @Tag("extended")
     void aTaskIsInterruptedBeforeItsLeaseEnds(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         CompletableFuture<Void> leads = new CompletableFuture<>();

@@ -87,13 +87,13 @@ class LocalParticipantsIT extends RecipeSuite {
     @OnBackEnds
     void theQueueKeepsItsOrderInTheNextSession(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         LockHandle stranger = Mutex.on(client(kind), path).acquire(LIMIT);
         List<CompletableFuture<LockHandle>> line = new ArrayList<>();
         for (int i = 2; i <= CONTENDERS; i++) {
             line.add(queueUp(kind, client, i));
         }
-        loseSession(link, client);
+        loseSession(kind, link, client);
         awaitChildren(kind, path, CONTENDERS);
         stranger.release();
         for (CompletableFuture<LockHandle> next : line) {

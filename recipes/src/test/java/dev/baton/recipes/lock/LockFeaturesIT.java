@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.framework.recipes.locks.Revoker;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests locks of the JDK, multi-locks, cohorts, limits, revocation, fences and tasks. */
@@ -380,6 +381,7 @@ class LockFeaturesIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(slow = true)
+    @Tag("extended")
     void aTaskIsCancelledBeforeItsLeaseEnds(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         FencedLock lock = Mutex.on(client(link, SHORT_SESSION), path);

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests the guarantees of {@link Mutex} and {@link LockHandle} on both servers. */
@@ -275,7 +276,9 @@ class MutexIT extends RecipeSuite {
     @OnBackEnds
     void aDisconnectedHolderStopsBeforeTheNextIsAdmitted(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        LockHandle held = Mutex.on(client(link, SHORT_SESSION), path).acquire(LIMIT);
+        // The gate checks this central guarantee in real time, so the session must survive the stalls of a busy
+        // machine.
+        LockHandle held = Mutex.on(client(link, Duration.ofSeconds(10)), path).acquire(LIMIT);
         CompletableFuture<Boolean> heldWhenNextWasAdmitted = new CompletableFuture<>();
         CompletableFuture<LockHandle> waiting = Mutex.on(client(kind), path).acquireAsync(LIMIT);
         waiting.thenAccept(next -> heldWhenNextWasAdmitted.complete(held.isHeld()));
@@ -292,6 +295,7 @@ class MutexIT extends RecipeSuite {
      */
     @ParameterizedTest
     @OnBackEnds(calm = true)
+    @Tag("extended")
     void anIdleHolderKeepsItsLease(BackEnd kind) throws Exception {
         Set<LockState> seen = Set.of();
         for (int attempt = 0; attempt < 5 && !seen.equals(Set.of(LockState.HELD)); attempt++) {

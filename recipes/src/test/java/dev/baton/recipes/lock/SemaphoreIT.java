@@ -171,7 +171,7 @@ class SemaphoreIT extends RecipeSuite {
     void anAcquisitionThatLosesItsTurnWaitsAgain(BackEnd kind) throws Exception {
         LockHandle both = DistributedSemaphore.on(client(kind), path, 2).acquire(2, LIMIT);
         FaultProxy link = link(kind);
-        BatonClient first = client(link, BRIEF_SESSION);
+        BatonClient first = client(link, SESSION_TO_LOSE);
         CompletableFuture<LockHandle> cutOff =
                 DistributedSemaphore.on(first, path, 2).acquireAsync(2, LIMIT);
         awaitChildren(kind, path + "/leases", 4);
@@ -179,7 +179,7 @@ class SemaphoreIT extends RecipeSuite {
                 DistributedSemaphore.on(client(kind), path, 2).acquireAsync(2, LIMIT);
         awaitChildren(kind, path + "/locks", 2);
         String turn = Collections.min(children(kind, path + "/locks"), Comparator.comparing(SemaphoreIT::numberOf));
-        loseSession(link, first);
+        loseSession(kind, link, first);
         await().atMost(LIMIT).until(() -> !children(kind, path + "/locks").contains(turn));
         awaitChildren(kind, path + "/locks", 2);
         awaitChildren(kind, path + "/leases", 4);

@@ -27,6 +27,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryNTimes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>The first holders of both libraries are connected to the follower, and the next participants to the leader. Then
  * the test silences the link between the two servers.
  */
+@Tag("extended")
 class StalePongIT extends RecipeSuite {
     private static final int TICK_MILLIS = 1_000;
     private static final int SESSION_MILLIS = 4_000;

@@ -188,14 +188,14 @@ class NodeFieldReportsIT extends RecipeSuite {
     void identitiesAreProvedToTheNextSession(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
         BatonClient client = closing(BatonClient.connect(ClientOptions.of(link.connectString())
-                .withSessionTimeout(BRIEF_SESSION)
+                .withSessionTimeout(SESSION_TO_LOSE)
                 .withAuth(AuthInfo.digest("alice", "secret"))));
         get(client.createAsync(
                 path,
                 bytes("mine"),
                 CreateOptions.of(CreateMode.PERSISTENT).withParents().withAcl(Acl.CREATOR_ALL)));
         long session = client.sessionId();
-        loseSession(link, client);
+        loseSession(kind, link, client);
         assertThat(text(get(client.getDataAsync(path)).data())).isEqualTo("mine");
         assertThat(client.sessionId()).isNotEqualTo(session);
         assertThatThrownBy(() -> get(observer(kind).getDataAsync(path))).hasCauseInstanceOf(NoAuthException.class);

@@ -108,7 +108,7 @@ class NodeValueIT extends RecipeSuite {
     @OnBackEnds(ensembles = true)
     void aListenerNeverGetsAnOlderValueAcrossSessions(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         NodeValue<Integer> observed = NodeValue.on(client, path, NUMBER);
         NodeValue<Integer> writer = NodeValue.on(observer(kind), path, NUMBER);
         List<Optional<Integer>> values = new CopyOnWriteArrayList<>();
@@ -118,7 +118,7 @@ class NodeValueIT extends RecipeSuite {
         await().atMost(LIMIT).until(() -> values.contains(Optional.of(1)));
         cut(link, client);
         writer.set(2);
-        loseSession(link, client);
+        loseSession(kind, link, client);
         await().atMost(LIMIT).until(() -> values.contains(Optional.of(2)));
         writer.set(3);
         await().atMost(LIMIT).until(() -> values.contains(Optional.of(3)));

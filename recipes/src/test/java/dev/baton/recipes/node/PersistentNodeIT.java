@@ -68,7 +68,7 @@ class PersistentNodeIT extends RecipeSuite {
     @OnBackEnds(ensembles = true)
     void aZnodeSurvivesLostSessionsAndDeletions(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         PersistentNode node = PersistentNode.on(client, path, bytes("one")).start();
         Diary diary = new Diary();
         closing(node.addListener(diary));
@@ -77,7 +77,7 @@ class PersistentNodeIT extends RecipeSuite {
         assertThat(text(kind, path)).isEqualTo("one");
         assertThat(node.setData(bytes("two"))).isTrue();
         long first = node.fencingToken();
-        loseSession(link, client);
+        loseSession(kind, link, client);
         awaitLaterThan(first, node);
         assertThat(text(kind, path)).isEqualTo("two");
         long second = node.fencingToken();
@@ -126,7 +126,7 @@ class PersistentNodeIT extends RecipeSuite {
     @OnBackEnds(ensembles = true)
     void aSequentialZnodeKeepsItsUniqueName(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         PersistentNode mine =
                 PersistentNode.sequential(client, path + "/n", bytes("mine")).start();
         PersistentNode other = PersistentNode.sequential(client(kind), path + "/n", bytes("other"))
@@ -143,7 +143,7 @@ class PersistentNodeIT extends RecipeSuite {
         awaitLaterThan(token, mine);
         assertThat(mine.path()).isEqualTo(first);
         long second = mine.fencingToken();
-        loseSession(link, client);
+        loseSession(kind, link, client);
         awaitLaterThan(second, mine);
         awaitChildren(kind, path, 2);
         assertThat(mine.path()).isEqualTo(first);
@@ -245,7 +245,7 @@ class PersistentNodeIT extends RecipeSuite {
     @OnBackEnds
     void aSequentialInstanceIsRegisteredAsAnyOther(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         ServiceView view = closing(ServiceDiscovery.on(observer(kind), path).view("orders"));
         ServiceRegistration mine = ServiceDiscovery.on(client, path).register(sequential("n"));
         get(mine.registered());
@@ -254,7 +254,7 @@ class PersistentNodeIT extends RecipeSuite {
         get(update);
         await().atMost(LIMIT).until(() -> view.snapshot().up().equals(List.of(mine.instance())));
         long token = mine.fencingToken();
-        loseSession(link, client);
+        loseSession(kind, link, client);
         await().atMost(LIMIT).until(() -> mine.isRegistered() && mine.fencingToken() > token);
         awaitChildren(kind, path + "/orders", 1);
         assertThat(get(ServiceDiscovery.on(observer(kind), path).queryForInstancesAsync("orders")))

@@ -55,6 +55,7 @@ class PersistentTtlNodeIT extends RecipeSuite {
      */
     @ParameterizedTest
     @OnBackEnds(slow = true)
+    @Tag("extended")
     void itIsKeptAndGoesWhenNobodyKeepsItAnyMore(BackEnd kind) throws Exception {
         // In the simulation a client can be disconnected for more than two seconds, and then the server may delete the
         // znode.
@@ -84,12 +85,12 @@ class PersistentTtlNodeIT extends RecipeSuite {
     @OnBackEnds(ensembles = true)
     void itOutlivesSessionsAndComesBackAfterADeletion(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         PersistentNode node =
                 PersistentNode.withTtl(client, path, bytes("a"), HOUR).start();
         assertThat(node.awaitCreated(LIMIT)).isTrue();
         long token = node.fencingToken();
-        loseSession(link, client);
+        loseSession(kind, link, client);
         await().atMost(LIMIT).until(node::isPresent);
         assertThat(node.fencingToken()).isEqualTo(token);
         assertThat(node.setData(bytes("b"))).isTrue();

@@ -34,6 +34,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests queues on both servers, and with znodes that Curator's clients share. */
@@ -134,11 +135,11 @@ class QueueIT extends RecipeSuite {
     @OnBackEnds
     void takeSurvivesALostSessionAndEndsWithTheClient(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         SimpleQueue<byte[]> queue = closing(SimpleQueue.on(client, path, DataCodec.bytes()));
         CompletableFuture<byte[]> take = queue.takeAsync(LIMIT);
         awaitAnswer(client);
-        loseSession(link, client);
+        loseSession(kind, link, client);
         SimpleQueue.on(observer(kind), path, DataCodec.bytes()).put(bytes("late"));
         assertThat(text(get(take))).isEqualTo("late");
         CompletableFuture<byte[]> atClose = queue.takeAsync(LIMIT);
@@ -154,11 +155,11 @@ class QueueIT extends RecipeSuite {
         SimpleQueue.on(observer(kind), path, DataCodec.bytes()).put(bytes("a"));
         FaultProxy link = link(kind);
         ReplyBlackhole blackhole = new ReplyBlackhole(link, OpCode.GET_DATA, path + "/qn-0000000000");
-        BatonClient client = client(link, BRIEF_SESSION, blackhole);
+        BatonClient client = client(link, SESSION_TO_LOSE, blackhole);
         CompletableFuture<byte[]> take =
                 closing(SimpleQueue.on(client, path, DataCodec.bytes())).takeAsync(LIMIT);
         get(blackhole.begun);
-        loseSession(link, client);
+        loseSession(kind, link, client);
         assertThat(text(get(take))).isEqualTo("a");
     }
 
@@ -213,12 +214,12 @@ class QueueIT extends RecipeSuite {
     @OnBackEnds
     void anotherConsumerGetsTheItemOfALostSession(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         WorkQueue.on(observer(kind), path, DataCodec.bytes()).put(bytes("precious"));
         WorkItem<byte[]> first = WorkQueue.on(client, path, DataCodec.bytes()).take(LIMIT);
         CompletableFuture<WorkItem<byte[]>> waiting =
                 closing(WorkQueue.on(client(kind), path, DataCodec.bytes())).takeAsync(LIMIT);
-        loseSession(link, client);
+        loseSession(kind, link, client);
         assertThat(first.isHeld()).isFalse();
         WorkItem<byte[]> second = get(waiting);
         assertThat(second.fencingToken()).isGreaterThan(first.fencingToken());
@@ -234,7 +235,7 @@ class QueueIT extends RecipeSuite {
     @OnBackEnds
     void theEnsembleRejectsAFencedTransactionOfAFormerHolder(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         BatonClient other = client(kind);
         WorkQueue.on(other, path, DataCodec.bytes()).put(bytes("precious"));
         String result = other.create(path + "-result", bytes("")).path();
@@ -242,7 +243,7 @@ class QueueIT extends RecipeSuite {
         first.fence(client.transaction().setData(result, bytes("first"))).commit();
         CompletableFuture<WorkItem<byte[]>> waiting =
                 closing(WorkQueue.on(other, path, DataCodec.bytes())).takeAsync(LIMIT);
-        loseSession(link, client);
+        loseSession(kind, link, client);
         WorkItem<byte[]> second = get(waiting);
         awaitAnswer(client);
         assertThatThrownBy(first::requireHeld).isInstanceOf(LockLostException.class);
@@ -260,12 +261,12 @@ class QueueIT extends RecipeSuite {
     @OnBackEnds
     void aWaitingCallOfTheSameProcessGetsTheItemOfALostSession(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         WorkQueue<byte[]> queue = closing(WorkQueue.on(client, path, DataCodec.bytes()));
         queue.put(bytes("precious"));
         WorkItem<byte[]> first = queue.take(LIMIT);
         CompletableFuture<WorkItem<byte[]>> waiting = queue.takeAsync(LIMIT);
-        loseSession(link, client);
+        loseSession(kind, link, client);
         link.heal();
         awaitChildren(kind, path + "-claims", 0);
         await().atMost(LIMIT).until(() -> client.state() == dev.baton.client.event.ConnectionState.CONNECTED);
@@ -482,9 +483,10 @@ class QueueIT extends RecipeSuite {
      */
     @ParameterizedTest
     @OnBackEnds
+    @Tag("extended")
     void anItemIsHeldOnlyWhileTheClientCanProveItsSession(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SHORT_SESSION);
         WorkQueue.on(observer(kind), path, DataCodec.bytes()).put(bytes("precious"));
         WorkItem<byte[]> item =
                 closing(WorkQueue.on(client, path, DataCodec.bytes())).take(LIMIT);
@@ -503,8 +505,9 @@ class QueueIT extends RecipeSuite {
     /** A loop can call take once more after close. This must not start the renewal of the lease again. */
     @ParameterizedTest
     @OnBackEnds
+    @Tag("extended")
     void aClosedQueueGivesNoItemsAndSendsNoRequests(BackEnd kind) throws Exception {
-        BatonClient client = client(kind.connectString(), BRIEF_SESSION);
+        BatonClient client = client(kind.connectString(), SHORT_SESSION);
         WorkQueue<byte[]> queue = WorkQueue.on(client, path, DataCodec.bytes());
         SimpleQueue<byte[]> simple = SimpleQueue.on(client, path + "-simple", DataCodec.bytes());
         queue.put(bytes("a"));

@@ -137,7 +137,7 @@ class WorkQueueConsumerIT extends RecipeSuite {
     @OnBackEnds
     void anotherConsumerGetsTheItemOfALostSessionAndTheFirstOneGoesOn(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient client = client(link, BRIEF_SESSION);
+        BatonClient client = client(link, SESSION_TO_LOSE);
         WorkQueue<byte[]> producer = WorkQueue.on(observer(kind), path, DataCodec.bytes());
         producer.put(bytes("precious"));
         CompletableFuture<WorkItem<byte[]>> started = new CompletableFuture<>();
@@ -149,7 +149,7 @@ class WorkQueueConsumerIT extends RecipeSuite {
             here.add(text(item.value()));
         }));
         WorkItem<byte[]> lost = get(started);
-        loseSession(link, client);
+        loseSession(kind, link, client);
         assertThatThrownBy(lost::requireHeld).isInstanceOf(LockLostException.class);
 
         CompletableFuture<Long> token = new CompletableFuture<>();

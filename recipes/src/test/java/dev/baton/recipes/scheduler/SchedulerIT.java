@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests that a job runs once for each time on all instances together, with fencing tokens and a history. */
@@ -95,9 +96,10 @@ class SchedulerIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(slow = true)
+    @Tag("extended")
     void anotherInstanceRecordsARunThatLostItsSession(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        BatonClient failing = client(link, BRIEF_SESSION);
+        BatonClient failing = client(link, SHORT_SESSION);
         JobSpec spec = everySecond(MisfirePolicy.RUN_ONCE);
         CompletableFuture<Long> began = new CompletableFuture<>();
         CompletableFuture<Boolean> stopped = new CompletableFuture<>();

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs the scripts in the layout of the archive. A shell script stands in for Java and prints its arguments. */
 @EnabledOnOs(OS.LINUX)
 @Timeout(300)
+@Tag("extended")
 class ScriptsTest {
     private static final Duration LIMIT = Duration.ofSeconds(120);
     private static final String FLAG = "-Dzookeeper.sessionRequireClientSASLAuth=true";

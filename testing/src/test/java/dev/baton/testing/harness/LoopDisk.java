@@ -22,8 +22,8 @@ public final class LoopDisk implements AutoCloseable {
     /** Returns a mounted file system, or nothing if this machine does not permit it. */
     public static Optional<LoopDisk> mount(int megabytes) {
         try {
-            Path image = Files.createTempFile("baton-disk-", ".img");
-            Path directory = Files.createTempDirectory("baton-disk-");
+            Path image = Files.createTempFile(Leftovers.diskDirectory(), "baton-disk-", ".img");
+            Path directory = Files.createTempDirectory(Leftovers.diskDirectory(), "baton-disk-");
             LoopDisk disk = new LoopDisk(image, directory);
             boolean mounted = succeeds("truncate", "-s", megabytes + "M", image.toString())
                     && succeeds("mkfs.ext4", "-q", image.toString())

@@ -20,12 +20,12 @@ import org.junit.jupiter.params.support.ParameterDeclarations;
 /**
  * Runs a parameterized test once for each selected {@link BackEnd}.
  *
- * <p>The default build uses one Baton server, and the {@code extended} profile adds one Apache ZooKeeper server. {@code
+ * <p>By default, these are one Baton server and one Apache ZooKeeper server. {@code
  * -Dbaton.recipes.backends} overrides that with {@code all} or a list of {@link RealBackEnd}s, such as {@code
  * BATON_ENSEMBLE,APACHE_ENSEMBLE}.
  *
  * <p>If the class path provides a {@code BackEnd} as a service, the test runs on that one alone. This is how the
- * simulator reruns the recipe tests.
+ * simulator reruns the recipe tests. It ignores {@code @Tag("extended")}, because waiting costs nothing there.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
@@ -38,7 +38,10 @@ public @interface OnBackEnds {
     /** Whether to skip Apache ZooKeeper, because the test mostly waits or does not depend on the kind of server. */
     boolean slow() default false;
 
-    /** Whether the simulator can run the test. It cannot run other client libraries, which need real sockets. */
+    /**
+     * Whether the simulator can run the test. It cannot run other client libraries, which need real sockets, and its
+     * proxy does not support {@code FaultProxy.loseReply}.
+     */
     boolean simulated() default true;
 
     /** Whether the simulator injects no faults of its own, as tests of exact steps or durations require. */
@@ -69,7 +72,7 @@ public @interface OnBackEnds {
         private static boolean isSelected(RealBackEnd backEnd, OnBackEnds test) {
             return switch (backEnd) {
                 case BATON -> true;
-                case APACHE -> ServerProduct.APACHE.isTested() && !test.slow();
+                case APACHE -> !test.slow();
                 case APACHE_ENSEMBLE, BATON_ENSEMBLE ->
                     Boolean.getBoolean("baton.full") && test.ensembles() && !test.slow();
             };

@@ -53,14 +53,21 @@ public enum ServerProduct {
     private static final String BUILD_DIRECTORY = File.separator + "target" + File.separator;
     private static final String BATON_MAIN = "dev.baton.server.main.BatonServerMain";
 
-    /** Returns the kinds of server that this build tests. */
+    /** Returns the kinds of server for which {@link #isTested()} is true. */
     public static List<ServerProduct> tested() {
         return Arrays.stream(values()).filter(ServerProduct::isTested).toList();
     }
 
-    /** Returns whether this build tests this kind of server. Only the {@code extended} profile starts Apache's. */
+    /**
+     * Returns whether this build runs all suites on this kind of server. Without the {@code extended} profile, only the
+     * client and recipe suites run on Apache ZooKeeper, and only on a standalone server.
+     */
     public boolean isTested() {
-        return this == BATON || Boolean.getBoolean("baton.extended") || Boolean.getBoolean("baton.full");
+        return this == BATON || isExtendedTier();
+    }
+
+    static boolean isExtendedTier() {
+        return Boolean.getBoolean("baton.extended") || Boolean.getBoolean("baton.full");
     }
 
     /** Returns the part of the command line that follows the JVM options. */

@@ -158,9 +158,10 @@ public final class ServerUnderTest implements AutoCloseable {
     }
 
     private void spawn(List<String> command, String archiveOption) {
-        if (!kind.isTested()) {
+        boolean isMember = settings.config().keySet().stream().anyMatch(key -> key.startsWith("server."));
+        if (isMember && !ServerProduct.isExtendedTier()) {
             throw new IllegalStateException(
-                    "A test that starts Apache ZooKeeper needs @Tag(\"extended\") and -Pextended");
+                    "A test that starts an ensemble of processes needs @Tag(\"extended\") and -Pextended");
         }
         if (alive()) {
             throw new IllegalStateException(this + " is running already");

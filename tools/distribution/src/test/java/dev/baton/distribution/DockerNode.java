@@ -1,6 +1,7 @@
 package dev.baton.distribution;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.baton.testing.harness.Leftovers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
@@ -55,7 +56,8 @@ final class DockerNode implements AutoCloseable {
     }
 
     void start() {
-        docker("network", "create", "--subnet", subnet + "0/24", prefix);
+        Leftovers.recordDockerLabel(prefix);
+        docker("network", "create", "--label", prefix, "--subnet", subnet + "0/24", prefix);
         repeat(() -> {
             for (JsonNode pod : api.get("/api/v1/pods").path("items")) {
                 pods.computeIfAbsent(pod.at("/metadata/uid").asText(), uid -> {
@@ -289,6 +291,7 @@ final class DockerNode implements AutoCloseable {
         private String provision(String volume) {
             if (volumes.add(volume)) {
                 String group = pod.at("/spec/securityContext/fsGroup").asText();
+                docker("volume", "create", "--label", prefix, volume);
                 docker(
                         "run",
                         "--rm",

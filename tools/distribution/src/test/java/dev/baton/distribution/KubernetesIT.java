@@ -38,6 +38,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @EnabledIfSystemProperty(named = "baton.full", matches = "true")
 @Timeout(value = 40, unit = TimeUnit.MINUTES)
+@Tag("extended")
 class KubernetesIT {
     private static final Duration LIMIT = Duration.ofMinutes(4);
     private static final Duration INTERVAL = RunbookPage.INTERVAL;

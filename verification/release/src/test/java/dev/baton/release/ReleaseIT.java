@@ -28,17 +28,12 @@ import org.apache.zookeeper.server.ZooKeeperServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Releases the next version into an empty file repository with {@code .ci/release}, and uses it as a stranger does. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "not run: .ci/release needs the tools of Linux")
-@DisabledIfSystemProperty(
-        named = "baton.test.skipRelease",
-        matches = "true",
-        disabledReason = "not run: the release rehearsal is left to .ci/test, to save time")
 class ReleaseIT {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final String ADDRESS = "https://example.org/owner/baton";

@@ -25,10 +25,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends requests to the machine's own network address, as a kubelet or a load balancer does. */
+@Tag("extended")
 class RemoteProbesTest {
     @TempDir
     private Path dir;

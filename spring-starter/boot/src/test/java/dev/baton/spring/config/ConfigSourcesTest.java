@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -180,6 +181,7 @@ class ConfigSourcesTest {
     }
 
     @Test
+    @Tag("extended")
     void aWipedEnsembleReplacesNeitherThePropertiesNorTheCopy(CapturedOutput output) throws Exception {
         int port;
         ConfigurableApplicationContext running;

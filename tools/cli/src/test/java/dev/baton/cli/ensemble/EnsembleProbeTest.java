@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EnsembleProbeTest {
@@ -195,6 +196,7 @@ class EnsembleProbeTest {
     }
 
     @Test
+    @Tag("extended")
     void aBriefRunDoesNotWaitForALeaderThatHangs() {
         // A stall of the machine can spoil one attempt, but a wrong time limit spoils all of them.
         await().atMost(Duration.ofSeconds(60))

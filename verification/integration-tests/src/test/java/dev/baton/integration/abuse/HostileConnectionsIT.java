@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Opens connections that send other protocols, send slowly, send nothing, or read nothing. Another client writes
  * meanwhile.
  */
+@Tag("extended")
 class HostileConnectionsIT extends AbuseSuite {
     private static final int FRAME_BYTES_MAX = 0xFFFFF;
     private static final int CLOSE_LIMIT_MILLIS = 15_000;

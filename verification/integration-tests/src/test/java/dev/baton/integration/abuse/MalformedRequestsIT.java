@@ -16,12 +16,14 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends malformed bodies: truncated ones, altered ones, and ones whose counts and lengths exceed the content. */
+@Tag("extended")
 class MalformedRequestsIT extends AbuseSuite {
     private static final int CREATE_SESSION = OpCode.CREATE_SESSION.code();
 

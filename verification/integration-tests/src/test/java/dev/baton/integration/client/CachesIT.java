@@ -39,6 +39,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -326,6 +327,7 @@ class CachesIT {
     }
 
     @Test
+    @Tag("extended")
     void anExpiredSessionIsFollowedByAFullComparison() throws InterruptedException {
         try (BatonClient shortLived = BatonClient.connect(
                         ClientOptions.of(proxy.connectString()).withSessionTimeout(Duration.ofSeconds(2)));

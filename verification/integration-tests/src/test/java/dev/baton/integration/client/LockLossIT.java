@@ -6,8 +6,9 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.event.ConnectionState;
-import dev.baton.integration.harness.Pairing;
 import dev.baton.testing.FaultProxy;
+import dev.baton.testing.harness.BackEnd;
+import dev.baton.testing.harness.OnBackEnds;
 import dev.baton.testing.harness.ServerLogs;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,32 +26,26 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.ParameterizedTest;
 
 /** Runs the manual's worker with a broken connection and a lost session. It must write each entry once. */
 @Timeout(180)
 @ExtendWith(ServerLogs.class)
-@ParameterizedClass(name = "{0}")
-@MethodSource("dev.baton.integration.harness.Pairing#ofBaton")
 class LockLossIT {
     private static final Duration SECONDS_60 = Duration.ofSeconds(60);
 
-    @Parameter
-    Pairing pairing;
-
-    @Test
-    void everyEntryIsWrittenOnceAcrossABreakAndALoss() throws Exception {
+    @ParameterizedTest
+    @OnBackEnds(ensembles = true)
+    void everyEntryIsWrittenOnceAcrossABreakAndALoss(BackEnd backEnd) throws Exception {
         List<String> all = IntStream.range(0, 120).mapToObj(i -> "entry " + i).toList();
         var ledger = new LedgerWorker.Ledger();
         ledger.setCapacity(40);
         var lost = new AtomicBoolean();
         String root = "/lock-loss-" + UUID.randomUUID();
         ExecutorService executor = Executors.newSingleThreadExecutor();
-        try (FaultProxy proxy = FaultProxy.to(pairing.server().connectString());
+        try (FaultProxy proxy = FaultProxy.to(backEnd.oneMember());
                 BatonClient client = BatonClient.connect(
-                        ClientOptions.of(proxy.connectString()).withSessionTimeout(Duration.ofSeconds(4)))) {
+                        ClientOptions.of(proxy.connectString()).withSessionTimeout(Duration.ofSeconds(30)))) {
             client.addConnectionStateListener(
                     change -> lost.compareAndSet(false, change.state() == ConnectionState.LOST));
             client.create(root, null);
@@ -66,9 +61,10 @@ class LockLossIT {
             await().atMost(SECONDS_60).until(() -> ledger.written().size() > before + 1);
             proxy.refuse();
             proxy.cut();
+            backEnd.endSession(client.sessionId());
+            proxy.heal();
             await("the loss").atMost(SECONDS_60).until(lost::get);
             ledger.setCapacity(all.size());
-            proxy.heal();
             working.get(120, TimeUnit.SECONDS);
         } finally {
             executor.shutdownNow();

@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -58,6 +59,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ExtendWith(ServerLogs.class)
 @ParameterizedClass(name = "{0}")
 @MethodSource("setups")
+@Tag("extended")
 class SecureIT {
     private static final char[] PASSWORD = KeyStores.PASSWORD.toCharArray();
 

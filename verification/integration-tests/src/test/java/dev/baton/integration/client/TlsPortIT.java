@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the TLS features that only Baton's server has, and how its port handles clients with wrong or slow handshakes.
  */
 @Timeout(180)
+@Tag("extended")
 class TlsPortIT {
     private static final String NAMES = "dns:localhost,ip:127.0.0.1";
     private static final Duration LONG = Duration.ofSeconds(60);

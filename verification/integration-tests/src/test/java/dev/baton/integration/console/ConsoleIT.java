@@ -712,7 +712,10 @@ class ConsoleIT {
             follower.awaitText("ost member 1");
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
             LOG.warn("the console showed the dead member after {} ms", millis);
-            assertThat(count(".topology .missing[data-member='1']")).isOne();
+            // The headline and the topology come from separate requests, so the topology can be one refresh behind.
+            await("the topology")
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> count(".topology .missing[data-member='1']") == 1);
             if (TIMED) {
                 assertThat(millis).isLessThan(3_000);
             }

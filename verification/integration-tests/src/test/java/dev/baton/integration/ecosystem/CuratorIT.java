@@ -34,11 +34,13 @@ import org.apache.curator.x.discovery.ServiceDiscoveryBuilder;
 import org.apache.curator.x.discovery.ServiceInstance;
 import org.apache.zookeeper.CreateMode;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs Curator's recipes on Baton's server, with connections that break. */
 @ExtendWith(ServerLogs.class)
+@Tag("extended")
 class CuratorIT {
     private static final Duration LIMIT = Duration.ofSeconds(40);
 

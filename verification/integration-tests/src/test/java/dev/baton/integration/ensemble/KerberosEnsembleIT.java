@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import org.apache.kerby.kerberos.kerb.KrbException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ResourceLock(KeyDistributionCentre.JVM_CONFIGURATION)
 @ExtendWith(ServerLogs.class)
 @EnabledIfSystemProperty(named = "baton.full", matches = "true")
+@Tag("extended")
 class KerberosEnsembleIT {
 
     /** A member without a leader repeats its report each minute, with the latest reasons. */

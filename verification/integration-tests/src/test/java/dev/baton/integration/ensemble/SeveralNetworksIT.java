@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -35,6 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 @ExtendWith(ServerLogs.class)
 @EnabledIfSystemProperty(named = "baton.full", matches = "true")
+@Tag("extended")
 class SeveralNetworksIT {
     private static final Logger LOG = LoggerFactory.getLogger(SeveralNetworksIT.class);
 

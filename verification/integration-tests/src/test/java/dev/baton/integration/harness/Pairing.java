@@ -45,7 +45,7 @@ public enum Pairing {
     public static Stream<Pairing> all() {
         boolean full = Boolean.getBoolean("baton.full");
         return Stream.of(values())
-                .filter(pairing -> pairing.server.isTested())
+                .filter(pairing -> !pairing.ensemble || pairing.server.isTested())
                 .filter(pairing ->
                         full || pairing.client != ClientKind.APACHE || pairing.server != ServerProduct.APACHE);
     }
@@ -59,7 +59,6 @@ public enum Pairing {
     public static Stream<Pairing> ofBaton() {
         boolean full = Boolean.getBoolean("baton.full");
         return Stream.of(values())
-                .filter(pairing -> pairing.server.isTested())
                 .filter(pairing -> pairing.client == ClientKind.BATON)
                 .filter(pairing -> full || !pairing.ensemble);
     }

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * report missed changes.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("extended")
 class ReconnectIT extends PairingSuite {
     private final WireRecorder recorder = new WireRecorder();
     private final WatchProbe probe = new WatchProbe();
@@ -121,7 +122,6 @@ class ReconnectIT extends PairingSuite {
     }
 
     @Test
-    @Tag("extended")
     void manyWatchesAreRegisteredAgain() {
         int count = 3_000;
         String longName = "/" + "x".repeat(80) + "-";

@@ -13,6 +13,7 @@ import dev.baton.testing.harness.ServerSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -40,6 +41,7 @@ class SessionIT extends PairingSuite {
     }
 
     @Test
+    @Tag("extended")
     void aSilentSessionExpiresWithItsEphemerals() {
         FaultProxy proxy = proxy();
         ClientUnderTest silent = closedAfterTest(pairing.client().connect(proxy.connectString(), 1_500));
@@ -59,6 +61,7 @@ class SessionIT extends PairingSuite {
     }
 
     @Test
+    @Tag("extended")
     void anIdleClientKeepsItsSessionByPings() {
         // A stall on a busy machine can expire a short session, but not on every attempt.
         boolean kept = false;

@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests that each deliberate bug still fits its source file, and that the page about the mutations lists all of them.
  */
+@Tag("extended")
 class MutationsTest {
     private static final int LEAST = 25;
 

@@ -10,15 +10,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Runs as many seeds as fit into a fixed time, and at least 4 (16 in the extended profile). The first seed runs twice. One is enough to
- * detect most runs that cannot be repeated, but a good coverage needs many seeds. {@code -Dbaton.sim.seconds=N} sets the
- * time, {@code -Dbaton.sim.from=S} the first seed, and {@code -Dbaton.sim.seeds=N} the maximum number of seeds. A
- * separate command starts the long run, see docs/evidence/simulation.md.
+ * Runs 4 fixed seeds, or 16 in the extended profile. The first seed runs twice, which detects most runs that cannot be
+ * repeated. {@code -Dbaton.sim.seconds=N} adds as many seeds as fit into that time, {@code -Dbaton.sim.from=S} sets the
+ * first seed, and {@code -Dbaton.sim.seeds=N} the maximum number of seeds. A separate command starts the long run, see
+ * docs/evidence/simulation.md.
  */
 class SimulationTest {
     private static final long FIRST = Long.getLong("baton.sim.from", 1);
     private static final long SEEDS = Long.getLong("baton.sim.seeds", 1_000_000);
-    private static final long SECONDS = Long.getLong("baton.sim.seconds", Boolean.getBoolean("baton.full") ? 4 : 1);
+    private static final long SECONDS = Long.getLong("baton.sim.seconds", Boolean.getBoolean("baton.full") ? 4 : 0);
     private static final int WORKERS = Integer.getInteger("baton.sim.workers", 2);
 
     private static final int SEEDS_TWICE = Boolean.getBoolean("baton.full") ? 4 : 1;

@@ -1,0 +1,56 @@
+# shellcheck shell=bash
+# Shared by .ci/run and .ci/extended: runs steps under one deadline, continues after a failure, and prints a summary.
+
+# Usage: begin NAME MINUTES
+begin() {
+    tier=$1 minutes=$2 logs=target/ci/$1 failed_steps=()
+    rm -rf "$logs"
+    mkdir -p "$logs"
+    # Reports of an earlier build would appear in this run's summary.
+    find . -type d \( -path '*/target/surefire-reports' -o -path '*/target/failsafe-reports' \) -prune -exec rm -rf {} +
+    # Maven handles an interrupt and exits with a status, so bash would otherwise start the next step.
+    trap 'exit 130' INT
+}
+
+# Usage: step NAME COMMAND...
+step() {
+    local name=$1 log=$logs/$1.log left=$((minutes * 60 - SECONDS)) status=0
+    shift
+    if ((left <= 0)); then
+        failed_steps+=("$name: not started, because the limit of $minutes minutes was reached")
+        return
+    fi
+    echo "== $name: $*"
+    # The command writes to a file, not a pipe, because a process that it leaves behind would keep a pipe open.
+    # --foreground keeps it in this process group, where an interrupt reaches it.
+    : >"$log"
+    (
+        self=$BASHPID
+        tail -n +1 -s 0.2 -f --pid="$self" "$log" &
+        exec timeout --foreground --kill-after=30 "$left" "$@" </dev/null >>"$log" 2>&1
+    ) | cat || status=$?
+
+    if ((status != 0 && SECONDS >= minutes * 60)); then
+        failed_steps+=("$name: stopped at the limit of $minutes minutes (BATON_CI_MINUTES)")
+    elif ((status != 0)); then
+        failed_steps+=("$name: exit status $status, see $log")
+    fi
+    if ((status != 0)); then cat "$log" >>"$logs/failed.log"; fi
+}
+
+# Prints a summary of at most 30 lines, and fails if a step did.
+finish() {
+    .ci/report-skipped
+    echo "== summary"
+    touch "$logs/failed.log"
+    .ci/report-failures "$logs/failed.log" >"$logs/summary.txt"
+    awk -v room=$((27 - ${#failed_steps[@]})) '
+        NR <= room
+        END { if (NR > room) print "... and " NR - room " more in " FILENAME }' "$logs/summary.txt"
+    if ((${#failed_steps[@]} > 0)); then
+        printf 'FAILED step %s\n' "${failed_steps[@]}"
+        echo "$tier: failed after $SECONDS s"
+        return 1
+    fi
+    echo "$tier: passed in $SECONDS s"
+}

@@ -1,0 +1,19 @@
+package dev.baton.testing.containers;
+
+import com.github.dockerjava.api.command.CreateContainerCmd;
+import dev.baton.testing.harness.Leftovers;
+import org.testcontainers.DockerClientFactory;
+import org.testcontainers.core.CreateContainerCmdModifier;
+
+/**
+ * Records the label that Testcontainers puts on this JVM's containers, networks and volumes. The build disables Ryuk,
+ * which would otherwise remove them if the JVM is killed.
+ */
+public final class SessionRecorder implements CreateContainerCmdModifier {
+    @Override
+    public CreateContainerCmd modify(CreateContainerCmd command) {
+        Leftovers.recordDockerLabel(
+                DockerClientFactory.TESTCONTAINERS_SESSION_ID_LABEL + "=" + DockerClientFactory.SESSION_ID);
+        return command;
+    }
+}
