@@ -50,20 +50,6 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Records the containers that the tests start, for .ci/remove-leftovers. -->
-    <dependency>
-      <groupId>dev.baton</groupId>
-      <artifactId>baton-testing</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <!-- The schemas that ChartIT validates the rendered chart against. -->
     <dependency>
       <groupId>io.fabric8</groupId>
@@ -169,4 +155,32 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- A release uses -Dmaven.test.skip and therefore has no test jars. -->
+    <profile>
+      <id>test-harness</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <!-- Records the containers that the tests start, for .ci/remove-leftovers. -->
+        <dependency>
+          <groupId>dev.baton</groupId>
+          <artifactId>baton-testing</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
