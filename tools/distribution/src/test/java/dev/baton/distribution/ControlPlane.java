@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.baton.server.PortReservation;
+import dev.baton.testing.harness.Ports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -37,17 +37,11 @@ final class ControlPlane implements AutoCloseable {
     private final Path dir;
     private final Deque<Process> processes = new ArrayDeque<>();
     private final String token = UUID.randomUUID().toString();
-    private final int port = freePort();
+    private final int port = Ports.free();
     private HttpClient http;
 
     ControlPlane(Path dir) {
         this.dir = dir;
-    }
-
-    static int freePort() {
-        try (PortReservation reservation = PortReservation.open()) {
-            return reservation.port();
-        }
     }
 
     Path kubeconfig() {
@@ -56,9 +50,9 @@ final class ControlPlane implements AutoCloseable {
 
     void start() throws IOException, GeneralSecurityException {
         Files.createDirectories(dir);
-        String etcd = "http://127.0.0.1:" + freePort();
+        String etcd = "http://127.0.0.1:" + Ports.free();
         launch("etcd --unsafe-no-fsync --data-dir etcd --listen-client-urls " + etcd + " --advertise-client-urls "
-                + etcd + " --listen-peer-urls http://127.0.0.1:" + freePort());
+                + etcd + " --listen-peer-urls http://127.0.0.1:" + Ports.free());
         Programs.run(new ProcessBuilder(("openssl req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out cert.pem"
                                         + " -subj /CN=api -addext subjectAltName=IP:127.0.0.1")
                                 .split(" "))

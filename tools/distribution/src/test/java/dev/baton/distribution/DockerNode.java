@@ -2,6 +2,7 @@ package dev.baton.distribution;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.baton.testing.harness.Leftovers;
+import dev.baton.testing.harness.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
@@ -93,7 +94,7 @@ final class DockerNode implements AutoCloseable {
 
     /** Returns an address on this machine that leads to the client port of a pod, also after the pod is replaced. */
     String clientAddress(String pod) {
-        return "127.0.0.1:" + clientPorts.computeIfAbsent(pod, name -> ControlPlane.freePort());
+        return "127.0.0.1:" + clientPorts.computeIfAbsent(pod, name -> Ports.free());
     }
 
     /** Returns the address that pods see for clients on this machine. */

@@ -58,39 +58,43 @@ final class DatabaseServer implements AutoCloseable {
         if (init.waitFor() != 0) {
             throw new IllegalStateException("initdb failed: " + Files.readString(log));
         }
-        int port = freePort();
-        Process server = run(
-                log,
-                unprivileged(
-                        initdb.toRealPath().resolveSibling("postgres"),
-                        "-D" + dir.resolve("data"),
-                        "--port=" + port,
-                        "--listen_addresses=127.0.0.1",
-                        "--unix_socket_directories=",
-                        "--fsync=off"));
-        return new DatabaseServer(server, "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=test", log);
+        try (PortReservation reservation = PortReservation.open()) {
+            int port = reservation.port();
+            Process server = run(
+                    log,
+                    unprivileged(
+                            initdb.toRealPath().resolveSibling("postgres"),
+                            "-D" + dir.resolve("data"),
+                            "--port=" + port,
+                            "--listen_addresses=127.0.0.1",
+                            "--unix_socket_directories=",
+                            "--fsync=off"));
+            return new DatabaseServer(server, "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=test", log);
+        }
     }
 
     /** Without grant tables the server starts on an empty directory, and needs no installation step. */
     static DatabaseServer startMariaDb(Path mariadbd, Path dir) throws IOException {
         Path log = dir.resolve("log");
         Files.createDirectories(dir.resolve("data/shop"));
-        int port = freePort();
-        Process server = run(
-                log,
-                List.of(
-                        mariadbd.toString(),
-                        "--no-defaults",
-                        "--user=" + System.getProperty("user.name"),
-                        "--datadir=" + dir.resolve("data"),
-                        "--socket=" + dir.resolve("socket"),
-                        "--port=" + port,
-                        "--bind-address=127.0.0.1",
-                        "--skip-grant-tables",
-                        "--innodb-stats-persistent=0",
-                        "--innodb-log-file-size=8M",
-                        "--innodb-flush-log-at-trx-commit=0"));
-        return new DatabaseServer(server, "jdbc:mariadb://127.0.0.1:" + port + "/shop?user=test", log);
+        try (PortReservation reservation = PortReservation.open()) {
+            int port = reservation.port();
+            Process server = run(
+                    log,
+                    List.of(
+                            mariadbd.toString(),
+                            "--no-defaults",
+                            "--user=" + System.getProperty("user.name"),
+                            "--datadir=" + dir.resolve("data"),
+                            "--socket=" + dir.resolve("socket"),
+                            "--port=" + port,
+                            "--bind-address=127.0.0.1",
+                            "--skip-grant-tables",
+                            "--innodb-stats-persistent=0",
+                            "--innodb-log-file-size=8M",
+                            "--innodb-flush-log-at-trx-commit=0"));
+            return new DatabaseServer(server, "jdbc:mariadb://127.0.0.1:" + port + "/shop?user=test", log);
+        }
     }
 
     /** PostgreSQL refuses to run as root. */
@@ -108,12 +112,6 @@ final class DatabaseServer implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
-    }
-
-    private static int freePort() {
-        try (PortReservation reservation = PortReservation.open()) {
-            return reservation.port();
-        }
     }
 
     private boolean accepts() {
