@@ -38,7 +38,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests namespaces, default ACLs, and sessions that move to another process, on both servers. */
+/** Tests namespaces and default ACLs on both servers. */
 @Timeout(180)
 @ExtendWith(ServerLogs.class)
 @ParameterizedClass(name = "{0}")

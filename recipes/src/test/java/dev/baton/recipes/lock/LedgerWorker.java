@@ -1,9 +1,7 @@
-package dev.baton.integration.client;
+package dev.baton.recipes.lock;
 
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.LockState;
-import dev.baton.recipes.lock.LockHandle;
-import dev.baton.recipes.lock.Mutex;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

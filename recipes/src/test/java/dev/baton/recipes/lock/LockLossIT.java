@@ -1,4 +1,4 @@
-package dev.baton.integration.client;
+package dev.baton.recipes.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -35,7 +35,7 @@ class LockLossIT {
     private static final Duration SECONDS_60 = Duration.ofSeconds(60);
 
     @ParameterizedTest
-    @OnBackEnds(ensembles = true)
+    @OnBackEnds(ensembles = true, simulated = false)
     void everyEntryIsWrittenOnceAcrossABreakAndALoss(BackEnd backEnd) throws Exception {
         List<String> all = IntStream.range(0, 120).mapToObj(i -> "entry " + i).toList();
         var ledger = new LedgerWorker.Ledger();
@@ -78,12 +78,12 @@ class LockLossIT {
 
     @Test
     void theManualShowsTheWorker() throws Exception {
-        Path source = Path.of("src/test/java/dev/baton/integration/client/LedgerWorker.java");
+        Path source = Path.of("src/test/java/dev/baton/recipes/lock/LedgerWorker.java");
         List<String> lines = Files.readAllLines(source);
         int from = lines.indexOf("    // tag::lockLoss[]");
         int to = lines.indexOf("    // end::lockLoss[]");
         String example = String.join("\n", lines.subList(from + 1, to)).stripIndent();
-        assertThat(Files.readString(Path.of("../../docs/client.md")))
+        assertThat(Files.readString(Path.of("../docs/client.md")))
                 .as("docs/client.md must contain a ```java block with exactly this:%n%s%n", example)
                 .contains("```java\n" + example);
     }
