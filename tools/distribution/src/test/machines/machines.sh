@@ -66,6 +66,19 @@ for name; do
     echo "10.0.7.$number $name" >>"$common/etc/hosts"
 done
 
+pids='' groups=''
+# shellcheck disable=SC2086
+shut_down() {
+    # A process that is writing to a frozen disk cannot be killed.
+    for disk in "$dir"/*/root/var/lib/baton; do fsfreeze --unfreeze "$disk" 2>/dev/null || true; done
+    [ -n "$pids" ] || return 0
+    kill -KILL $pids 2>/dev/null || true
+    wait
+    find $groups -depth -type d -exec rmdir {} \;
+}
+trap shut_down EXIT
+trap 'exit 1' HUP INT PIPE TERM
+
 number=0
 for name; do
     number=$((number + 1))
@@ -92,17 +105,12 @@ for name; do
         sh "$0" boot "$name" "10.0.7.$number" "$root" 3>&2 2>/dev/null </dev/null &
     until child=$(cat "/proc/$!/task/$!/children" 2>/dev/null) && [ -n "$child" ]; do sleep 0.01; done
     child=${child% }
+    pids="$pids $child"
+    groups="$groups $group"
     ip link add "$name" type veth peer name eth0 netns "$child"
     ip link set "$name" master lan up
-    pids="${pids:-} $child"
-    groups="${groups:-} $group"
     echo "$name $child"
 done
 
 # The test closes the input, or its process has ended.
 cat >/dev/null
-# shellcheck disable=SC2086
-kill -KILL $pids
-wait
-# shellcheck disable=SC2086
-find $groups -depth -type d -exec rmdir {} \;

@@ -85,6 +85,8 @@ public final class LoopDisk implements AutoCloseable {
     /** Removes the file system, which must no longer be in use. */
     @Override
     public void close() {
+        // A failed test can leave the disk frozen, and it cannot be thawed after it is unmounted.
+        succeeds("fsfreeze", "--unfreeze", directory.toString());
         succeeds("umount", "--lazy", directory.toString());
         try {
             delete();

@@ -238,7 +238,7 @@ class RunbookIT {
     }
 
     private static byte[] certificate(int days) throws IOException {
-        Path file = directory.resolveSibling("server-" + days + ".p12");
+        Path file = directory.resolve("server-" + days + ".p12");
         Machines.Result result = Machines.finish(new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                 "-genkeypair",
@@ -418,9 +418,12 @@ class RunbookIT {
 
     private static void sessionsExpire(RunbookPage page) throws IOException {
         Process clients = clients(5);
-        Machines.finish(new ProcessBuilder("kill", "-STOP", Long.toString(clients.pid())));
-        page.prints("zk3", "client=/10.0.7.12");
-        clients.destroyForcibly();
+        try {
+            Machines.finish(new ProcessBuilder("kill", "-STOP", Long.toString(clients.pid())));
+            page.prints("zk3", "client=/10.0.7.12");
+        } finally {
+            clients.destroyForcibly();
+        }
         page.prints("zk3", FINE);
         page.prints("zk3", "stale_sessions_expired");
     }
@@ -453,10 +456,13 @@ class RunbookIT {
 
     private static void tooManyConnections(RunbookPage page) throws IOException {
         Process clients = clients(70);
-        awaitOutput("zk3", "journalctl -u baton", "connection refused reason=ADDRESS_LIMIT client=/10.0.7.12");
-        page.prints("zk1", "10.0.7.12  6");
-        page.prints("zk1", "Expired ");
-        clients.destroyForcibly();
+        try {
+            awaitOutput("zk3", "journalctl -u baton", "connection refused reason=ADDRESS_LIMIT client=/10.0.7.12");
+            page.prints("zk1", "10.0.7.12  6");
+            page.prints("zk1", "Expired ");
+        } finally {
+            clients.destroyForcibly();
+        }
         page.prints("zk1", "HOST");
     }
 }
