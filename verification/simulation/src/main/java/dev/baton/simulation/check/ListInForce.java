@@ -51,7 +51,7 @@ final class ListInForce {
     void onEstablished(int leader, long epoch, StorageChecker disk) {
         EnsembleRecord stored = disk.ensemble();
         EnsembleConfig last = stored.pending() == null ? stored.active() : stored.pending();
-        // A leader that crashed right after it committed a reconfiguration has stored only the previous list.
+        // A leader that missed the commit of a reconfiguration has it in its log, but still stores the previous list.
         QuorumVerifier next = last == null || last.version() < lastReconfigZxid ? quorum : QuorumVerifier.of(last);
         if (!next.equals(quorum)) {
             change(leader, next, disk.ordered().lastZxid(), disk.ordered().lastChain());

@@ -99,7 +99,7 @@ public final class StorageChecker {
     }
 
     /** Returns what the disk stores about the ensemble of this member. */
-    EnsembleRecord ensemble() {
+    public EnsembleRecord ensemble() {
         return ensemble.get();
     }
 

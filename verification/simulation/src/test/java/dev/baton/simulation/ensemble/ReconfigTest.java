@@ -328,6 +328,38 @@ class ReconfigTest {
                 .contains(4L);
     }
 
+    /**
+     * The next leader still stores the old member list, but must use the new quorum. The history checker once returned
+     * to the stored list here, and reported a violation of I6.
+     */
+    @Test
+    void aLeaderThatMissedTheCommitOfAChangeUsesTheNewQuorum() {
+        Ensemble ensemble = Ensemble.reconfigurable(7, 3, 0);
+        SimServer leader = ensemble.leader();
+        SimServer leaving = ensemble.follower(0);
+        SimServer staying = ensemble.follower(1);
+        SimServer joining = ensemble.join(true);
+        ensemble.awaitAllServing();
+        ScriptedClient client = ensemble.open(leader);
+        ensemble.awaitEqual();
+        long[] voters = {leader.address(), staying.address(), joining.address()};
+
+        // The checker learns of a commit before the leader's message reaches any follower.
+        long before = ensemble.historyChecker().lastZxid();
+        client.send(new Reconfig.Request(null, null, joiners(voters), -1));
+        ensemble.await("the commit", () -> ensemble.historyChecker().lastZxid() > before);
+        ensemble.isolate(leader);
+        leader.losePower();
+        ensemble.await("another leader", () -> ensemble.servers().stream().anyMatch(SimServer::isLeader));
+        assertThat(ensemble.leader().stored().ensemble().active().voters()).containsExactly(1L, 2L, 3L);
+
+        // The two remaining members are a quorum of the new list, but not of the old one.
+        awaitConfiguration(ensemble, voters);
+        leaving.crash();
+        ensemble.ok(ensemble.open(ensemble.leader()), ScriptedClient.create("/after", 0));
+        ensemble.awaitEqual();
+    }
+
     private static final List<Integer> CHANGES = new ArrayList<>();
 
     @AfterAll
