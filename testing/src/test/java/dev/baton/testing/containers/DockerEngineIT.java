@@ -13,14 +13,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.testcontainers.DockerClientFactory;
 import org.testcontainers.images.builder.ImageFromDockerfile;
 
 /** Checks which images test processes need from the Docker engine, and what they leave behind there. */
 @NeedsContainers
-@EnabledIfSystemProperty(named = "baton.full", matches = "true")
 @Timeout(300)
 class DockerEngineIT {
     private static final String OUTPUT = "the result is ";

@@ -9,15 +9,15 @@ import dev.baton.simulation.fault.FaultKind;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tests that a run depends only on its seed and its schedule, and that a failure can be repeated. */
 class RunTest {
     private static final long SEED = 4_711;
 
     @Test
-    @EnabledIfSystemProperty(named = "baton.full", matches = "true") // SimulationTest repeats one seed in each build
+    @Tag("extended") // SimulationTest repeats one seed in each build
     void onlyTheSameSeedWithTheSameFaultsIsTheSameRun() {
         List<Fault> faults = Simulation.faultsOf(SEED);
         Simulation.Result first = new Simulation(SEED, faults, false).run();
