@@ -14,14 +14,17 @@ import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.harness.BackEnd;
+import dev.baton.testing.harness.CapturedLog;
 import dev.baton.testing.harness.OnBackEnds;
 import dev.baton.testing.harness.ServerProduct;
 import dev.baton.testing.harness.ServerSettings;
 import dev.baton.testing.harness.ServerUnderTest;
+import dev.baton.wire.op.OpCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,6 +97,51 @@ class LeaseRenewalIT extends RecipeSuite {
         admin.sync("/");
         long thirds = 3 * (System.nanoTime() - start) / SHORT_SESSION.toNanos();
         assertThat(admin.lastZxid() - zxid).as("writes").isBetween(2L, 2 * thirds);
+    }
+
+    /** One write per lock would delay the renewals for so long that the locks are suspended again, without end. */
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void suspendedLocksShareTheWritesThatConfirmThem(BackEnd kind) throws Exception {
+        AtomicInteger writes = new AtomicInteger();
+        FaultProxy link = link(kind);
+        BatonClient client = client(link, LONG_SESSION, (operation, at, nanos, error) -> {
+            if (operation.equals(OpCode.MULTI.spec().userName())) {
+                writes.incrementAndGet();
+            }
+        });
+        List<LockHandle> locks = new ArrayList<>();
+        for (int i = 0; i < 50; i++) {
+            locks.add(Mutex.on(client, path + "/lock-" + i).acquire(LIMIT));
+        }
+        cut(link, client);
+        await().atMost(LIMIT).until(() -> locks.stream().allMatch(lock -> lock.state() == LockState.SUSPENDED));
+        writes.set(0);
+
+        link.heal();
+
+        locks.forEach(RecipeSuite::assertHeld);
+        assertThat(writes).hasValueBetween(1, 5);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(slow = true, simulated = false)
+    @Tag("extended")
+    void aLockStaysSuspendedWithAWarningWhileRepliesAreTooSlowForALease(BackEnd kind) throws Exception {
+        CapturedLog log = closing(new CapturedLog("dev.baton.recipes"));
+        FaultProxy link = link(kind);
+        LockHandle lock = Mutex.on(client(link, Duration.ofSeconds(8)), path).acquire(LIMIT);
+        List<LockState> states = new CopyOnWriteArrayList<>();
+        closing(lock.addListener(states::add));
+
+        link.delay(FaultProxy.Direction.TO_CLIENT, Duration.ofSeconds(2));
+
+        await().atMost(LIMIT).untilAsserted(() -> {
+            assertThat(states).containsExactly(LockState.HELD, LockState.SUSPENDED);
+            assertThat(log.warningsWith(path)).anyMatch(line -> line.contains("session timeout"));
+        });
+        link.heal();
+        assertHeld(lock);
     }
 
     private static void pass(Duration time) {

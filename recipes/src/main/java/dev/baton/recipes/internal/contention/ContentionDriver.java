@@ -393,10 +393,25 @@ public final class ContentionDriver {
                 return;
             }
             String path = ZnodePath.child(parent, name);
+            if (sync) {
+                HoldConfirmations.of(context).request(parent, synced -> {
+                    if (!finished.isDone()) { // otherwise nobody would remove the watch
+                        CompletableFuture<NodeData> read = readAndWatch(ticket, path);
+                        onNodeRead(ticket, synced.thenCompose(done -> read));
+                    }
+                });
+            } else {
+                onNodeRead(ticket, readAndWatch(ticket, path));
+            }
+        }
+
+        private CompletableFuture<NodeData> readAndWatch(int ticket, String path) {
             Watch watch = new Watch(ContentionDriver.this, ticket, path, WatcherType.DATA);
             // Use getData rather than exists, which would leave a watch on a missing znode.
-            CompletableFuture<NodeData> request =
-                    Requests.afterQuorumSync(sync, client, parent, () -> watch.setBy(client.getDataAsync(path, watch)));
+            return watch.setBy(client.getDataAsync(path, watch));
+        }
+
+        private void onNodeRead(int ticket, CompletableFuture<NodeData> request) {
             request.whenComplete((node, error) -> enqueue(participant -> {
                 if (error == null) {
                     boolean revoked = ParticipantInspector.isRevocationRequested(node.data());
@@ -513,6 +528,11 @@ public final class ContentionDriver {
 
         @Override
         public void resumed() {
+            if (!held().hasLeaseForAdmission()) {
+                // The znode exists, but listeners must not restart their work without a lease.
+                enqueue(ContentionMachine::leaseExpiring);
+                return;
+            }
             held().resume();
             LOG.debug("resumed {}", hold);
             if (!listenerNotified) {

@@ -220,10 +220,14 @@ public final class HeldNode {
         revocation.complete(null);
     }
 
-    /** Returns whether the session lease is sufficient for an admission: at least a sixth of the session timeout. */
+    /** Returns whether the session lease is sufficient to admit the participant, or to end its suspension. */
     boolean hasLeaseForAdmission() {
         return client.state() == ConnectionState.CONNECTED
-                && leaseNanos() >= client.sessionTimeout().toNanos() / 6;
+                && isSufficient(leaseNanos(), client.sessionTimeout().toNanos());
+    }
+
+    static boolean isSufficient(long leaseNanos, long sessionTimeoutNanos) {
+        return leaseNanos >= sessionTimeoutNanos / 6;
     }
 
     /** Returns whether the participant must be suspended because its session lease is about to expire. */

@@ -1,0 +1,118 @@
+package dev.baton.recipes.internal.contention;
+
+import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.Durations;
+import dev.baton.client.internal.FailureLog;
+import dev.baton.client.internal.SafeLogger;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Lets the suspended holders of one client re-read their znodes behind a shared quorum sync, one round at a time.
+ * Confined to the event loop.
+ *
+ * <p>A server executes a session's requests in order, so N pairs of a write and a read take N commits, one after the
+ * other. With a quorum sync for each holder, the lease would run out behind them. That would suspend all holders again,
+ * and the client would never recover.
+ */
+final class HoldConfirmations {
+    /** Two writes in a row prove an earlier request. If that is not enough, only waiting for the next report helps. */
+    private static final int ROUNDS_WITHOUT_BACKOFF = 2;
+
+    private static final int CHECKS_PER_TIMEOUT = 50;
+
+    private record Request(String path, Consumer<CompletableFuture<Void>> read) {}
+
+    private final RecipeContext context;
+    private final FailureLog warnings;
+    private final List<Request> waiting = new ArrayList<>();
+    private boolean busy;
+
+    /** How many rounds in a row have succeeded without restoring the lease, and when the first of them ended. */
+    private int futileRounds;
+
+    private long futileSinceNanos;
+    private long lastEndNanos;
+
+    private HoldConfirmations(RecipeContext context) {
+        this.context = context;
+        this.warnings = new FailureLog(SafeLogger.of(HoldConfirmations.class), context.serverPath("/"));
+    }
+
+    static HoldConfirmations of(RecipeContext context) {
+        return context.shared(HoldConfirmations.class, () -> new HoldConfirmations(context.root()));
+    }
+
+    /**
+     * Adds a holder to the next round. It cannot join the one in flight, whose sync may predate the suspension.
+     *
+     * @param read called with the future of the sync as soon as that is sent, so that the read is pipelined behind it
+     */
+    void request(String path, Consumer<CompletableFuture<Void>> read) {
+        waiting.add(new Request(path, read));
+        if (!busy) {
+            busy = true;
+            context.execute(this::startRound);
+        }
+    }
+
+    private void startRound() {
+        busy = !waiting.isEmpty();
+        if (!busy) {
+            return;
+        }
+        List<Request> round = List.copyOf(waiting);
+        waiting.clear();
+        String path = round.get(0).path();
+        long startNanos = System.nanoTime();
+        CompletableFuture<Void> synced = context.quorumSync(path);
+        synced.whenComplete((done, error) -> context.execute(() -> endRound(path, startNanos, error == null)));
+        round.forEach(request -> request.read().accept(synced));
+    }
+
+    private void endRound(String path, long startNanos, boolean synced) {
+        long now = System.nanoTime();
+        if (!synced || context.isClosing() || hasLease()) {
+            futileRounds = 0;
+        } else if (futileRounds == 0 || startNanos - lastEndNanos > timeoutNanos()) {
+            // After a gap, the holders of the previous series have left, and it says nothing about this one.
+            futileRounds = 1;
+            futileSinceNanos = now;
+        } else {
+            futileRounds++;
+        }
+        lastEndNanos = now;
+        if (futileRounds < ROUNDS_WITHOUT_BACKOFF) {
+            startRound();
+            return;
+        }
+        if (now - futileSinceNanos > timeoutNanos()) {
+            warnings.warn("cannot hold " + path + " or any other lock, because writes are too slow to renew the session"
+                    + " lease; reduce the load or raise the session timeout of "
+                    + Durations.format(context.client().sessionTimeout()));
+        }
+        awaitLease(CHECKS_PER_TIMEOUT / 2);
+    }
+
+    /**
+     * Leaves the lease to the session's renewals, because more writes would only slow down an overloaded ensemble. The
+     * wait is limited, so that holders still find out if their znodes have been deleted.
+     */
+    private void awaitLease(int checksLeft) {
+        if (checksLeft == 0 || context.isClosing() || hasLease()) {
+            startRound();
+        } else {
+            context.scheduleNanos(timeoutNanos() / CHECKS_PER_TIMEOUT, () -> awaitLease(checksLeft - 1));
+        }
+    }
+
+    private boolean hasLease() {
+        return HeldNode.isSufficient(context.leaseExpiryNanos() - System.nanoTime(), timeoutNanos());
+    }
+
+    private long timeoutNanos() {
+        return context.client().sessionTimeout().toNanos();
+    }
+}
