@@ -195,6 +195,7 @@ final class HolderChecker implements RecipeChecker {
     @Override
     public void check() {
         holds.keySet().forEach(this::checkOne);
+        holds.values().removeIf(List::isEmpty); // this runs after every action, and most short-lived names never return
     }
 
     private void checkOne(String what) {
