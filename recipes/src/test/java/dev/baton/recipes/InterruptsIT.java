@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
 import dev.baton.client.DataCodec;
 import dev.baton.client.RecipeContext;
 import dev.baton.client.error.ClientClosedException;
@@ -62,6 +63,29 @@ class InterruptsIT extends RecipeSuite {
         delete.end();
 
         assertThat(get(outcome)).isEqualTo("item, interrupted=true");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aClosingClientPutsBackTheItemOfACancelledTake(BackEnd on) throws Exception {
+        FaultProxy link = link(on);
+        ReplyBlackhole delete = new ReplyBlackhole(link, OpCode.DELETE, path + "/qn-0000000000");
+        BatonClient client = closing(BatonClient.connect(ClientOptions.of(link.connectString())
+                .withSessionTimeout(LONG_SESSION)
+                .withCloseTimeout(LIMIT)
+                .withRequestListener(delete)));
+        SimpleQueue<String> queue = closing(SimpleQueue.on(client, path, DataCodec.utf8()));
+        queue.put("item");
+        CompletableFuture<String> take = queue.takeAsync(LIMIT);
+        get(delete.begun);
+        awaitChildren(on, path, 0);
+
+        take.cancel(false);
+        CompletableFuture<Void> closed = client.closeAsync();
+        delete.end();
+
+        get(closed);
+        assertThat(children(on, path)).hasSize(1);
     }
 
     @ParameterizedTest

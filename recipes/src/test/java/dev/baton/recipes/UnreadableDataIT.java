@@ -8,10 +8,13 @@ import dev.baton.client.AuthInfo;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.CreateOptions;
+import dev.baton.client.DataCodec;
 import dev.baton.client.cache.TreeCache;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.stream.Freshness;
 import dev.baton.data.Acl;
+import dev.baton.data.AclId;
+import dev.baton.data.Perms;
 import dev.baton.recipes.config.ConfigInstance;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.recipes.config.ConfigUpdate;
@@ -19,10 +22,14 @@ import dev.baton.recipes.config.RolloutPlan;
 import dev.baton.recipes.config.RolloutResult;
 import dev.baton.recipes.group.GroupView;
 import dev.baton.recipes.group.ProcessGroup;
+import dev.baton.recipes.queue.SimpleQueue;
+import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests that caches and views do not mistake a missing permission for missing data. */
@@ -135,5 +142,42 @@ class UnreadableDataIT extends RecipeSuite {
         await().atMost(LIMIT)
                 .untilAsserted(() -> assertThatThrownBy(() -> store.awaitApplied(first, 1, Duration.ofMillis(1)))
                         .isInstanceOf(NoAuthException.class));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void queuesFindItemsThatWereAddedBeforeTheClientHadCredentials(BackEnd on) throws Exception {
+        BatonClient owner = owner(on);
+        BatonClient client = client(on);
+        client.create(path + "/work", null);
+        client.create(path + "/simple", null);
+        WorkQueue<String> work = closing(WorkQueue.on(client, path + "/work", DataCodec.utf8()));
+        SimpleQueue<String> simple = closing(SimpleQueue.on(client, path + "/simple", DataCodec.utf8()));
+        assertThat(work.poll()).isEmpty();
+        assertThat(simple.poll()).isEmpty();
+        closing(WorkQueue.on(owner, path + "/work", DataCodec.utf8())).put("secret");
+        closing(SimpleQueue.on(owner, path + "/simple", DataCodec.utf8())).put("secret");
+
+        client.addAuth(OWNER);
+
+        assertThat(work.poll()).isPresent();
+        assertThat(simple.poll()).isPresent();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(slow = true, calm = true)
+    @Tag("extended")
+    void aWaitingConsumerReportsAnItemWhoseEventTheServerWithholds(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        client.create(path, null, CreateOptions.DEFAULT.withParents());
+        SimpleQueue<String> queue = closing(SimpleQueue.on(client, path, DataCodec.utf8()));
+        assertThat(queue.poll()).isEmpty();
+
+        client.create(
+                path + "/qn-0000000000",
+                null,
+                CreateOptions.DEFAULT.withAcl(List.of(new Acl(Perms.ADMIN, AclId.ANYONE))));
+
+        assertThatThrownBy(() -> queue.take(Duration.ofSeconds(90))).isInstanceOf(NoAuthException.class);
     }
 }

@@ -204,6 +204,11 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
                                     + " crashed on "
                                     + name + ", so its last attempt must run alone");
                 }
+                WorkItem<?> blocker = HeldItems.of(queue.context).overdueLastAttempt();
+                if (blocker != null) {
+                    queue.warnings.warn("this client will take no more items until it has finished " + blocker
+                            + ": a consumer crashed on it, so its last attempt must run alone");
+                }
                 recheck = queue.context.schedule(RECHECK, this::admit);
             }
         }
@@ -249,8 +254,9 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
                 if (slot != null) {
                     slot.neighborIsMarked();
                 }
-                queue.dueTimeCheck.compareWith(holderPath(), sentMillis);
-                claimed(claimOf(created.created(CREATE_HOLDER).stat()), attempts, node, readError);
+                Stat holder = created.created(CREATE_HOLDER).stat();
+                queue.dueTimeCheck.compareWithClaim(holderPath(), holder, sentMillis);
+                claimed(claimOf(holder), attempts, node, readError);
             }));
             return CompletableFuture.completedFuture(null);
         }

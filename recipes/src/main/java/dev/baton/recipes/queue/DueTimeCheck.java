@@ -2,6 +2,7 @@ package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.data.Stat;
 import dev.baton.recipes.internal.node.ClockCheck;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -44,6 +45,15 @@ final class DueTimeCheck {
     void compareWith(String node, long beforeMillis) {
         if (enabled) {
             compareForDelay(node, beforeMillis);
+        }
+    }
+
+    /** Checks a consumer's clock, which matters in every order because it determines when failed items are retried. */
+    void compareWithClaim(String node, Stat created, long beforeMillis) {
+        if (created.ctime() == 0) {
+            compareForDelay(node, beforeMillis); // older servers omit the stat from the reply to a transaction
+        } else {
+            clock.serverOffset(created.ctime(), beforeMillis, nowMillis());
         }
     }
 

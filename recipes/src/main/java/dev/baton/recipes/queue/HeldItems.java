@@ -115,6 +115,12 @@ final class HeldItems {
         }
     }
 
+    /** Returns the item whose last attempt has kept all others waiting for an unusually long time, if there is one. */
+    @Nullable
+    WorkItem<?> overdueLastAttempt() {
+        return sole != null && sole.isOverdue() ? sole.item : null;
+    }
+
     private void changed() {
         waiting.forEach(slot -> context.execute(slot.onChange));
         if (active.isEmpty() && context.isClosing()) {

@@ -90,8 +90,10 @@ final class QueueReader {
 
     private int failures;
     private @Nullable ListenerRegistration states;
+    private ListenerRegistration credentials = () -> {};
     private Timer timer = Timer.NONE;
-    private Timer claimsTimer = Timer.NONE;
+    private Timer relistTimer = Timer.NONE;
+    private long relistAtNanos;
     private Timer sweepTimer = Timer.NONE;
     private int failedSweeps;
 
@@ -349,6 +351,9 @@ final class QueueReader {
             return;
         }
         listenToStates();
+        // The server sends no events for an item or a claim that this client may not read, so a queue that looks empty
+        // is listed again from time to time.
+        dirty |= index.freeAt(0) == null && System.nanoTime() - relistAtNanos >= 0;
         if (dirty) {
             list();
             return;
@@ -401,12 +406,9 @@ final class QueueReader {
                 serve();
             });
         }
-        // The server sends no events for a znode that this client may not read, such as another user's claim, so poll
-        // while there are claims.
-        if (index.claimCount() > 0 && claimsTimer == Timer.NONE) {
-            claimsTimer = context.schedule(RECHECK, () -> {
-                claimsTimer = Timer.NONE;
-                dirty |= !takers.isEmpty() && index.claimCount() > 0;
+        if (relistTimer == Timer.NONE && index.freeAt(0) == null) {
+            relistTimer = context.scheduleNanos(Math.max(1, relistAtNanos - System.nanoTime()), () -> {
+                relistTimer = Timer.NONE;
                 serve();
             });
         }
@@ -431,6 +433,7 @@ final class QueueReader {
 
     private void listenToStates() {
         if (states == null) {
+            credentials = context.addAuthListener(this::refresh);
             states = context.addStateListener(change -> {
                 generation++;
                 // Stop offering known names. A request would wait for the next connection, by which time the name may
@@ -594,6 +597,7 @@ final class QueueReader {
 
     private void listed(Indexed found) {
         failures = 0;
+        relistAtNanos = System.nanoTime() + RECHECK.toNanos();
         found.index().inherit(index);
         index = found.index();
         if (line != null) {
@@ -631,6 +635,7 @@ final class QueueReader {
             closed = true;
             if (states != null) {
                 states.close();
+                credentials.close();
                 states = null;
             }
             cancelTimers();
@@ -644,7 +649,7 @@ final class QueueReader {
 
     private void cancelTimers() {
         timer.cancel();
-        claimsTimer.cancel();
+        relistTimer.cancel();
         sweepTimer.cancel();
     }
 

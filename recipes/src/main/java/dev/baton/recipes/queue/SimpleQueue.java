@@ -55,8 +55,8 @@ import org.slf4j.Logger;
  *   <li><b>If the timeout expires or the thread is interrupted</b> during a removal, the call waits for the outcome. If
  *       it has removed the item, it returns it, leaving the interrupt status set.
  *   <li><b>If the future is cancelled</b> during a removal, the client puts the item back in its old place, which takes
- *       another write. If that write fails, for example because the client is closed, the item is lost and the client
- *       logs a warning.
+ *       another write. A closing client waits for that write, up to its close timeout. If the write fails, the item is
+ *       lost and the client logs a warning.
  *   <li><b>If the codec fails</b>, the call fails with {@link MalformedValueException}, and the item is lost.
  *   <li><b>The size limit</b> is approximate: concurrent producers can exceed it by the number of items that they are
  *       adding.
@@ -308,12 +308,12 @@ public final class SimpleQueue<T> implements AutoCloseable {
      * Puts an item back in its old place. A suffix keeps the order but makes the name new, because another consumer may
      * still have a request for the old name in flight, and a recreated parent reuses the old number.
      */
-    private void recreate(String name, byte[] item) {
+    private CompletableFuture<Void> recreate(String name, byte[] item) {
         int suffix = name.indexOf(RESTORED);
         String node =
                 ZnodePath.child(path, (suffix < 0 ? name : name.substring(0, suffix)) + RESTORED) + UUID.randomUUID();
         boolean[] maybeWritten = {false};
-        Requests.retry(
+        return Requests.retry(
                         client,
                         RESTORE_TIMEOUT,
                         // After a lost reply, another client may already have taken the item: never write it twice.
@@ -344,8 +344,24 @@ public final class SimpleQueue<T> implements AutoCloseable {
         /** Recreates the item that this call has removed; null until then. */
         private @Nullable Runnable restoration;
 
+        /** Completes when the current removal has failed or has been undone. Used only after a cancellation. */
+        private CompletableFuture<Void> undone = CompletableFuture.completedFuture(null);
+
         Take(boolean waits) {
             this.waits = waits;
+            result.whenComplete((item, error) -> {
+                if (deleting && result.isCancelled()) {
+                    delayCloseUntilUndone();
+                }
+            });
+        }
+
+        /** Applications often close the client right after they cancel their calls, which must not lose the item. */
+        private void delayCloseUntilUndone() {
+            if (undone.isDone()) {
+                undone = new CompletableFuture<>();
+                context.delayCloseUntil(undone);
+            }
         }
 
         /**
@@ -375,6 +391,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
         /** Puts the item back if this call has removed one, because the caller has cancelled the future. */
         void restore() {
             if (restoration != null) {
+                delayCloseUntilUndone();
                 restoration.run();
             }
         }
@@ -388,6 +405,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
         /** Handles a removal that did not happen, ending the call if it has timed out in the meantime. */
         private void notRemoved() {
             deleting = false;
+            undone.complete(null);
             if (late) {
                 endWithoutItem(lateError);
             }
@@ -464,7 +482,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
 
         private void taken(String name, byte[] item) {
             reader.removed(name);
-            restoration = () -> recreate(name, item);
+            restoration = () -> recreate(name, item).whenComplete((done, error) -> undone.complete(null));
             if (!result.complete(Optional.of(item))) {
                 restore();
             }
@@ -472,6 +490,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
 
         /** Fails a call that may or may not have removed the item. */
         private void outcomeUnknown(String name, byte[] item) {
+            undone.complete(null);
             reader.putBack(name);
             var error = new ItemOutcomeUnknownException(
                     Failures.context("take", ZnodePath.child(path, name), client), item);
@@ -535,6 +554,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
                 notRemoved();
                 reader.putBackAndOfferAnother(name, this);
             } else {
+                undone.complete(null);
                 reader.putBack(name);
                 result.completeExceptionally(error);
             }

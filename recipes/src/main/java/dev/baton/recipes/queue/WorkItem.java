@@ -300,6 +300,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
      * @param newValue the value of the new item
      * @param notBefore the due time, which overrides the one computed by the queue's order
      * @throws LockLostException if this client no longer holds the item, as in {@link #ack}
+     * @throws dev.baton.client.error.RequestTooLargeException if the value is too large; this client keeps the item
      */
     public void postpone(T newValue, Instant notBefore) {
         queue.context.awaitDespiteInterrupt("postpone", path, () -> postponeAsync(newValue, notBefore));
@@ -312,12 +313,16 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
             throw new IllegalStateException(
                     "cannot postpone an item in a queue with the order " + queue.order + "; use QueueOrder.delay");
         }
-        String next =
-                ZnodePath.parent(path) + "/" + WorkQueue.PREFIX + queue.order.nameOfRank(notBefore.toEpochMilli());
+        QueueWriter.Entry next = new QueueWriter.Entry(
+                WorkQueue.PREFIX + queue.order.nameOfRank(notBefore.toEpochMilli()),
+                ItemCodec.encode(queue.codec.encode(newValue), content.traceContext()));
+        if (!queue.writer.isReadable(next)) {
+            return queue.writer.tooLarge(next);
+        }
         Transaction creation = client.transaction()
                 .create(
-                        next,
-                        ItemCodec.encode(queue.codec.encode(newValue), content.traceContext()),
+                        ZnodePath.parent(path) + "/" + next.prefix(),
+                        next.data(),
                         CreateOptions.of(CreateMode.PERSISTENT_SEQUENTIAL));
         return finish(() -> new Settlement(removal(creation, true), removal(creation, false)).start());
     }

@@ -14,6 +14,7 @@ import dev.baton.recipes.RecipeSuite;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.FaultProxy.Direction;
 import dev.baton.testing.harness.BackEnd;
+import dev.baton.testing.harness.CapturedLog;
 import dev.baton.testing.harness.OnBackEnds;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests attempts, delays and dead letters. */
@@ -322,5 +324,28 @@ class QueueAttemptsIT extends RecipeSuite {
         awaitChildren(kind, path + "-dead", 1);
         assertThat(attempts).containsExactly(1, 2);
         assertThat(queue.deadLetters().get(0).lastError()).contains("NumberFormatException");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(slow = true, simulated = false)
+    @Tag("extended")
+    void aLastAttemptThatHoldsUpAnotherQueueIsReported(BackEnd kind) throws Exception {
+        CapturedLog log = closing(new CapturedLog(WorkQueue.class));
+        BatonClient crashing = client(kind);
+        String id = queue(crashing, attempts(2)).put("poison");
+        queue(crashing, attempts(2)).take(LIMIT);
+        crash(kind, crashing);
+        BatonClient client = client(kind);
+        WorkItem<String> last = queue(client, attempts(2)).take(LIMIT);
+        WorkQueue<String> other = closing(WorkQueue.on(client, path + "-other", DataCodec.utf8()));
+        other.put("item");
+
+        var waiting = other.takeAsync(HOUR);
+
+        await().atMost(LIMIT)
+                .untilAsserted(() ->
+                        assertThat(log.warningsWith(path + "-other")).anyMatch(line -> line.contains(path + "/" + id)));
+        last.ack();
+        assertThat(get(waiting).value()).isEqualTo("item");
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.DataCodec;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.RequestTooLargeException;
 import dev.baton.recipes.RecipeSuite;
 import dev.baton.testing.harness.BackEnd;
@@ -102,5 +103,21 @@ class QueueLimitIT extends RecipeSuite {
 
         assertThat(queue.take(LIMIT)).hasSize(largest);
         assertThat(queue.size()).isZero();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(slow = true, simulated = false)
+    void postponeRejectsAValueThatPutRejectsAndKeepsTheItem(BackEnd kind) throws Exception {
+        BatonClient client = client(kind);
+        WorkQueue<byte[]> queue =
+                closing(WorkQueue.on(client, path, DataCodec.bytes(), QueueOrder.delay(item -> Instant.EPOCH)));
+        byte[] large = new byte[RecipeContext.of(client).maxFrameBytes() - 1_200];
+        assertThatThrownBy(() -> queue.put(large)).isInstanceOf(RequestTooLargeException.class);
+        queue.put(new byte[1]);
+        WorkItem<byte[]> item = queue.take(LIMIT);
+
+        assertThatThrownBy(() -> item.postpone(large, Instant.EPOCH)).isInstanceOf(RequestTooLargeException.class);
+
+        item.ack();
     }
 }

@@ -133,13 +133,18 @@ class QueueOrderIT extends RecipeSuite {
         long error = Duration.ofHours(8).toMillis();
         var fast = WorkQueueOptions.of(dueNow).withClock(() -> System.currentTimeMillis() + error);
         var slow = WorkQueueOptions.of(dueNow).withClock(() -> System.currentTimeMillis() - error);
-        queue(client, path + "/fast-consumer", dueNow).put("item");
+        // A consumer's clock matters in every order, because it determines when a failed item is retried.
+        queue(client, path + "/fast-consumer", QueueOrder.arrival()).put("item");
         queue(client, path + "/slow-consumer", dueNow).put("item");
         assertThat(log.warningsWith(path)).isEmpty();
 
         closing(WorkQueue.on(client, path + "/fast-producer", DataCodec.utf8(), fast))
                 .put("item");
-        closing(closing(WorkQueue.on(client, path + "/fast-consumer", DataCodec.utf8(), fast))
+        closing(closing(WorkQueue.on(
+                        client,
+                        path + "/fast-consumer",
+                        DataCodec.utf8(),
+                        WorkQueueOptions.DEFAULT.withClock(() -> System.currentTimeMillis() + error)))
                 .take(LIMIT));
         var unused = closing(WorkQueue.on(client, path + "/slow-consumer", DataCodec.utf8(), slow))
                 .takeAsync(LIMIT);
