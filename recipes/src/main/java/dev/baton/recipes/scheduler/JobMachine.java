@@ -235,9 +235,13 @@ final class JobMachine {
             // Take over even while paused, so that resuming does not bring back the schedule of an earlier deployment.
             return !scheduleInUse || (registered && !joined);
         }
-        return state.control().mode() == Mode.STARTING
-                // a schedule function that fails yields no next time, which is not a schedule change
-                || (!verified && nextTime(state) != Long.MAX_VALUE);
+        return state.control().mode() == Mode.STARTING || (!verified && hasAnotherNextTime(state));
+    }
+
+    private boolean hasAnotherNextTime(JobState state) {
+        long next = nextTime(state);
+        // A schedule function that fails yields no next time, which is not a schedule change.
+        return next != Long.MAX_VALUE && next != state.plan().nextMillis();
     }
 
     /** Installs this instance's schedule from now on. Times that have already passed do not count as missed. */
@@ -309,7 +313,10 @@ final class JobMachine {
                 || (isScheduling(state) && hasOwnSchedule(state) && isInFuture(state, nowMillis));
     }
 
-    /** Returns how long this instance can wait before it reads again; not positive if a scheduled run is due. */
+    /**
+     * Returns how long this instance can wait before it reads again. If a scheduled run is due, returns its time minus
+     * the current time, which is not positive.
+     */
     private long idleMillis(JobState state, long nowMillis) {
         if (!isScheduling(state)) {
             return READ_INTERVAL_MILLIS;
@@ -380,7 +387,8 @@ final class JobMachine {
             rest(idle);
             return;
         }
-        long next = nextTime(state);
+        // Do not ask the schedule again: its function could fail this time, and yield a time that is not due.
+        long next = nowMillis + idle;
         long latest =
                 spec.misfire() == MisfirePolicy.RUN_ALL || spec.hasFixedDelay() ? next : latestBy(next, nowMillis);
         JobState handled = state.handled(next, latest);

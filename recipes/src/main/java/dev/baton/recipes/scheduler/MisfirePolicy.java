@@ -5,7 +5,10 @@ package dev.baton.recipes.scheduler;
  * still running.
  */
 public enum MisfirePolicy {
-    /** Skips all missed times, and adds one entry to the history. */
+    /**
+     * Skips all missed times, and adds one entry to the history. If the latest time is at most a minute late, it runs
+     * instead, and the earlier ones leave no entry.
+     */
     SKIP,
     /** Runs the job once, for the last missed time. */
     RUN_ONCE,

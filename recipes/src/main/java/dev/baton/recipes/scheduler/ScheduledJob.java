@@ -221,6 +221,9 @@ public final class ScheduledJob implements AutoCloseable {
      * run in progress has ended. Earlier times are skipped regardless of the {@link MisfirePolicy}; call
      * {@link #runNow()} to make up for them. Resuming a job that is not paused has no effect.
      *
+     * <p>If that instance's clock or the server's is behind, the job resumes from that clock's time, so the last times
+     * of the pause can still run.
+     *
      * @return the state of the resumed job
      */
     public JobStatus resume() {
@@ -287,7 +290,8 @@ public final class ScheduledJob implements AutoCloseable {
     /**
      * Shuts the job down gracefully on this instance: it starts no more runs, and lets the current one finish. When the
      * timeout expires, it interrupts that run and returns. The instance keeps the job's lock until the task has
-     * actually returned.
+     * actually returned. A run whose start is being recorded counts as the current one; if the timeout expires first,
+     * it fails without starting its task.
      *
      * <p>If this method is called from the task or on the client's callback thread, or if the calling thread is
      * interrupted, it returns immediately and the shutdown continues in the background.
@@ -513,8 +517,9 @@ public final class ScheduledJob implements AutoCloseable {
         @Override
         public void runTask(JobRun run) {
             LockHandle held = lock;
-            if (held == null) {
-                steps.execute(() -> machine.ran(JobOutcome.FAILED, "the lock was lost", clock.millis()));
+            if (held == null || cancelled) {
+                String why = held == null ? "the lock was lost" : "the job was closed before the task started";
+                steps.execute(() -> machine.ran(JobOutcome.FAILED, why, clock.millis()));
                 return;
             }
             LOG.info(

@@ -16,6 +16,9 @@ import org.slf4j.Logger;
 record ZonedSchedule(String job, Function<LocalDateTime, @Nullable LocalDateTime> times, ZoneId zone) {
     private static final Logger LOG = SafeLogger.of(ZonedSchedule.class);
 
+    /** How many clock changes to look past; about 500 years of daylight saving time. */
+    private static final int CHANGES_MAX = 1_000;
+
     /**
      * Returns the first scheduled time after the given one, both in milliseconds since the epoch, or
      * {@link Long#MAX_VALUE} if there is none.
@@ -42,7 +45,8 @@ record ZonedSchedule(String job, Function<LocalDateTime, @Nullable LocalDateTime
             local = repeated.getDateTimeBefore().minusSeconds(1); // this hour's times have already run
         }
         ZoneOffsetTransition change = rules.nextTransition(after);
-        while (true) {
+        // The function is asked again at each change, so one that adds a year to its argument always stays ahead.
+        for (int changes = 0; changes < CHANGES_MAX; changes++) {
             LocalDateTime next = times.apply(local);
             if (next == null) {
                 return Long.MAX_VALUE;
@@ -61,6 +65,7 @@ record ZonedSchedule(String job, Function<LocalDateTime, @Nullable LocalDateTime
             offset = change.getOffsetAfter();
             change = rules.nextTransition(change.getInstant());
         }
+        throw new IllegalStateException("no next time between " + after + " and " + local);
     }
 
     private boolean hasEveryHour(LocalDate day) {

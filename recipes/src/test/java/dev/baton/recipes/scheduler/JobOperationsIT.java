@@ -20,14 +20,17 @@ import dev.baton.testing.harness.OnBackEnds;
 import dev.baton.wire.op.OpCode;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Manual runs, pauses and graceful shutdown against real servers. {@link JobSchedulesTest} covers the times. */
@@ -217,5 +220,29 @@ class JobOperationsIT extends RecipeSuite {
 
         client.setAcl(job + "/state", List.of(new Acl(Perms.ADMIN, AclId.ANYONE)));
         assertThatThrownBy(() -> inspector.jobs(path)).isInstanceOf(NoAuthException.class);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aJobThatIsClosedWhileItRecordsAStartDoesNotRunItsTask(BackEnd kind) throws Exception {
+        BatonClient client = client(kind);
+        client.create(path + "/job/state", bytes("{\"cursor\":0,\"history\":[]}"), CreateOptions.DEFAULT.withParents());
+        LocalDateTime due = LocalDateTime.parse("2000-01-01T00:00");
+        CompletableFuture<ScheduledJob> job = new CompletableFuture<>();
+        UnaryOperator<LocalDateTime> times = time -> {
+            if (time.equals(due)) { // the write that records the start includes the following time
+                job.join().close();
+            }
+            return time.isBefore(due) ? due : due.plusYears(1_000);
+        };
+        AtomicBoolean ran = new AtomicBoolean();
+
+        job.complete(DistributedScheduler.on(client, path, "a")
+                .schedule(JobSpec.of("job", times, ZoneOffset.UTC), run -> ran.set(true)));
+
+        await().atMost(LIMIT).until(() -> !get(job).history().isEmpty());
+        get(get(job).closeAsync());
+        assertThat(ran).isFalse();
+        assertThat(get(job).history()).extracting(JobRun::outcome).containsExactly(JobOutcome.FAILED);
     }
 }

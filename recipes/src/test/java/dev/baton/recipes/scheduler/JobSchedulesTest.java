@@ -6,16 +6,21 @@ import dev.baton.recipes.scheduler.JobState.Mode;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -178,6 +183,54 @@ class JobSchedulesTest {
         runUntil("03T03:00");
 
         assertThat(overdue()).isEqualTo(Duration.ofDays(2));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RUN_ONCE", "RUN_ALL"})
+    @Timeout(value = 20, threadMode = ThreadMode.SEPARATE_THREAD)
+    void aScheduleFunctionThatFailsOnceOnlyDelaysARun(MisfirePolicy misfire) {
+        for (int call = 0; call < 20; call++) {
+            int failing = call;
+            state = null;
+            runs.clear();
+            now = time("01T02:55").toEpochMilli();
+            Instance instance =
+                    new Instance(at3FailingOn(number -> number == failing).withMisfire(misfire));
+            runUntil("01T04:00");
+            instance.close();
+
+            assertThat(runs).as("call %d fails", failing).containsExactly("01T03:00");
+        }
+    }
+
+    @Test
+    void aFailureOfTheScheduleFunctionIsNotMistakenForAChange() {
+        new Instance(function("0 3 * * *")).close();
+        runUntil("02T04:00");
+        new Instance(at3FailingOn(call -> call == 0 || call == 2).withMisfire(MisfirePolicy.RUN_ALL));
+        runUntil("02T05:00");
+
+        assertThat(runs).containsExactly("01T03:00", "02T03:00");
+    }
+
+    @Test
+    @Timeout(value = 20, threadMode = ThreadMode.SEPARATE_THREAD)
+    void aScheduleFunctionThatOutrunsEveryClockChangeDoesNotBlockTheJob() {
+        new Instance(JobSpec.of("job", time -> time.plusYears(1), ZoneId.of("Europe/Berlin")));
+
+        assertThat(locked).isFalse();
+    }
+
+    private static JobSpec at3FailingOn(IntPredicate failingCall) {
+        Cron cron = new Cron("0 3 * * *");
+        AtomicInteger calls = new AtomicInteger();
+        UnaryOperator<LocalDateTime> times = time -> {
+            if (failingCall.test(calls.getAndIncrement())) {
+                throw new IllegalStateException("the calendar is unavailable");
+            }
+            return cron.nextAfter(time);
+        };
+        return JobSpec.of("job", times, ZoneOffset.UTC);
     }
 
     private JobStatus status() {
