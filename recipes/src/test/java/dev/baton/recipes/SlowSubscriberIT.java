@@ -1,5 +1,7 @@
 package dev.baton.recipes;
 
+import static org.awaitility.Awaitility.await;
+
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.cache.StreamIterator;
@@ -7,6 +9,7 @@ import dev.baton.client.cache.WatchStream;
 import dev.baton.client.stream.StreamItem;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
+import java.lang.ref.WeakReference;
 import java.util.function.Predicate;
 import org.junit.jupiter.params.ParameterizedTest;
 
@@ -30,6 +33,26 @@ class SlowSubscriberIT extends RecipeSuite {
         }
 
         awaitItem(slow, StreamItem.Gap.class::isInstance);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aStreamForgetsAClosedIterator(BackEnd kind) throws Exception {
+        WatchStream stream = closing(WatchStream.on(client(kind), path));
+
+        WeakReference<StreamIterator> closed = useAndClose(stream);
+
+        await().atMost(LIMIT).until(() -> {
+            System.gc();
+            return closed.refersTo(null);
+        });
+    }
+
+    private static WeakReference<StreamIterator> useAndClose(WatchStream stream) throws InterruptedException {
+        try (StreamIterator items = stream.iterator()) {
+            awaitItem(items, StreamItem.Resynced.class::isInstance);
+            return new WeakReference<>(items);
+        }
     }
 
     private static void awaitItem(StreamIterator items, Predicate<StreamItem> wanted) throws InterruptedException {

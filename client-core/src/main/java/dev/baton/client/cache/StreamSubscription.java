@@ -1,5 +1,6 @@
 package dev.baton.client.cache;
 
+import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.mirror.TreeMirrorDriver;
 import dev.baton.client.stream.StreamItem;
@@ -8,6 +9,7 @@ import dev.baton.client.stream.StreamItem.Gap;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,9 @@ final class StreamSubscription implements Flow.Subscription, TreeMirrorDriver.Li
     private final String root;
     private final Executor executor;
 
+    /** A future, because the subscriber can cancel before the driver has returned the registration. */
+    private final CompletableFuture<ListenerRegistration> registration = new CompletableFuture<>();
+
     // guarded by this
     private final Deque<StreamItem> buffer = new ArrayDeque<>();
     private long capacity;
@@ -42,6 +47,11 @@ final class StreamSubscription implements Flow.Subscription, TreeMirrorDriver.Li
         this.root = root;
         this.capacity = capacity;
         this.executor = executor;
+    }
+
+    /** Receives the driver's items until the subscription is cancelled or fails. */
+    void listenTo(TreeMirrorDriver driver) {
+        registration.complete(driver.addListener(this));
     }
 
     @Override
@@ -118,7 +128,13 @@ final class StreamSubscription implements Flow.Subscription, TreeMirrorDriver.Li
     }
 
     @Override
-    public synchronized void cancel() {
+    public void cancel() {
+        stopBuffering();
+        // Unregister outside the monitor, because that takes the driver's lock.
+        registration.thenAccept(ListenerRegistration::close);
+    }
+
+    private synchronized void stopBuffering() {
         cancelled = true;
         buffer.clear();
     }
@@ -163,8 +179,8 @@ final class StreamSubscription implements Flow.Subscription, TreeMirrorDriver.Li
         }
         Throwable error = failure;
         if (error != null || buffer.isEmpty()) {
-            cancel();
-            return error == null ? subscriber::onComplete : () -> subscriber.onError(error);
+            stopBuffering();
+            return error == null ? subscriber::onComplete : () -> fail(error);
         }
         demand--;
         StreamItem item = buffer.remove();
@@ -178,12 +194,17 @@ final class StreamSubscription implements Flow.Subscription, TreeMirrorDriver.Li
             if (cancelled) {
                 return;
             }
-            cancel();
+            stopBuffering();
             first = !subscribed;
         }
         if (first) {
             subscriber.onSubscribe(this);
         }
+        fail(error);
+    }
+
+    private void fail(Throwable error) {
+        cancel();
         subscriber.onError(error);
     }
 }

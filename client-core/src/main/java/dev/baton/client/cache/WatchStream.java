@@ -85,7 +85,7 @@ public final class WatchStream implements Flow.Publisher<StreamItem>, AutoClosea
     @Override
     public void subscribe(Flow.Subscriber<? super StreamItem> subscriber) {
         Objects.requireNonNull(subscriber, "subscriber");
-        driver.addListener(new StreamSubscription(subscriber, root, bufferItems, executor));
+        new StreamSubscription(subscriber, root, bufferItems, executor).listenTo(driver);
     }
 
     /** Returns a blocking iterator over the items. Close it after use. */
@@ -96,7 +96,10 @@ public final class WatchStream implements Flow.Publisher<StreamItem>, AutoClosea
         return iterator;
     }
 
-    /** Closes the stream and completes its subscribers. */
+    /**
+     * Closes the stream and completes its subscribers after their buffered items. Changes that the client has not read
+     * yet are not reported, not even as a {@code Gap}, although they may have been committed before this call.
+     */
     @Override
     public void close() {
         driver.close();
