@@ -14,6 +14,7 @@ import dev.baton.client.error.NodeExistsException;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.error.UnimplementedException;
 import dev.baton.client.internal.Arguments;
+import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.CreateMode;
@@ -24,6 +25,7 @@ import dev.baton.recipes.internal.node.NodeCleaner;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.internal.node.Waits;
+import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
@@ -33,6 +35,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -193,7 +196,7 @@ public final class IdempotentExecutor {
                 .thenCompose(stored -> stored.exists()
                         ? CompletableFuture.completedFuture(new Result(stored.bytes(), true))
                         : execute(task, lock.fencingToken(), answer)
-                                .thenCompose(value -> store(result, lock, timeout, value)));
+                                .thenCompose(value -> store(result, lock, timeout, value, answer)));
         context.delayCloseUntil(done.handle((value, error) -> null));
         return done.whenComplete((value, error) -> lock.release());
     }
@@ -223,11 +226,19 @@ public final class IdempotentExecutor {
         }
     }
 
-    private CompletableFuture<Result> store(String result, LockHandle lock, Duration timeout, byte[] value) {
+    private CompletableFuture<Result> store(
+            String result, LockHandle lock, Duration timeout, byte[] value, CompletableFuture<?> answer) {
         long deadlineNanos = System.nanoTime() + RecipeContext.nanos(Waits.allowingReplies(client, timeout));
         Storing storing = new Storing(result, lock, value, deadlineNanos, new CompletableFuture<>(), false);
         attempt(storing, resultOptions, 1);
-        return storing.stored();
+        return storing.stored().whenComplete((stored, error) -> {
+            if (error != null && answer.isDone()) {
+                LOG.warn(
+                        "cannot store the result of an abandoned call, so its task may run again path={} reason={}",
+                        result,
+                        error.toString());
+            }
+        });
     }
 
     private void attempt(Storing storing, CreateOptions options, int number) {
@@ -253,7 +264,8 @@ public final class IdempotentExecutor {
                     } else if (error instanceof NoNodeException) {
                         Requests.ensureContainer(
                                         client.withTimeout(storing.requestTimeout()), ZnodePath.parent(storing.path()))
-                                .whenComplete((made, ignored) -> again(storing, options, number, error));
+                                .whenComplete(
+                                        (made, failure) -> again(storing, options, number, refusalOr(failure, error)));
                     } else if (error instanceof NodeExistsException) {
                         lookUp(storing, () -> again(storing, options, number, error));
                     } else if (Failures.isOutcomeUnknown(error)) {
@@ -265,6 +277,12 @@ public final class IdempotentExecutor {
                         again(storing, options, number, error);
                     }
                 });
+    }
+
+    /** Returns the failure to create the parent if a retry cannot help. Any other says nothing about the result. */
+    private static Throwable refusalOr(@Nullable Throwable parentFailure, Throwable otherwise) {
+        Throwable cause = parentFailure == null ? otherwise : CallbackFuture.unwrapped(parentFailure);
+        return Failures.failureOf(cause) == NodeFailure.REFUSED ? cause : otherwise;
     }
 
     private void warnOfMissingTtl(Throwable error) {

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.CreateOptions;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.DeadlineExceededException;
+import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.OutcomeUnknownException;
+import dev.baton.data.Acl;
 import dev.baton.recipes.RecipeSuite;
 import dev.baton.recipes.ReplyBlackhole;
 import dev.baton.testing.FaultProxy;
@@ -140,5 +143,17 @@ class IdempotentExecutorIT extends RecipeSuite {
                 executor.run("k", LIMIT, token -> CompletableFuture.completedFuture(bytes("x")));
         assertThat(first.replayed()).isFalse();
         assertThat(get(executor.getResultAsync("k"))).contains(bytes("x"));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aRunReportsThatItMayNotCreateTheParentOfItsResult(BackEnd kind) {
+        BatonClient client = client(kind);
+        client.create(path + "/locks", null, CreateOptions.DEFAULT.withParents());
+        client.setAcl(path, Acl.READ_ONLY);
+
+        assertThatThrownBy(() -> IdempotentExecutor.on(client, path)
+                        .run("key", LIMIT, token -> CompletableFuture.completedFuture(bytes("receipt"))))
+                .isInstanceOf(NoAuthException.class);
     }
 }
