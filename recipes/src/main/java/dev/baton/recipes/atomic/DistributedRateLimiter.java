@@ -51,6 +51,9 @@ import org.jspecify.annotations.Nullable;
  *       a different clock, each process can take one extra burst, once, and no caller waits longer.
  *   <li><b>If the connection is lost</b>, the process hands out the rest of its batch, and further calls wait for the
  *       reconnection. A batch whose reply is lost is discarded.
+ *   <li><b>If a waiting call is interrupted or cancelled</b>, the permit reserved for it is not returned to the
+ *       ensemble, so all clients wait as if it had been used. A call reserves no further ahead than its timeout, so
+ *       prefer a short timeout to cancelling.
  *   <li><b>If the client is closed</b>, calls fail with {@link dev.baton.client.error.ClientClosedException} once the
  *       batch is used up.
  *   <li><b>If the limiter is idle</b> until a full burst is available again, the client that wrote last deletes the

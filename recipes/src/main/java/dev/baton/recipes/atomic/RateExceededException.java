@@ -18,11 +18,16 @@ public final class RateExceededException extends RecipeException {
 
     RateExceededException(ErrorContext context, Duration retryAfter) {
         super(
-                "rate limit exceeded; the next permit is available in " + Durations.format(retryAfter),
+                "rate limit exceeded; the next permit is available in "
+                        + Durations.format(roundedUpToMillis(retryAfter)),
                 context,
                 Applied.NO,
                 null);
         this.retryAfter = retryAfter;
+    }
+
+    private static Duration roundedUpToMillis(Duration time) {
+        return Duration.ofMillis(time.plusMillis(1).minusNanos(1).toMillis());
     }
 
     /** Returns how long after the failure a permit may become available. */

@@ -2,6 +2,7 @@ package dev.baton.recipes.atomic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.client.error.ErrorContext;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,5 +122,12 @@ class GcraTest {
             assertThat(wait).isLessThanOrEqualTo(2 * SECOND);
             nowMicros += 20_000;
         }
+    }
+
+    @Test
+    void aRejectionReportsTheWaitInMilliseconds() {
+        assertThat(new RateExceededException(
+                        new ErrorContext("acquire", "/rate", 0), Duration.ofNanos(46_214_123_000L)))
+                .hasMessageContaining("available in 46215ms");
     }
 }
