@@ -90,9 +90,9 @@ final class CloseSequence {
     private void stopWaiting(CompletableFuture<Void> stopped) {
         if (stopped.complete(null)) {
             LOG.warn(
-                    "closing session 0x{} although a task or listener under one of its locks has not returned within"
-                            + " {} ms, so it can overlap with the next holder. Make it react to interrupts, or raise"
-                            + " the close timeout",
+                    "closing session 0x{} although a recipe's task, listener or cleanup has not finished within {} ms."
+                            + " Work under a lock can overlap with the next holder. Make it react to interrupts, or"
+                            + " raise the close timeout",
                     Long.toHexString(driver.sessionId()),
                     timeout.toMillis());
         }

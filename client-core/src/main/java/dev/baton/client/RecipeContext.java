@@ -475,7 +475,8 @@ public final class RecipeContext {
     }
 
     /**
-     * Keeps a closing client's session open, for up to the close timeout, while user code runs under one of its locks.
+     * Keeps a closing client's session open, for up to the close timeout, while user code runs under one of its locks
+     * or a recipe finishes other work, such as undoing a cancelled call. Call it before closing starts.
      */
     public void delayCloseUntil(CompletableFuture<?> workStopped) {
         if (client != null) {

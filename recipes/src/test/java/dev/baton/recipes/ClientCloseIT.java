@@ -11,6 +11,12 @@ import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.recipes.Holder.Competitor;
 import dev.baton.recipes.Holder.Held;
+import dev.baton.recipes.barrier.DistributedCyclicBarrier;
+import dev.baton.recipes.config.ConfigInstance;
+import dev.baton.recipes.config.ConfigStore;
+import dev.baton.recipes.config.ConfigSubscriber;
+import dev.baton.recipes.config.ConfigUpdate;
+import dev.baton.recipes.config.RolloutPlan;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.LeaderOptions;
 import dev.baton.recipes.leader.Leadership;
@@ -20,8 +26,13 @@ import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
+import dev.baton.wire.op.OpCode;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 /** Closing a client hands its locks to other clients, so its holders must have stopped by then. */
 class ClientCloseIT extends RecipeSuite {
     private static final Duration WIND_DOWN = Duration.ofMillis(100);
+    private static final ConfigUpdate UPDATE = ConfigUpdate.of(Map.of("key", "value"), "ann", "a test");
 
     private BatonClient clientWithCloseTimeout(String servers, Duration closeTimeout) {
         return closing(BatonClient.connect(
@@ -134,6 +146,87 @@ class ClientCloseIT extends RecipeSuite {
 
         assertThatThrownBy(() -> get(sick.elected())).hasCauseInstanceOf(ClientClosedException.class);
         assertThatThrownBy(() -> get(resigned.elected())).hasCauseInstanceOf(ClientClosedException.class);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void closingWaitsUntilACancelledArrivalIsWithdrawn(BackEnd kind) throws Exception {
+        BatonClient other = observer(kind);
+        DistributedCyclicBarrier.on(other, path, 1).await(LIMIT);
+        String before = other.getData(path).text();
+
+        cancelAndClose(
+                kind,
+                OpCode.SET_DATA,
+                client -> DistributedCyclicBarrier.on(client, path, 2).awaitAsync(LIMIT),
+                () -> !other.getData(path).text().equals(before));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void closingWaitsUntilACancelledRolloutIsRolledBack(BackEnd kind) throws Exception {
+        ConfigStore store = ConfigStore.on(observer(kind), path);
+        store.publish(UPDATE);
+
+        cancelAndClose(
+                kind,
+                OpCode.MULTI,
+                client -> ConfigStore.on(client, path).rollOutAsync(UPDATE, RolloutPlan.percentages(LIMIT, 100)),
+                () -> store.staged().isPresent());
+    }
+
+    /** Checks that a call's write is undone, whether the call is cancelled before or after the reply to that write. */
+    private void cancelAndClose(
+            BackEnd kind, OpCode write, Function<BatonClient, CompletableFuture<?>> start, Callable<Boolean> isWritten)
+            throws Exception {
+        for (boolean replied : List.of(false, true)) {
+            FaultProxy link = link(kind);
+            ReplyBlackhole reply = new ReplyBlackhole(link, write, null);
+            BatonClient client = closing(BatonClient.connect(ClientOptions.of(link.connectString())
+                    .withCloseTimeout(LIMIT)
+                    .withRequestListener(reply)));
+            CompletableFuture<?> call = start.apply(client);
+            get(reply.begun);
+            await().atMost(LIMIT).until(isWritten);
+            if (replied) {
+                reply.end();
+                awaitAnswer(client);
+            }
+
+            call.cancel(false);
+            CompletableFuture<Void> closed = client.closeAsync();
+            reply.end();
+            get(closed);
+
+            awaitAnswer(observer(kind));
+            assertThat(isWritten.call())
+                    .as("still written, replied=%s", replied)
+                    .isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void closingASubscriberOrItsClientWaitsForTheApplier(BackEnd kind) throws Exception {
+        BatonClient client = clientWithCloseTimeout(kind.connectString(), LIMIT);
+        ConfigStore store = ConfigStore.on(client, path);
+        store.publish(UPDATE);
+        CompletableFuture<Void> applying = new CompletableFuture<>();
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        closing(() -> release.complete(null));
+        ConfigSubscriber subscriber = store.subscribe(ConfigInstance.of("a"), version -> {
+            applying.complete(null);
+            release.join();
+        });
+        get(applying);
+        get(subscriber.joined());
+
+        List<CompletableFuture<Void>> closed = List.of(subscriber.closeAsync(), client.closeAsync());
+        awaitChildren(kind, path + "/acks", 0);
+
+        assertThat(closed).noneMatch(CompletableFuture::isDone);
+        release.complete(null);
+        await().atMost(LIMIT).until(() -> closed.stream().allMatch(CompletableFuture::isDone));
     }
 
     /** Starts a leader's task that ignores interrupts. Completing the result lets it return. */

@@ -18,6 +18,7 @@ public final class ReplyBlackhole implements RequestListener {
 
     private boolean due = true; // guarded by this
 
+    /** @param node the path of the request, or null for any path */
     public ReplyBlackhole(FaultProxy link, OpCode request, String node) {
         this.link = link;
         this.request = request;
@@ -37,7 +38,7 @@ public final class ReplyBlackhole implements RequestListener {
 
     @Override
     public synchronized Pending onStart(String operation, String path) {
-        if (due && operation.equals(request.spec().userName()) && node.equals(path)) {
+        if (due && operation.equals(request.spec().userName()) && (node == null || node.equals(path))) {
             due = false;
             link.hold(Direction.TO_CLIENT);
             begun.complete(null);

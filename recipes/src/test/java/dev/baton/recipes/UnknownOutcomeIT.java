@@ -195,6 +195,9 @@ class UnknownOutcomeIT extends RecipeSuite {
         link.heal();
         BatonException error =
                 (BatonException) catchThrowable(() -> get(arrival)).getCause();
+        if (dropped.get() && error.applied() == Applied.UNKNOWN) { // the withdrawal continues in the background
+            await().atMost(LIMIT).until(() -> direct.getData(path).stat().version() > version);
+        }
         // On a busy machine, the timeout can expire before the arrival is sent.
         if (dropped.get() && error.applied() == Applied.NO) {
             direct.sync(path);

@@ -161,6 +161,7 @@ public final class DistributedCountDownLatch {
      * Waits until the count is zero.
      *
      * @return false if the count has not reached zero when the timeout expires
+     * @throws MalformedValueException if the znode contains something other than a count
      */
     @CheckReturnValue
     public boolean await(Duration timeout) throws InterruptedException {
@@ -178,8 +179,7 @@ public final class DistributedCountDownLatch {
         if (snapshot.bytes().length == 0) {
             return initialCount.equals(OptionalLong.of(0));
         }
-        return snapshot.bytes().length == Long.BYTES
-                && ByteBuffer.wrap(snapshot.bytes()).getLong() <= 0;
+        return countOf(snapshot, "await") <= 0;
     }
 
     private static byte[] encode(long count) {

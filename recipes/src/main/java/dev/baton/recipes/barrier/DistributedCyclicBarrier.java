@@ -8,6 +8,7 @@ import dev.baton.client.error.DeadlineExceededException;
 import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.client.internal.SafeLogger;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.node.NodeWatch;
@@ -15,11 +16,13 @@ import dev.baton.recipes.internal.node.Waits;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * A reusable barrier at which a fixed number of parties wait for each other, phase after phase. It is thread-safe and
@@ -37,10 +40,12 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>If the reply to an arrival is lost</b>, the client looks for its id in the znode. If two phases have
  *       completed in the meantime, the call fails with {@link dev.baton.client.error.OutcomeUnknownException}.
  *   <li><b>If the timeout expires or the caller cancels the future</b>, the client withdraws the arrival, unless the
- *       phase has completed. If it cannot tell, the call fails with
- *       {@link dev.baton.client.error.OutcomeUnknownException}.
+ *       phase has completed. The arrival counts until then. A call that has timed out waits for the outcome for up to
+ *       the {@linkplain BatonClient#withTimeout client's timeout}, and then fails with
+ *       {@link dev.baton.client.error.OutcomeUnknownException} while the client keeps trying.
  *   <li><b>If the client is closed</b>, the call fails with {@link dev.baton.client.error.ClientClosedException}. The
- *       arrival still counts.
+ *       arrival still counts, unless the call was cancelled or timed out earlier: closing waits for a withdrawal, up to
+ *       the close timeout.
  * </ul>
  *
  * <p>The znode contains one line of text: the phase number, the ids of the arrivals in that phase, a dash, and the ids
@@ -48,7 +53,10 @@ import org.jspecify.annotations.Nullable;
  */
 @Incubating
 public final class DistributedCyclicBarrier {
-    private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(30);
+    private static final Logger LOG = SafeLogger.of(DistributedCyclicBarrier.class);
+
+    /** An arrival outlives its session and would let the others pass, so no outage may end its removal. */
+    private static final Duration REMOVAL_TIMEOUT = ChronoUnit.FOREVER.getDuration();
 
     private final RecipeContext context;
     private final BatonClient client;
@@ -155,6 +163,9 @@ public final class DistributedCyclicBarrier {
         private final CompletableFuture<Long> result = new CompletableFuture<>();
         private final Duration timeout;
 
+        /** Completes when the client has nothing more to send for this arrival, which can be after the call has ended. */
+        private final CompletableFuture<Void> finished = new CompletableFuture<>();
+
         /** The phase in which the client last tried to arrive. */
         private long phase;
 
@@ -186,6 +197,8 @@ public final class DistributedCyclicBarrier {
         void store() {
             long deadline = System.nanoTime() + RecipeContext.nanos(timeout);
             Duration limit = Waits.allowingReplies(client, timeout);
+            // The withdrawal may have to wait for the reply to the arrival, and the client must stay open for both.
+            result.whenComplete((ended, error) -> context.delayCloseUntil(finished));
             // A cancelled call must not arrive late, because that could complete the phase for the others.
             BatonClient view = context.clientUntil(result::isCancelled);
             NodeUpdate.runAsync(view, "arrive", path, this, NodeUpdate.WriteIdentity.DISTINCT, limit)
@@ -194,8 +207,10 @@ public final class DistributedCyclicBarrier {
                         if (cause instanceof OutcomeUnknownException) {
                             remove(false);
                         } else if (cause instanceof DeadlineExceededException) {
+                            finished.complete(null);
                             timeOut("this client could not register its arrival");
                         } else if (cause != null) {
+                            finished.complete(null);
                             result.completeExceptionally(cause);
                         } else {
                             awaitEnd(
@@ -225,6 +240,7 @@ public final class DistributedCyclicBarrier {
             phaseEnd.whenComplete((open, error) -> {
                 if (!decided) {
                     decided = true;
+                    finished.complete(null);
                     if (error == null) {
                         result.complete(phase);
                     } else {
@@ -253,6 +269,8 @@ public final class DistributedCyclicBarrier {
          */
         private void remove(boolean stored) {
             certain = stored;
+            context.delayCloseUntil(finished);
+            context.onTimeout(result, client.operationTimeout(), this::failAsUnknown);
             NodeUpdate.Change removal = snapshot -> {
                 State state = State.of(snapshot);
                 if (!state.arrived().contains(id)) {
@@ -266,6 +284,13 @@ public final class DistributedCyclicBarrier {
             };
             NodeUpdate.runAsync(client, "leave", path, removal, NodeUpdate.WriteIdentity.REPEATABLE, REMOVAL_TIMEOUT)
                     .whenComplete((settled, error) -> {
+                        finished.complete(null);
+                        if (error != null) {
+                            LOG.warn(
+                                    "cannot withdraw an arrival, so it may still count path={} reason={}",
+                                    path,
+                                    error.toString());
+                        }
                         Boolean met = settled == null
                                 ? null
                                 : State.of(settled.after()).hasEndedWith(id, phase, certain);
@@ -276,11 +301,14 @@ public final class DistributedCyclicBarrier {
                         } else if (error != null && Failures.isFinal(CallbackFuture.unwrapped(error))) {
                             result.completeExceptionally(Failures.afterUnknownWrite(CallbackFuture.unwrapped(error)));
                         } else {
-                            result.completeExceptionally(new OutcomeUnknownException(
-                                    Failures.context("await barrier", path, client),
-                                    "the client could not withdraw its arrival"));
+                            failAsUnknown();
                         }
                     });
+        }
+
+        private void failAsUnknown() {
+            result.completeExceptionally(new OutcomeUnknownException(
+                    Failures.context("await barrier", path, client), "the client could not withdraw its arrival"));
         }
 
         private void timeOut(String missing) {

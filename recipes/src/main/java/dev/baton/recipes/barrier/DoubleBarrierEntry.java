@@ -209,7 +209,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Leaves the barrier and waits until all members have left.
+     * Leaves the barrier and waits until all members have left. A member whose session expires counts as having left,
+     * even if it is still working.
      *
      * @return false if a member is still present when the timeout expires. This client has left either way
      */

@@ -25,7 +25,6 @@ import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -112,15 +111,20 @@ final class ConfigStateUpdater {
      *     times; a new version must get the same id each time
      */
     CompletableFuture<ConfigVersion> change(Duration timeout, Function<ConfigState, Next> change) {
-        return change(timeout, change, late -> {});
+        return change(timeout, change, () -> {});
     }
 
-    /** Changes the state, and passes the version to {@code undo} if it is committed after the caller has given up. */
-    CompletableFuture<ConfigVersion> change(
-            Duration timeout, Function<ConfigState, Next> change, Consumer<ConfigVersion> undo) {
+    /** Changes the state, and runs {@code undo} if the call fails or is cancelled after a write that may be applied. */
+    CompletableFuture<ConfigVersion> change(Duration timeout, Function<ConfigState, Next> change, Runnable undo) {
         context.checkOnLoop();
         long deadline = System.nanoTime() + RecipeContext.nanos(Arguments.positive(timeout));
-        Attempt attempt = new Attempt(change, undo, deadline);
+        Attempt attempt = new Attempt(change, deadline);
+        attempt.result.whenComplete((version, error) -> {
+            // No need to wait for the reply: the server handles the write before any later request of the session.
+            if (error != null && (attempt.writing || attempt.unresolved != null)) {
+                undo.run();
+            }
+        });
         attempt(attempt, 1);
         // Requests have their own timeouts. This one covers the caller's functions, and can also come first after a
         // pause.
@@ -138,7 +142,6 @@ final class ConfigStateUpdater {
     /** A change in progress. */
     private static final class Attempt {
         final Function<ConfigState, Next> change;
-        final Consumer<ConfigVersion> undo;
         final long deadline;
         final CompletableFuture<ConfigVersion> result = new CompletableFuture<>();
 
@@ -152,16 +155,9 @@ final class ConfigStateUpdater {
         /** The highest version number that was unexpectedly found in the history. */
         long taken;
 
-        Attempt(Function<ConfigState, Next> change, Consumer<ConfigVersion> undo, long deadline) {
+        Attempt(Function<ConfigState, Next> change, long deadline) {
             this.change = change;
-            this.undo = undo;
             this.deadline = deadline;
-        }
-
-        void committed(ConfigVersion version) {
-            if (!result.complete(version)) {
-                undo.accept(version);
-            }
         }
 
         /** Returns the timeout of the next request. */
@@ -208,8 +204,11 @@ final class ConfigStateUpdater {
             return;
         }
         ConfigState state = now.after(attempt.taken);
+        // Instances keep a staged version when the znode is deleted, so restore the znode even if nothing else changes.
+        boolean restore = snapshot.bytes().length == 0 && now.last() > 0;
         // The change calls the user's validator and update function.
         context.offload(() -> attempt.change.apply(state))
+                .thenApply(next -> restore && next.state() == null ? new Next(state, next.version(), false) : next)
                 .thenAccept(next -> commit(attempt, number, snapshot, next))
                 .whenComplete((done, refused) -> {
                     if (refused != null) {
@@ -253,7 +252,7 @@ final class ConfigStateUpdater {
         change.commitAsync().whenComplete((done, error) -> {
             attempt.writing = false;
             if (error == null) {
-                attempt.committed(version);
+                attempt.result.complete(version);
             } else if (Failures.isOutcomeUnknown(error)) {
                 attempt.unresolved = next;
                 if (next.isNew()) {
@@ -294,7 +293,7 @@ final class ConfigStateUpdater {
                     } else {
                         ConfigVersion found = versionIn(snapshot);
                         if (found != null && found.id().equals(own.id())) {
-                            attempt.committed(found);
+                            attempt.result.complete(found);
                         } else {
                             attempt.unresolved = null;
                             retry(attempt, number, null);

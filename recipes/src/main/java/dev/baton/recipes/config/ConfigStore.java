@@ -35,7 +35,8 @@ import org.slf4j.Logger;
  *       nothing was published, or with {@link dev.baton.client.error.OutcomeUnknownException} if the store could not
  *       tell.
  *   <li><b>If another client deletes the active version's znode</b>, that version stays active and is the basis for the
- *       next one. A version that was being rolled out is forgotten.
+ *       next one. A version that was being rolled out is forgotten; its instances keep it until the next change or
+ *       {@link #unstage}.
  *   <li><b>If the client is closed</b>, the call fails with {@link dev.baton.client.error.ClientClosedException}.
  * </ul>
  *
@@ -180,7 +181,8 @@ public final class ConfigStore {
      * {@link #promote} or {@link #unstage} to finish the rollout.
      *
      * <p>Interrupting the thread, or cancelling the future, rolls the version back in the background, unless its
-     * promotion has already begun.
+     * promotion has already begun. Closing the client afterwards waits for the rollback, up to the close timeout. If the
+     * rollback does not succeed by then, or within the plan's step timeout, the client logs a warning.
      *
      * @throws ConfigRefusedException for the same reasons as {@link #publish(ConfigUpdate)}
      */
@@ -204,17 +206,23 @@ public final class ConfigStore {
                         version -> RolloutDriver.start(steps, updater, version, plan)));
     }
 
-    /** Unstages the version of a rollout that was cancelled while it was being staged. */
-    private void withdraw(ConfigVersion version) {
-        unstageAsync(version.number()).whenComplete((done, error) -> {
+    /** Unstages the version with this id, if it is staged. Its rollout failed or was cancelled during the first write. */
+    private void withdraw(String id) {
+        CompletableFuture<ConfigVersion> withdrawal = updater.change(timeout(), now -> {
+            StagedVersion staged = now.staged();
+            return unstagedIf(staged != null && staged.version().id().equals(id), now);
+        });
+        updater.context().delayCloseUntil(withdrawal);
+        withdrawal.whenComplete((done, error) -> {
             if (error != null) {
-                LOG.warn(
-                        "cannot unstage the version of a cancelled rollout path={} number={}",
-                        updater.path(),
-                        version.number(),
-                        error);
+                LOG.warn("the version of an aborted rollout may still be staged path={}", updater.path(), error);
             }
         });
+    }
+
+    private static ConfigStateUpdater.Next unstagedIf(boolean staged, ConfigState now) {
+        ConfigState next = staged ? new ConfigState(now.current(), now.last(), null) : null;
+        return new ConfigStateUpdater.Next(next, now.current(), false);
     }
 
     /** Returns the version that is being rolled out, if any. */
@@ -246,11 +254,10 @@ public final class ConfigStore {
     public CompletableFuture<ConfigVersion> stageAsync(ConfigUpdate update, Audience audience) {
         Objects.requireNonNull(update, "update");
         Objects.requireNonNull(audience, "audience");
-        return stageAsync(update, audience, late -> {});
+        return stageAsync(update, audience, id -> {});
     }
 
-    private CompletableFuture<ConfigVersion> stageAsync(
-            ConfigUpdate update, Audience audience, Consumer<ConfigVersion> undo) {
+    private CompletableFuture<ConfigVersion> stageAsync(ConfigUpdate update, Audience audience, Consumer<String> undo) {
         String id = UUID.randomUUID().toString();
         return prunedAfter(() -> updater.change(
                 timeout(),
@@ -260,7 +267,7 @@ public final class ConfigStore {
                     return new ConfigStateUpdater.Next(
                             new ConfigState(now.current(), next.number(), staged), next, true);
                 },
-                undo));
+                () -> undo.accept(id)));
     }
 
     /**
@@ -334,8 +341,7 @@ public final class ConfigStore {
                     if (now.current().number() == number) {
                         throw updater.refused("version " + number + " is already active for all instances", null);
                     }
-                    ConfigState next = now.stages(number) ? new ConfigState(now.current(), now.last(), null) : null;
-                    return new ConfigStateUpdater.Next(next, now.current(), false);
+                    return unstagedIf(now.stages(number), now);
                 }));
     }
 

@@ -10,6 +10,7 @@ import dev.baton.wire.path.ZnodePath;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +28,8 @@ import org.slf4j.Logger;
  *   <li><b>If versions arrive in quick succession</b>, the subscriber skips those that have already been superseded.
  *   <li><b>If a version is rolled back</b>, the subscriber reapplies the active version.
  *   <li><b>If another instance with the same id starts</b>, it replaces this one in the acknowledgements.
+ *   <li><b>If the subscriber or the client is closed</b>, a running applier is not interrupted, because that could
+ *       leave a version half applied. Closing the client waits for it, up to the close timeout.
  * </ul>
  */
 @Incubating
@@ -38,6 +41,7 @@ public final class ConfigSubscriber implements AutoCloseable {
     private final ConfigInstance instance;
     private final EphemeralNode node;
     private final ConfigView view;
+    private final Executor worker;
     private volatile ConfigVersion applied = ConfigVersion.NONE;
     private volatile boolean closed;
 
@@ -52,11 +56,18 @@ public final class ConfigSubscriber implements AutoCloseable {
         this.node = EphemeralNode.of(updater.client(), path, noVersion, true, new MaintainedNode.Listener() {})
                 .start();
         this.view = new ConfigView(updater, lastKnown, instance, false);
-        view.follow(view.context().newWorker(), version -> {
-            if (!closed && version.equals(view.version())) {
+        this.worker = view.context().newWorker();
+        view.follow(worker, version -> {
+            view.context().delayCloseUntil(applierReturned());
+            if (!closed && !view.context().isClosing() && version.equals(view.version())) {
                 apply(applier, version);
             }
         });
+    }
+
+    /** Returns a future that completes after the calls to the applier that are running or queued. */
+    private CompletableFuture<Void> applierReturned() {
+        return CompletableFuture.runAsync(() -> {}, worker);
     }
 
     private void apply(Consumer<ConfigVersion> applier, ConfigVersion version) {
@@ -104,16 +115,17 @@ public final class ConfigSubscriber implements AutoCloseable {
 
     /**
      * Unsubscribes. The future completes when the instance's znode is deleted or is certain to disappear with its
-     * session.
+     * session, and a running applier has returned. The applier itself must therefore not wait for it.
      */
     @CheckReturnValue
     public CompletableFuture<Void> closeAsync() {
         closed = true;
         view.close();
-        return view.context().call(() -> node.closeAsync());
+        return view.context()
+                .call(() -> node.closeAsync().runAfterBothAsync(applierReturned(), () -> {}, view.context()::execute));
     }
 
-    /** Unsubscribes like {@link #closeAsync()}, without waiting for the znode to be deleted. */
+    /** Unsubscribes like {@link #closeAsync()}, without waiting for the znode or the applier. */
     @Override
     public void close() {
         var unused = closeAsync();

@@ -219,6 +219,7 @@ final class RolloutDriver implements RolloutMachine.Commands {
     private void end(CompletableFuture<ConfigVersion> last, boolean promoted) {
         timer.cancel();
         soakTimer.cancel();
+        context.delayCloseUntil(last); // a version that stays staged blocks all publishers
         last.whenComplete((done, error) -> {
             if (error == null) {
                 result.complete(new RolloutResult(promoted, version, promoted ? "" : reason, acknowledgements));

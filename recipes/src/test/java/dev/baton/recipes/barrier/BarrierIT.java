@@ -11,9 +11,11 @@ import dev.baton.client.RequestListener;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.DeadlineExceededException;
+import dev.baton.client.error.OutcomeUnknownException;
 import dev.baton.data.CreateMode;
 import dev.baton.data.WatcherType;
 import dev.baton.recipes.RecipeSuite;
+import dev.baton.recipes.node.MalformedValueException;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.FaultProxy.Direction;
 import dev.baton.testing.TrafficRecorder;
@@ -146,6 +148,34 @@ class BarrierIT extends RecipeSuite {
                 .isInstanceOf(DeadlineExceededException.class);
         awaitWrites(kind, 1);
         assertThat(text(get(observer(kind).getDataAsync(path)).data())).isEqualTo("0 -");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    @Tag("extended")
+    void anArrivalIsRemovedAfterAnOutageThatOutlastsItsCall(BackEnd kind) throws Exception {
+        FaultProxy link = link(kind);
+        BatonClient client = client(link, LONG_SESSION);
+        CompletableFuture<Long> call = DistributedCyclicBarrier.on(client.withTimeout(Duration.ofSeconds(1)), path, 2)
+                .awaitAsync(Duration.ofSeconds(3));
+        awaitWrites(kind, 1);
+
+        cut(link, client);
+        assertThatThrownBy(() -> get(call)).hasCauseInstanceOf(OutcomeUnknownException.class);
+        link.heal();
+
+        awaitWrites(kind, 2);
+        assertThat(observer(kind).getData(path).text()).isEqualTo("0 -");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aWaitForAMalformedLatchFails(BackEnd kind) {
+        BatonClient client = client(kind);
+        client.create(path, bytes("abc"), CreateOptions.DEFAULT.withParents());
+
+        assertThatThrownBy(() -> DistributedCountDownLatch.on(client, path, 1).await(LIMIT))
+                .isInstanceOf(MalformedValueException.class);
     }
 
     private void awaitWrites(BackEnd kind, int count) {

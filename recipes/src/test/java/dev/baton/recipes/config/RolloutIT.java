@@ -285,4 +285,19 @@ class RolloutIT extends RecipeSuite {
                 .until(() -> result.isDone()
                         || get(store.awaitAppliedAsync(number, 1, LIMIT)).isApplied(1));
     }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aRollbackReachesTheInstancesAfterTheStateWasDeleted(BackEnd kind) throws Exception {
+        ConfigStore store = ConfigStore.on(client(kind), path);
+        ConfigVersion good = store.publish(update("good"));
+        ConfigSubscriber subscriber = closing(store.subscribe(ConfigInstance.of("a"), version -> {}));
+        var rollout = store.rollOutAsync(update("canary"), RolloutPlan.percentages(LIMIT, 100));
+        await().atMost(LIMIT).until(() -> subscriber.applied().number() > good.number());
+
+        observer(kind).delete(path + "/current");
+
+        assertThat(get(rollout).promoted()).isFalse();
+        await().atMost(LIMIT).until(() -> subscriber.applied().equals(good));
+    }
 }
