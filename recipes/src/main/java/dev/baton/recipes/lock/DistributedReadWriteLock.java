@@ -84,6 +84,8 @@ public final class DistributedReadWriteLock {
      * @param writer a handle of this lock's {@link #writeLock()}. It is released if the call returns normally, and left
      *     unchanged otherwise
      * @return the handle of the read lock, which keeps the writer's fencing token
+     * @throws IllegalArgumentException if the handle belongs to another lock, including a {@link CohortLock} or a
+     *     {@link MultiLock} that wraps the write lock
      * @throws LockLostException if the write lock was lost
      * @throws LockTimeoutException if no server replies within the client's timeout
      */
@@ -100,6 +102,13 @@ public final class DistributedReadWriteLock {
      */
     @CheckReturnValue
     public CompletableFuture<LockHandle> downgradeAsync(LockHandle writer) {
+        if (writer instanceof DerivedHandle) {
+            // Releasing such a handle would pass the write lock to the cohort's next member, or release other locks
+            // too.
+            throw new IllegalArgumentException(
+                    "cannot downgrade the handle of a cohort lock or a multi-lock; acquire writeLock() directly: "
+                            + writer);
+        }
         String name = ZnodePath.name(writer.path());
         if (!ZnodePath.parent(writer.path()).equals(path) || !name.contains(AdmissionRule.WRITER_LABEL)) {
             throw new IllegalArgumentException(writer + " does not hold the write lock of " + this);
@@ -135,7 +144,7 @@ public final class DistributedReadWriteLock {
 
     /** Returns whether a participant in a read-write lock is a writer. */
     public static boolean isWriter(LockParticipant participant) {
-        return ZnodePath.name(participant.path()).contains(AdmissionRule.WRITER_LABEL);
+        return AdmissionRule.isWriter(ZnodePath.name(participant.path()));
     }
 
     /**

@@ -295,4 +295,56 @@ class ReadWriteLockIT extends RecipeSuite {
             return List.copyOf(violations);
         }
     }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aHandleOfACohortOrAMultiLockCannotBeDowngraded(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        DistributedReadWriteLock lock = DistributedReadWriteLock.on(client, path + "/rw");
+        FencedLock cohort = CohortLock.of(lock.writeLock(), 64);
+        FencedLock both = MultiLock.of(List.of(Mutex.on(client, path + "/a"), lock.writeLock()));
+
+        for (FencedLock derived : List.of(cohort, MultiLock.of(List.of(cohort)), both)) {
+            try (LockHandle writer = derived.acquire(LIMIT)) {
+                assertThatThrownBy(() -> lock.downgrade(writer).release())
+                        .isInstanceOf(IllegalArgumentException.class)
+                        .hasMessageContaining("cannot downgrade");
+                assertHeld(writer);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aMutexAtTheSamePathExcludesReaders(BackEnd on) throws Exception {
+        closing(Mutex.on(client(on), path).acquire(LIMIT));
+        DistributedReadWriteLock lock = DistributedReadWriteLock.on(client(on), path);
+
+        assertThat(lock.readLock().tryAcquire()).isEmpty();
+        assertThat(lock.participants()).first().matches(DistributedReadWriteLock::isWriter);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aMutexAtTheSamePathWaitsForADowngradedWriter(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        DistributedReadWriteLock lock = DistributedReadWriteLock.on(client, path);
+
+        for (BatonClient waiter : List.of(client(on), client)) {
+            LockHandle writer = lock.writeLock().acquire(LIMIT);
+            var mutex = Mutex.on(waiter, path).acquireAsync(LIMIT);
+            awaitChildren(on, path, 2);
+            awaitAnswer(waiter);
+
+            LockHandle reader = lock.downgrade(writer);
+            get(writer.releaseAsync());
+            for (int i = 0; i < 5; i++) { // lets the mutex react to the deletion of the writer's znode
+                awaitAnswer(waiter);
+            }
+
+            assertThat(mutex).isNotDone();
+            reader.release();
+            get(get(mutex).releaseAsync());
+        }
+    }
 }

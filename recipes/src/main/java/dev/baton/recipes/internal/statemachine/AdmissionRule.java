@@ -36,24 +36,27 @@ public interface AdmissionRule {
     List<String> LABELS = List.of(
             "lock-", "latch-", "lease-", READER_LABEL, WRITER_LABEL, FOREIGN_READER_LABEL, FOREIGN_WRITER_LABEL);
 
-    /** Admits one holder at a time, in the order of creation. Each participant waits for the one directly before it. */
-    AdmissionRule MUTEX = position -> awaitNearest(position, name -> true, true);
+    /**
+     * Admits one holder at a time, in the order of creation. Each participant waits for the one directly before it. If
+     * that is the writer of a read-write lock, it waits like {@link #WRITER}.
+     */
+    AdmissionRule MUTEX = position -> awaitNearest(position, name -> true, name -> !name.contains(WRITER_LABEL));
 
     /**
      * Admits a writer when no participant is ahead of it. It always lists the participants again when its predecessor
      * leaves, because a writer that downgrades leaves a reader's znode in its place.
      */
-    AdmissionRule WRITER = position -> awaitNearest(position, name -> true, false);
+    AdmissionRule WRITER = position -> awaitNearest(position, name -> true, name -> false);
 
     /** Admits a reader when no writer is before it. It waits for the nearest writer. */
-    AdmissionRule READER = position -> awaitNearest(position, AdmissionRule::isWriter, true);
+    AdmissionRule READER = position -> awaitNearest(position, AdmissionRule::isWriter, name -> true);
 
     /** Admits a reader that replaces its owner's writer in a downgrade, ignoring that writer. */
     static AdmissionRule readerBehind(String writer) {
         if (QueuePosition.sequenceOf(writer) == QueuePosition.NO_SEQUENCE) {
             throw new IllegalArgumentException("the name of a sequential znode must end in a number: " + writer);
         }
-        return position -> awaitNearest(position, name -> isWriter(name) && !name.equals(writer), true);
+        return position -> awaitNearest(position, name -> isWriter(name) && !name.equals(writer), name -> true);
     }
 
     /**
@@ -112,7 +115,7 @@ public interface AdmissionRule {
         int count = 0;
         boolean onlyReaders = true;
         for (String name : inOrder) {
-            onlyReaders &= name.contains(READER_LABEL) || name.contains(FOREIGN_READER_LABEL);
+            onlyReaders &= !isWriter(name);
             if (count > 0
                     && !onlyReaders
                     && QueuePosition.sequenceOf(name) != QueuePosition.sequenceOf(inOrder.get(0))) {
@@ -123,15 +126,18 @@ public interface AdmissionRule {
         return count;
     }
 
-    private static boolean isWriter(String name) {
-        return name.contains(WRITER_LABEL) || name.contains(FOREIGN_WRITER_LABEL);
+    /** Returns whether a participant excludes readers. All but readers do, including a mutex at the same path. */
+    static boolean isWriter(String name) {
+        return !name.contains(READER_LABEL) && !name.contains(FOREIGN_READER_LABEL);
     }
 
-    private static Decision awaitNearest(QueuePosition position, Predicate<String> obstacle, boolean lastAdmits) {
+    private static Decision awaitNearest(
+            QueuePosition position, Predicate<String> obstacle, Predicate<String> leavesNoObstacle) {
         @Nullable String nearest = position.predecessor(obstacle);
         if (nearest == null) {
             return new Decision.Admit();
         }
+        boolean lastAdmits = leavesNoObstacle.test(nearest);
         @Nullable String beyond = lastAdmits ? position.nearestBefore(nearest, obstacle) : null;
         return new Decision.Await(nearest, lastAdmits && beyond == null, beyond);
     }
