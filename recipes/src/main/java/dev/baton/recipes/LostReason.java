@@ -15,8 +15,8 @@ public enum LostReason {
     /** Another znode has replaced the lock's znode. */
     NODE_REPLACED,
     /**
-     * The client lacks permission to read the lock's znode, so it cannot prove that it holds the lock. It deletes the
-     * znode.
+     * The client cannot prove that it holds the lock, and deletes the znode. Either it lacks permission to read the
+     * znode, or a thread reentered a {@code JavaLock} whose lease had run out.
      */
     UNVERIFIABLE,
     /** The client was closed, and its session with it. */

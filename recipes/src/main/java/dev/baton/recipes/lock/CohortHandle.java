@@ -87,7 +87,9 @@ final class CohortHandle extends DerivedHandle {
 
     @Override
     public Transaction fence(Transaction transaction) {
-        return shared.fence(transaction);
+        Transaction fenced = shared.fence(transaction);
+        // The znode outlives this member's turn, so add a check that always fails: an ephemeral znode has no children.
+        return released.get() ? fenced.check(path() + "/released") : fenced;
     }
 
     @Override

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Members that share a znode have the same fencing token, so a resource that checks tokens distinguishes processes,
  * not the members of one process. Loss and suspension apply to all members. {@link LockOptions#withMaxHold} applies to
- * the znode, so make it longer than {@code handOverTime}.
+ * the znode, so make it longer than {@code handOverTime}. Commit a {@linkplain LockHandle#fence fenced} transaction
+ * before you release the handle, because its check passes for as long as any member holds the znode.
  */
 public final class CohortLock implements FencedLock {
     /** The timeout of one acquisition for the whole process. The members have separate timeouts. */

@@ -3,6 +3,7 @@ package dev.baton.recipes.lock;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
+import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.node.Failures;
 import java.time.Duration;
 import java.util.HashMap;
@@ -23,6 +24,9 @@ import java.util.concurrent.locks.Lock;
  *   <li><b>If the lock is lost while a thread holds it</b>, that thread's next locking call acquires it again, with a
  *       larger fencing token. If that call is {@code tryLock} and returns false, the thread no longer holds the lock.
  *       Otherwise its final {@link #unlock()} reports the loss.
+ *   <li><b>A suspended lock counts as lost</b> if a call finds that its {@linkplain LockHandle#remainingLease() lease}
+ *       has run out. Until then, the session cannot have expired, so reentrant calls and {@code unlock} succeed. They
+ *       send no request, and do not detect that an operator has deleted the znode or killed the session.
  * </ul>
  */
 public final class JavaLock implements Lock {
@@ -45,8 +49,24 @@ public final class JavaLock implements Lock {
             this.handle = handle;
         }
 
+        /** Without a lease, another client may already hold the lock, although this one has not been told yet. */
+        boolean isLost() {
+            return handle.state() == LockState.LOST || handle.remainingLease().isZero();
+        }
+
         boolean isOrWasLost() {
-            return wasLost || handle.state() == LockState.LOST;
+            wasLost |= isLost();
+            return wasLost;
+        }
+
+        /** Gives up the znode, which may still exist and would then block this thread's next acquisition. */
+        void giveUp() {
+            wasLost = true;
+            if (handle instanceof NodeHandle node) {
+                node.held.context().execute(() -> node.held.giveUp(LostReason.UNVERIFIABLE));
+            } else {
+                handle.release();
+            }
         }
     }
 
@@ -122,9 +142,12 @@ public final class JavaLock implements Lock {
             throw new InterruptedException();
         }
         Hold hold = HOLDS.get().get(identity);
-        if (hold != null && hold.handle.state() != LockState.LOST) {
-            hold.count++;
-            return true;
+        if (hold != null) {
+            if (!hold.isLost()) {
+                hold.count++;
+                return true;
+            }
+            hold.giveUp();
         }
         Optional<LockHandle> acquired = attempt.run();
         if (acquired.isEmpty()) {
@@ -133,7 +156,6 @@ public final class JavaLock implements Lock {
             HOLDS.get().put(identity, new Hold(acquired.get()));
         } else {
             hold.handle = acquired.get();
-            hold.wasLost = true;
             hold.count++;
         }
         return acquired.isPresent();

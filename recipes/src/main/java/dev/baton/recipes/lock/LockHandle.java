@@ -46,7 +46,8 @@ public interface LockHandle extends FencedLease, AutoCloseable {
      * part.
      *
      * @param lockPath the {@linkplain FencedLock#path() path} of the lock
-     * @throws IllegalArgumentException if this handle does not hold that lock
+     * @throws IllegalArgumentException if this handle does not hold that lock, or holds locks with that path in
+     *     several namespaces
      */
     default long fencingToken(String lockPath) {
         if (!path().startsWith(Arguments.path(lockPath) + "/")) {

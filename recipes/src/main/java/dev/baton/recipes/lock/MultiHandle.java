@@ -84,6 +84,10 @@ final class MultiHandle extends DerivedHandle {
         if (index < 0) {
             throw new IllegalArgumentException(lockPath + " is not part of the multi-lock " + lockPaths);
         }
+        if (index != lockPaths.lastIndexOf(lockPath)) {
+            throw new IllegalArgumentException("several parts have the path " + lockPath
+                    + " in different namespaces; get their tokens from exclusiveHolds()");
+        }
         return parts.get(index).fencingToken();
     }
 

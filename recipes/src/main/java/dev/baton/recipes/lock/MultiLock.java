@@ -36,7 +36,8 @@ public final class MultiLock implements FencedLock {
     }
 
     /**
-     * Returns a lock that combines several locks with distinct paths. Nested multi-locks are flattened.
+     * Returns a lock that combines several locks with distinct paths. Nested multi-locks are flattened. Paths are
+     * compared as the server sees them, including the chroot and the namespace.
      *
      * @param locks at least one lock. A {@link CohortLock} that wraps a multi-lock is not allowed, since its parts
      *     cannot be sorted among the others
@@ -49,8 +50,8 @@ public final class MultiLock implements FencedLock {
             }
             ordered.addAll(lock instanceof MultiLock several ? several.locks : List.of(lock));
         }
-        ordered.sort(Comparator.comparing(FencedLock::path));
-        long paths = ordered.stream().map(FencedLock::path).distinct().count();
+        ordered.sort(Comparator.comparing(QueueLock::serverPathOf));
+        long paths = ordered.stream().map(QueueLock::serverPathOf).distinct().count();
         if (ordered.isEmpty() || paths != ordered.size()) {
             throw new IllegalArgumentException(
                     "a multi-lock needs at least one lock, and must not contain a path twice: " + locks);

@@ -120,6 +120,12 @@ sealed class QueueLock implements FencedLock permits Mutex {
         }
     }
 
+    /** Returns the path of a single lock on the server, or just its path if the application implements it. */
+    static String serverPathOf(FencedLock lock) {
+        List<QueueLock> parts = partsOf(lock);
+        return parts.isEmpty() ? lock.path() : parts.get(0).monitor.context().serverPath(lock.path());
+    }
+
     /** Returns {@link Waits#replyTimeout} for the client of a lock, or zero if that is not known. */
     static Duration replyTimeoutOf(FencedLock lock) {
         List<QueueLock> parts = partsOf(lock);

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.client.BatonClient;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.NoNodeException;
+import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
@@ -434,5 +435,64 @@ class LockFeaturesIT extends RecipeSuite {
             return !context.isCancelled();
         });
         assertThat(held).isTrue();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aCohortMemberIsFencedOffAfterItsHandOver(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        CohortLock cohort = CohortLock.of(Mutex.on(client, path), 64);
+        LockHandle first = cohort.acquire(LIMIT);
+        var waiting = cohort.acquireAsync(LIMIT);
+        first.release();
+        LockHandle second = get(waiting);
+
+        assertThatThrownBy(() ->
+                        first.fence(client.transaction().setData(path, null)).commit())
+                .isInstanceOf(NoNodeException.class);
+        second.fence(client.transaction().setData(path, null)).commit();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aMultiLockIdentifiesItsPartsByTheirServerPaths(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        Mutex billing = Mutex.on(client.namespace(path + "/billing"), "/z");
+        BatonClient orders = client.namespace(path + "/orders");
+
+        LockHandle all = MultiLock.of(List.of(Mutex.on(orders, "/a"), CohortLock.of(billing, 1)))
+                .acquire(LIMIT);
+        assertThat(all.exclusiveHolds())
+                .extracting(ExclusiveHold::path)
+                .containsExactly(path + "/billing/z", path + "/orders/a");
+        all.release();
+
+        LockHandle namesakes =
+                MultiLock.of(List.of(billing, Mutex.on(orders, "/z"))).acquire(LIMIT);
+        assertThatThrownBy(() -> namesakes.fencingToken("/z")).hasMessageContaining("exclusiveHolds()");
+        assertThatThrownBy(() -> MultiLock.of(List.of(billing, Mutex.on(client, path + "/billing/z"))))
+                .hasMessageContaining("twice");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    @Tag("extended")
+    void aJavaLockIsLostWhenItsLeaseRunsOut(BackEnd on) throws Exception {
+        FaultProxy link = link(on);
+        BatonClient client = client(link, SHORT_SESSION);
+        JavaLock unlocked = Mutex.on(client, path + "/a").asJavaLock();
+        JavaLock reentered = Mutex.on(client, path + "/b").asJavaLock();
+        unlocked.lock();
+        reentered.lock();
+        LockHandle handle = reentered.handle();
+
+        cut(link, client);
+        await().atMost(LIMIT).until(() -> handle.remainingLease().isZero());
+
+        assertThatThrownBy(unlocked::unlock).isInstanceOf(LockLostException.class);
+        assertThat(reentered.tryLock(1, TimeUnit.MILLISECONDS)).isFalse();
+        link.heal();
+        get(handle.lost());
+        awaitChildren(on, path + "/b", 0);
     }
 }
