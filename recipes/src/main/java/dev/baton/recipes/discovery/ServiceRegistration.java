@@ -34,7 +34,7 @@ import org.slf4j.Logger;
  *       If the old session's znode still exists, it is replaced in a single transaction, so other clients see no gap.
  *   <li><b>If a znode with the same id exists at startup</b>, it is probably left over from this process's previous
  *       run, and the client replaces it once. A registration that is replaced in this way waits until the new znode is
- *       deleted.
+ *       deleted. A second registration of the same id on one client waits until the first is closed.
  *   <li><b>If an operator edits the znode</b>, the edit is kept, even across sessions, until {@link #update} changes
  *       the same field. If the operator sets {@code enabled} to false, other clients see the instance as draining until
  *       the operator sets it back to true. The client reverts edits that are invalid or that change the name, id or

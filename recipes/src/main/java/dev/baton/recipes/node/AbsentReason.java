@@ -8,7 +8,7 @@ public enum AbsentReason {
     SESSION_LOST,
     /** Another client or an operator has deleted the znode. */
     DELETED,
-    /** Another session owns a znode at this path. The client waits until it is deleted. */
+    /** Another session or another recipe of this client owns the znode. The client waits until it is deleted. */
     TAKEN,
     /**
      * The server refuses to create the znode, for example because of an ACL. The client retries with increasing

@@ -38,7 +38,8 @@ import org.slf4j.Logger;
  *       data and a new fencing token. A znode left from its previous session is replaced in a single transaction, so
  *       other clients see no gap.
  *   <li><b>If another session owns a znode at this path</b>, the client waits until it is deleted. This does not affect
- *       sequential znodes, whose names are unique.
+ *       sequential znodes, whose names are unique. It also waits for an earlier {@code PersistentNode} of the same
+ *       client and path to be closed.
  *   <li><b>If another client overwrites the data</b>, the client restores its own.
  *   <li><b>If the server rejects the znode</b>, the client retries with increasing backoff. If the server only rejects
  *       new data, the znode keeps the old data.
@@ -72,7 +73,7 @@ public final class PersistentNode implements AutoCloseable {
             @Override
             public void absent(Absence reason) {
                 if (reason == Absence.TAKEN) {
-                    LOG.info("another session owns the znode, waiting until it is deleted path={}", path);
+                    LOG.info("the znode has another owner, waiting until it is deleted path={}", path);
                 }
                 onAbsent(reasonOf(reason));
             }

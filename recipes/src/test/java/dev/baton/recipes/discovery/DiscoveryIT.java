@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
+import dev.baton.client.CreateOptions;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.ClientClosedException;
+import dev.baton.data.Acl;
 import dev.baton.recipes.RecipeSuite;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.FaultProxy.Direction;
@@ -522,5 +526,46 @@ class DiscoveryIT extends RecipeSuite {
             }
         }
         assertThat(sizes).isNotEmpty().containsOnly(1);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void lateRequestsOfAReplacedRegistrationDoNotAffectItsSuccessor(BackEnd on) throws Exception {
+        FaultProxy link = link(on);
+        BatonClient oldClient = client(link, LONG_SESSION);
+        BatonClient newClient = client(on);
+
+        for (String late : List.of("close", "update")) {
+            ServiceRegistration old =
+                    ServiceDiscovery.on(oldClient, path).register(ServiceInstance.of("orders", late, "old-host", 1));
+            get(old.registered());
+            awaitAnswer(oldClient);
+            link.hold();
+            ServiceRegistration successor =
+                    ServiceDiscovery.on(newClient, path).register(ServiceInstance.of("orders", late, "new-host", 1));
+            get(successor.registered());
+            var before = newClient.exists(successor.path());
+
+            var unused = late.equals("close") ? old.closeAsync() : old.setStateAsync(InstanceState.DRAINING);
+            get(RecipeContext.of(oldClient).call(() -> CompletableFuture.completedFuture("the request is sent")));
+            link.heal();
+            awaitAnswer(oldClient);
+
+            assertThat(oldClient.exists(successor.path()))
+                    .as("after a late " + late)
+                    .isEqualTo(before);
+        }
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aTakeoverNeedsNoWritePermission(BackEnd on) throws Exception {
+        observer(on).create(path + "/orders/1", null, CreateOptions.DEFAULT.withParents());
+        BatonClient client = closing(
+                BatonClient.connect(ClientOptions.of(on.connectString()).withAclProvider(any -> Acl.READ_ONLY)));
+
+        get(ServiceDiscovery.on(client, path)
+                .register(ServiceInstance.of("orders", "1", "host", 1))
+                .registered());
     }
 }

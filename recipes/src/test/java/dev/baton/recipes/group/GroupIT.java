@@ -282,4 +282,26 @@ class GroupIT extends RecipeSuite {
         get(observer(kind).setAclAsync(current, Acl.OPEN));
         assertThat(get(view.ready())).isEqualTo(first);
     }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void membersOfOneClientWithTheSameIdTakeTurns(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        ProcessGroup group = ProcessGroup.on(client, path + "/group");
+        Membership first = group.join("worker", bytes("first"));
+        get(first.joined());
+
+        Membership impatient = group.join("worker", bytes("impatient"));
+        Membership next = ProcessGroup.on(client.namespace(path), "/group").join("worker", bytes("next"));
+        get(impatient.closeAsync());
+        for (int i = 0; i < 5; i++) { // gives the members time to overwrite each other
+            awaitAnswer(client);
+        }
+
+        assertThat(next.isPresent()).isFalse();
+        assertThat(client.getData(path + "/group/worker").stat().version()).isZero();
+        first.close();
+        get(next.joined());
+        assertThat(client.getData(path + "/group/worker").text()).isEqualTo("next");
+    }
 }

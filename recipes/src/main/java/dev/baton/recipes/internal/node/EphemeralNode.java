@@ -9,12 +9,14 @@ import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
+import dev.baton.client.error.ServerErrorException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.FailureLog;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.AddWatchMode;
 import dev.baton.data.CreateMode;
+import dev.baton.data.Stat;
 import dev.baton.recipes.internal.statemachine.EphemeralNodeMachine;
 import dev.baton.recipes.internal.statemachine.NodeCommands;
 import dev.baton.recipes.internal.statemachine.NodeCommands.Absence;
@@ -54,8 +56,11 @@ public final class EphemeralNode implements MaintainedNode {
     private final List<Pending> pending = new ArrayList<>();
     private byte[] desired;
 
+    private final Commands commands = new Commands();
     private final EphemeralNodeMachine machine;
     private final Map<Integer, Timer> pauses = new HashMap<>(4);
+    private boolean started;
+    private boolean closing;
     private @Nullable ListenerRegistration states;
     private @Nullable ListenerRegistration watch;
 
@@ -67,6 +72,11 @@ public final class EphemeralNode implements MaintainedNode {
     private volatile @Nullable Throwable refusal;
 
     private record Pending(byte[] data, CompletableFuture<Void> done) {}
+
+    /** A client's started nodes by server path, in the order in which they get to maintain the znode. */
+    private static final class Turns {
+        final Map<String, List<EphemeralNode>> byPath = new HashMap<>();
+    }
 
     private EphemeralNode(
             BatonClient client,
@@ -80,7 +90,7 @@ public final class EphemeralNode implements MaintainedNode {
         this.desired = data;
         this.listener = listener;
         this.failures = new FailureLog(LOG, path);
-        this.machine = machine.apply(new Commands());
+        this.machine = machine.apply(commands);
     }
 
     /**
@@ -109,12 +119,52 @@ public final class EphemeralNode implements MaintainedNode {
     @Override
     public EphemeralNode start() {
         tell(events -> {
-            if (states == null) {
-                states = context.addStateListener(change -> tell(Sessions.eventOf(change)));
-                Sessions.firstEventOf(client).accept(events);
+            if (!started) {
+                started = true;
+                if (events.isSequential()) {
+                    maintain();
+                } else {
+                    awaitTurn();
+                }
             }
         });
         return this;
+    }
+
+    /**
+     * Waits for this client's earlier nodes with the same path. A machine recognizes its znode by the session, so two
+     * machines in one session would overwrite and delete each other's znode.
+     */
+    private void awaitTurn() {
+        Map<String, List<EphemeralNode>> byPath = context.shared(Turns.class, Turns::new).byPath;
+        String key = context.serverPath(path);
+        List<EphemeralNode> line = byPath.computeIfAbsent(key, absent -> new ArrayList<>(1));
+        if (line.isEmpty()) {
+            maintain();
+        } else if (line.stream().anyMatch(earlier -> !earlier.closing)) {
+            LOG.warn(
+                    "another recipe of this client already maintains the znode, so this one waits until it is closed."
+                            + " Give each its own id or path. path={}",
+                    path);
+            commands.absent(Absence.TAKEN);
+        }
+        line.add(this);
+        finished.thenRun(() -> {
+            line.remove(this);
+            if (line.isEmpty()) {
+                byPath.remove(key);
+            } else {
+                EphemeralNode next = line.get(0);
+                next.tell(events -> next.maintain());
+            }
+        });
+    }
+
+    private void maintain() {
+        if (states == null) {
+            states = context.addStateListener(change -> tell(Sessions.eventOf(change)));
+            Sessions.firstEventOf(client).accept(machine);
+        }
     }
 
     @Override
@@ -170,7 +220,10 @@ public final class EphemeralNode implements MaintainedNode {
      * is lost.
      */
     public CompletableFuture<Void> closeAsync(byte @Nullable [] finalData) {
-        tell(events -> events.stop(finalData));
+        tell(events -> {
+            closing = true;
+            events.stop(finalData);
+        });
         return finished.copy();
     }
 
@@ -320,9 +373,26 @@ public final class EphemeralNode implements MaintainedNode {
         }
 
         @Override
-        public void replace(int ticket, String target, byte[] data, int version) {
-            Transaction both = client.transaction().delete(target, version).create(target, data, EPHEMERAL);
-            onCreated(ticket, both.commitAsync().thenApply(result -> result.created(1)));
+        public void replace(int ticket, String target, byte[] data, int version, int firstVersion) {
+            var replaced = replaceAsync(target, data, version, firstVersion)
+                    // The new znode's ACL may forbid the writes that follow the create.
+                    .exceptionallyCompose(
+                            error -> CallbackFuture.unwrapped(error) instanceof ServerErrorException rejection
+                                            && rejection.opIndex() > 1
+                                    ? replaceAsync(target, data, version, 0)
+                                    : CompletableFuture.failedFuture(error));
+            onReply(ticket, replaced, (events, stat) -> events.done(ticket, NodeSnapshot.of(stat)));
+        }
+
+        private CompletableFuture<Stat> replaceAsync(String target, byte[] data, int version, int firstVersion) {
+            Transaction steps = client.transaction().delete(target, version);
+            // Only a write raises the version. Readers see just the last step, so the others need no data.
+            for (int i = 0; i <= firstVersion; i++) {
+                byte[] content = i == firstVersion ? data : new byte[0];
+                steps = i == 0 ? steps.create(target, content, EPHEMERAL) : steps.setData(target, content);
+            }
+            return steps.commitAsync()
+                    .thenApply(result -> firstVersion == 0 ? result.created(1).stat() : result.stat(1 + firstVersion));
         }
 
         private void onCreated(int ticket, CompletableFuture<CreateResult> request) {

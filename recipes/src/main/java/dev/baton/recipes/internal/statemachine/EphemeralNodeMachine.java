@@ -54,12 +54,15 @@ public final class EphemeralNodeMachine implements SessionEvents {
 
     private static final int UNANSWERED_WRITES_MAX = 8;
 
-    /** A write that is conditional on a version of the znode. */
+    /** Limits the size of a takeover, which needs one write for each version that it skips. */
+    private static final int SKIPPED_VERSIONS_MAX = 16;
+
+    /** A write, with the version that it gives the znode. */
     @SuppressWarnings("ArrayRecordComponent")
     private record Write(byte[] data, int version) {
         /** Checks the version too, because an operator may later write the same data on purpose. */
         boolean resultedIn(NodeSnapshot state) {
-            return state.holds(data) && (state.version() == version + 1 || state.version() == 0);
+            return state.holds(data) && (state.version() == version || state.version() == 0);
         }
     }
 
@@ -168,6 +171,11 @@ public final class EphemeralNodeMachine implements SessionEvents {
         machine.sequential = true;
         machine.unnamed = OwnNode.first(id, ZnodePath.name(path), null);
         return machine;
+    }
+
+    /** Returns whether the znode gets a unique name. */
+    public boolean isSequential() {
+        return sequential;
     }
 
     @Override
@@ -477,12 +485,23 @@ public final class EphemeralNodeMachine implements SessionEvents {
             }
         } else if (isOwn(known.owner()) || (takesOver && !everPresent)) {
             // Replace it in one transaction, so that other clients never see the znode missing.
-            commands.replace(beginWrite(), path, desired, known.version());
+            int firstVersion = firstVersionOfReplacement();
+            commands.replace(beginWrite(firstVersion), path, desired, known.version(), firstVersion);
         } else if (!reportedTaken) {
             reportedTaken = true;
             reportedRefused = false;
             reportAbsent(Absence.TAKEN);
         }
+    }
+
+    /**
+     * Returns a version that no request of the znode's current owner can match. Until the owner hears of the takeover,
+     * it can send a write for the current version and a delete for the next one, and the protocol cannot make them
+     * conditional on the czxid. If those versions are high, 0 is far enough from them.
+     */
+    private int firstVersionOfReplacement() {
+        int beyond = known.version() + 2;
+        return isOwn(known.owner()) || beyond > SKIPPED_VERSIONS_MAX ? 0 : beyond;
     }
 
     /**
@@ -537,13 +556,17 @@ public final class EphemeralNodeMachine implements SessionEvents {
 
     /** Begins a command that writes the desired data, and returns its ticket. */
     private int beginWrite() {
+        return beginWrite(known.version() + 1);
+    }
+
+    private int beginWrite(int resultingVersion) {
         int ticket = beginCommand();
         commandWrites = true;
         commandData = desired;
         if (unansweredWrites.size() == UNANSWERED_WRITES_MAX) {
             unansweredWrites.remove();
         }
-        unansweredWrites.add(new Write(desired, known.version()));
+        unansweredWrites.add(new Write(desired, resultingVersion));
         return ticket;
     }
 

@@ -17,7 +17,7 @@ public interface NodeCommands {
         SESSION_LOST,
         /** Another client has deleted the znode. */
         DELETED,
-        /** Another session owns a znode at this path. The machine leaves it alone. */
+        /** Another session, or another recipe of this client, owns a znode at this path. It is left alone. */
         TAKEN,
         /** The server rejects the znode. The machine retries periodically. */
         REFUSED,
@@ -54,8 +54,12 @@ public interface NodeCommands {
     /** Deletes a znode if it has this version. */
     void delete(int ticket, String path, int version);
 
-    /** Deletes a znode if it has this version, and creates it as an ephemeral znode, in one transaction. */
-    void replace(int ticket, String path, byte[] data, int version);
+    /**
+     * Deletes a znode if it has this version, and creates it as an ephemeral znode, in one transaction.
+     *
+     * @param firstVersion the version of the new znode; it is 0 regardless if the server rejects writes to the znode
+     */
+    void replace(int ticket, String path, byte[] data, int version, int firstVersion);
 
     /**
      * Schedules {@link EphemeralNodeMachine#backoffElapsed} after a backoff that grows with the attempt number,

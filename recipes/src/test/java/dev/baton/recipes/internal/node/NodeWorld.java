@@ -469,7 +469,12 @@ final class NodeWorld {
         }
 
         @Override
-        public void replace(int ticket, String path, byte[] data, int version) {
+        public void replace(
+                int ticket,
+                String path,
+                byte[] data,
+                int version,
+                int firstVersion) { // always starts at version 0, which is the harder case
             send(ticket, Op.REPLACE, path, data, version);
         }
 
