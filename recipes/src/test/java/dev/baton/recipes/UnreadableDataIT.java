@@ -24,6 +24,7 @@ import dev.baton.recipes.group.GroupView;
 import dev.baton.recipes.group.ProcessGroup;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.recipes.queue.WorkQueue;
+import dev.baton.recipes.lock.DistributedSemaphore;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
 import java.time.Duration;
@@ -179,5 +180,27 @@ class UnreadableDataIT extends RecipeSuite {
                 CreateOptions.DEFAULT.withAcl(List.of(new Acl(Perms.ADMIN, AclId.ANYONE))));
 
         assertThatThrownBy(() -> queue.take(Duration.ofSeconds(90))).isInstanceOf(NoAuthException.class);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aSemaphoreGrantsNothingWhileItCannotReadItsLimit(BackEnd on) throws Exception {
+        BatonClient owner = owner(on);
+        BatonClient client = client(on);
+        DistributedSemaphore semaphore = closing(DistributedSemaphore.on(client, path + "/permits", path + "/max", 5));
+        semaphore.setMaxPermits(5);
+        semaphore.acquire(LIMIT).release();
+
+        owner.setAcl(path + "/max", Acl.CREATOR_ALL);
+        client.addAuth(AuthInfo.digest("other", "secret")); // makes the semaphore read its limit again
+        client.sync(path);
+        var permit = semaphore.acquireAsync(LIMIT);
+        for (int i = 0; i < 20; i++) { // more round trips than an acquisition takes
+            client.sync(path);
+        }
+
+        assertThat(permit).isNotDone();
+        client.addAuth(OWNER);
+        assertHeld(get(permit));
     }
 }

@@ -173,7 +173,7 @@ public final class DistributedSemaphore implements AutoCloseable {
                     + " is fixed; to make it adjustable, pass a limit path to DistributedSemaphore.on");
         }
         Arguments.atLeast("maxPermits", newMax, 0);
-        return context.call(view -> limitNode.set(view, newMax));
+        return context.call(() -> limitNode.set(newMax));
     }
 
     /** Acquires one permit. See {@link #acquire(int, Duration)}. */

@@ -1,9 +1,11 @@
 package dev.baton.recipes.lock;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.CreateOptions;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.recipes.internal.node.BatchedNodeUpdater;
+import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import java.nio.ByteBuffer;
@@ -13,7 +15,7 @@ import org.slf4j.Logger;
 
 /**
  * A semaphore's limit, stored in a znode and kept up to date by a watch. The semaphore grants no permits until the
- * first reply arrives. Confined to the event loop, except for {@link #value}.
+ * first reply arrives, or while the server rejects reads. Confined to the event loop, except for {@link #value}.
  */
 final class LimitNode {
     private static final Logger LOG = SafeLogger.of(LimitNode.class);
@@ -21,9 +23,10 @@ final class LimitNode {
     private final BatonClient client;
     private final String path;
     private final int initially;
-    private final CompletableFuture<Void> known = new CompletableFuture<>();
+    private final BatchedNodeUpdater updater;
     private final Runnable changed;
     private volatile int value;
+    private CompletableFuture<Void> known = new CompletableFuture<>();
     private boolean seen;
     private boolean closed;
     private @Nullable ListenerRegistration watch;
@@ -32,6 +35,7 @@ final class LimitNode {
         this.changed = changed;
         this.client = client;
         this.path = path;
+        this.updater = new BatchedNodeUpdater(client, path);
         this.initially = initially;
         this.value = initially;
     }
@@ -45,7 +49,7 @@ final class LimitNode {
         return value;
     }
 
-    /** Returns how many permits can be taken now; 0 before the first reply and after {@link #close}. */
+    /** Returns how many permits can be taken now; 0 while the limit is unknown and after {@link #close}. */
     int grantable() {
         return seen && !closed ? value : 0;
     }
@@ -58,7 +62,7 @@ final class LimitNode {
     /** Watches the znode until the client or this object is closed. Further calls have no effect. */
     void follow() {
         if (watch == null && !closed) {
-            watch = NodeWatch.start(client, path, this::take, () -> known.complete(null));
+            watch = NodeWatch.start(client, path, this::take, this::forget, () -> known.complete(null));
         }
     }
 
@@ -72,8 +76,16 @@ final class LimitNode {
         changed.run();
     }
 
+    private void forget() {
+        if (seen && !closed) {
+            seen = false;
+            known = new CompletableFuture<>();
+        }
+    }
+
     private void take(NodeSnapshot node) {
-        if (!node.exists()) {
+        // A znode that has never had data was created as the parent of another one.
+        if (!node.exists() || (node.version() == 0 && node.bytes().length == 0)) {
             settle(initially);
         } else {
             byte[] data = node.bytes();
@@ -93,10 +105,12 @@ final class LimitNode {
     }
 
     /** Writes the limit, and creates the znode if it is missing. */
-    CompletableFuture<Void> set(BatonClient view, int newValue) {
+    CompletableFuture<Void> set(int newValue) {
         byte[] data = ByteBuffer.allocate(Integer.BYTES).putInt(newValue).array();
-        return view.createAsync(path, data, CreateOptions.DEFAULT.withParents().withOverwrite())
-                .thenApply(written -> null);
+        return Futures.mapped(
+                updater.change(
+                        "setMaxPermits", node -> data, NodeUpdate.WriteIdentity.DISTINCT, client.operationTimeout()),
+                written -> null);
     }
 
     @Override

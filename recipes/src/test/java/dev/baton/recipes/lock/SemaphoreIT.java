@@ -498,4 +498,27 @@ class SemaphoreIT extends RecipeSuite {
         awaitChildren(kind, path + "/leases", 0);
         assertThat(checks).hasValue(1);
     }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
+    void aLimitInAContainerOutlivesTheOtherChildren(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        LockHandle nested = Mutex.on(client, path + "/nested").acquire(LIMIT);
+        DistributedSemaphore semaphore = closing(DistributedSemaphore.on(client, path + "-permits", path, 5));
+
+        semaphore.setMaxPermits(1);
+        nested.release();
+
+        assertThat(children(on, path)).as("a child that keeps the container").contains("baton-keep");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void aLimitThatIsOnlyAParentCountsAsMissing(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        closing(Mutex.on(client, path + "/nested").acquire(LIMIT));
+
+        assertHeld(closing(DistributedSemaphore.on(client, path + "/permits", path, 5))
+                .acquire(5, LIMIT));
+    }
 }

@@ -90,27 +90,41 @@ public final class NodeWatch<T> extends SessionTask {
         return start(client, path, listener, () -> {});
     }
 
+    /** Like {@link #start(BatonClient, String, Consumer)}, with a callback for when the client is closed. */
+    public static ListenerRegistration start(
+            BatonClient client, String path, Consumer<NodeSnapshot> listener, Runnable clientClosed) {
+        return start(client, path, listener, () -> {}, clientClosed);
+    }
+
     /**
-     * Like {@link #start(BatonClient, String, Consumer)}, with a callback for when the client is closed.
+     * Like {@link #start(BatonClient, String, Consumer)}, with callbacks for when the znode cannot be read.
      *
+     * @param refused runs when the server rejects a read. The listener then gets the next state even if it is unchanged
      * @param clientClosed runs after all other calls, if the client is closed before the registration is
      */
     public static ListenerRegistration start(
-            BatonClient client, String path, Consumer<NodeSnapshot> listener, Runnable clientClosed) {
+            BatonClient client, String path, Consumer<NodeSnapshot> listener, Runnable refused, Runnable clientClosed) {
         BatonClient onLoop = RecipeContext.of(client).client();
-
-        Consumer<NodeSnapshot> ifChanged = new Consumer<>() {
+        var changes = new Object() {
             private @Nullable NodeSnapshot last;
 
-            @Override
-            public void accept(NodeSnapshot snapshot) {
+            CompletableFuture<NodeSnapshot> read() {
+                return readDataAsync(onLoop, path, false).whenComplete((snapshot, error) -> {
+                    if (error != null && !Failures.isFinal(error) && Failures.failureOf(error) == NodeFailure.REFUSED) {
+                        last = null;
+                        refused.run();
+                    }
+                });
+            }
+
+            void report(NodeSnapshot snapshot) {
                 if (!snapshot.equals(last)) {
                     last = snapshot;
                     listener.accept(snapshot);
                 }
             }
         };
-        return follow(client, path, Mode.FOLLOW, () -> readDataAsync(onLoop, path, false), ifChanged, clientClosed);
+        return follow(client, path, Mode.FOLLOW, changes::read, changes::report, clientClosed);
     }
 
     /**
