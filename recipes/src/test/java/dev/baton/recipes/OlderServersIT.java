@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -175,6 +176,19 @@ class OlderServersIT extends RecipeSuite {
 
         assertHeld(lock);
         assertThat(proxy.closes()).isLessThanOrEqualTo(4);
+    }
+
+    @Test
+    @Tag("extended")
+    void withoutMultiReadTheClientStillDeletesTheParentsOfItsLocks() throws Exception {
+        // Without containers, the server cannot remove the parent in the client's place.
+        var noContainers = closing(new ClosingProxy(RealBackEnd.BATON.oneMember(), OpCode.CREATE_CONTAINER, true));
+        BatonClient client = client(closing(new ClosingProxy(noContainers.connectString(), OpCode.MULTI_READ, true)));
+
+        Mutex.on(client, path).acquire(LIMIT).release();
+
+        await().atMost(LIMIT)
+                .until(() -> observer(RealBackEnd.BATON).exists(path).isEmpty());
     }
 
     /** Uses a lock. The test loads this class, the client and the recipes again, with Caffeine hidden. */
