@@ -26,7 +26,8 @@ import java.util.List;
  *
  * <p>The lease can be overestimated if the client is connected to an observer behind an observer master
  * ({@code observerMasterPort}) while an Apache ZooKeeper server is the leader. This client may then still consider
- * itself the holder after another has been admitted. The first two techniques are not affected.
+ * itself the holder after another has been admitted. The same can happen if an operator kills the session, deletes the
+ * holder's znode or lowers the servers' {@code maxSessionTimeout}. The first two techniques are not affected.
  *
  * <p>All methods are thread-safe, send no request and never block.
  */
