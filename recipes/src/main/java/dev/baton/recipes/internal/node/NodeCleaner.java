@@ -85,6 +85,12 @@ public final class NodeCleaner {
         public static Fingerprint of(NodeSnapshot node) {
             return new Fingerprint(node.czxid(), node.mzxid(), node.mtimeMillis(), node.bytes().length);
         }
+
+        boolean matches(Stat stat) {
+            // ZooKeeper 3.6 reports no timestamp for a znode that a transaction creates.
+            long mtime = mtimeMillis == 0 ? 0 : stat.mtime();
+            return equals(new Fingerprint(stat.czxid(), stat.mzxid(), mtime, stat.dataLength()));
+        }
     }
 
     private static final class Item implements Comparable<Item> {
@@ -337,7 +343,7 @@ public final class NodeCleaner {
             boolean hasChildren = stat.numChildren() > selectedChildren.getOrDefault(item.path, 0);
             if (item.fingerprint.equals(Fingerprint.UNCERTAIN)) {
                 leaveToServer(item);
-            } else if (!item.fingerprint.equals(Fingerprint.of(stat)) || stat.aversion() != 0) {
+            } else if (!item.fingerprint.matches(stat) || stat.aversion() != 0) {
                 LOG.debug("not deleting a znode that another client has replaced or changed path={}", item.path);
             } else if (hasChildren && !item.ofParticipants && !item.childPending) {
                 LOG.debug("not deleting a znode that has other children path={}", item.path);
