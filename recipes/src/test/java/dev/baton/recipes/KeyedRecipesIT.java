@@ -18,6 +18,7 @@ import dev.baton.recipes.atomic.DistributedRateLimiter;
 import dev.baton.recipes.atomic.DistributedRateLimiter.Rate;
 import dev.baton.recipes.atomic.IdAllocator;
 import dev.baton.recipes.atomic.IdempotentExecutor;
+import dev.baton.recipes.barrier.DistributedCyclicBarrier;
 import dev.baton.recipes.internal.node.NodeCleaner;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.lock.CohortLock;
@@ -356,6 +357,7 @@ class KeyedRecipesIT extends RecipeSuite {
                         at -> DistributedRateLimiter.on(client, at, Rate.of(1, Duration.ofHours(1)))
                                 .acquire(LIMIT),
                 "/counter", at -> DistributedCounter.on(client, at).incrementAndGet(),
+                "/barrier", at -> DistributedCyclicBarrier.on(client, at, 1).await(LIMIT),
                 "/ids", at -> IdAllocator.on(client, at).next());
 
         for (var writer : writers.entrySet()) {

@@ -10,6 +10,7 @@ import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.NodeUpdate;
+import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -152,13 +153,19 @@ public final class ServiceDiscovery {
         }
         byte[] json = InstanceJson.write(instance);
         String path = path(instance.name(), instance.id());
+        NodeUpdate.Change replacement = new NodeUpdate.Change() {
+            @Override
+            public byte[] apply(NodeSnapshot present) {
+                return json;
+            }
+
+            @Override
+            public boolean keepsContainer() {
+                return false; // an instance with a child could not be removed
+            }
+        };
         return context.call(view -> NodeUpdate.runAsync(
-                        view,
-                        "put",
-                        path,
-                        snapshot -> json,
-                        NodeUpdate.WriteIdentity.DISTINCT,
-                        client.operationTimeout())
+                        view, "put", path, replacement, NodeUpdate.WriteIdentity.DISTINCT, client.operationTimeout())
                 .thenApply(settled -> null));
     }
 

@@ -288,6 +288,27 @@ class RolloutIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(calm = true)
+    void aRolloutThatIsCancelledWhileItsFirstWriteIsUnresolvedIsWithdrawn(BackEnd kind) throws Exception {
+        ConfigStore direct = ConfigStore.on(client(kind), path);
+        ConfigVersion good = direct.publish(update("good"));
+        FaultProxy link = link(kind);
+        BatonClient client = client(link, LONG_SESSION);
+        awaitAnswer(client);
+        link.refuse();
+        link.loseReply(1);
+        var rollout = ConfigStore.on(client, path).rollOutAsync(update("canary"), RolloutPlan.percentages(LIMIT, 100));
+        await("staged").atMost(LIMIT).until(() -> direct.staged().isPresent());
+        cut(link, client);
+
+        rollout.cancel(false);
+        link.heal();
+
+        await("withdrawn").atMost(LIMIT).until(() -> direct.staged().isEmpty());
+        assertThat(direct.current()).isEqualTo(good);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(calm = true)
     void aRollbackReachesTheInstancesAfterTheStateWasDeleted(BackEnd kind) throws Exception {
         ConfigStore store = ConfigStore.on(client(kind), path);
         ConfigVersion good = store.publish(update("good"));

@@ -224,11 +224,6 @@ public final class BatchedNodeUpdater {
         public @Nullable Duration timeToLive() {
             return batch.get(0).edit.timeToLive();
         }
-
-        @Override
-        public boolean keepsContainer() {
-            return true; // a counter or limiter that restarted from zero would repeat ids or over-grant
-        }
     }
 
     /** Takes the next calls that can share a write, which are those that resolve a lost reply in the same way. */

@@ -75,10 +75,10 @@ public final class NodeUpdate extends SessionTask {
 
         /**
          * Returns whether the update may add a child to an existing znode, to keep it from being removed if it is a
-         * container.
+         * container. State that restarted from zero would repeat ids, permits or phases.
          */
         default boolean keepsContainer() {
-            return false;
+            return true;
         }
     }
 
