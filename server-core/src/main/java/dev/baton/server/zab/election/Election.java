@@ -76,6 +76,9 @@ public final class Election {
     /** Whether the last election was decided unanimously. */
     private boolean unanimous;
 
+    /** Whether the last decision has not led to an established leader. */
+    private boolean lastDecisionUnconfirmed;
+
     /** Whether this member is withholding its proposal until it hears from a voter. */
     private boolean unheard;
 
@@ -322,6 +325,7 @@ public final class Election {
      */
     public void established(long epoch) {
         current = current.withPeerEpoch(epoch);
+        lastDecisionUnconfirmed = false;
     }
 
     /**
@@ -649,10 +653,13 @@ public final class Election {
 
     /** Returns whether all voters that could still send a better vote have cast the wanted one. */
     private boolean allPeersReplied(Notification wanted) {
+        // In a partial partition, another member can still relay the better vote of an unreachable voter. Deciding too
+        // early then forces everyone into a new round, so don't risk it twice in a row.
+        boolean skipsSilent = settings.decideWhenReachableAgree() && !lastDecisionUnconfirmed;
         for (long voter : quorum.voters()) {
             boolean agrees = voter == self || looking.hasGiven(voter, wanted);
             boolean silent = !reachable.contains(voter) || abstaining.contains(voter);
-            boolean skipped = settings.decideWhenReachableAgree() && silent;
+            boolean skipped = skipsSilent && silent;
             if (!agrees && !skipped) {
                 return false;
             }
@@ -672,6 +679,7 @@ public final class Election {
         unanimous = histories.includeAllVoters(supporters(looking, new Notification(PeerState.LOOKING, vote, "")));
         finalizeAt = NEVER;
         result = new ElectionResult(role, vote);
+        lastDecisionUnconfirmed = true;
     }
 
     private boolean beats(Vote challenger, Vote holder) {

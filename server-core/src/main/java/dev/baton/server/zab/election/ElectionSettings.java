@@ -6,8 +6,9 @@ package dev.baton.server.zab.election;
  * @param finalizeWaitNanos how long a member waits for a better vote once a quorum agrees
  * @param notifyMinNanos the initial interval at which a member resends its vote, which doubles each time
  * @param notifyMaxNanos the maximum resend interval
- * @param decideWhenReachableAgree whether an election finishes as soon as all connected voters agree. All members must
- *     be Baton servers: Apache ZooKeeper always waits, so a member that decided 200 ms earlier would find no leader
+ * @param decideWhenReachableAgree whether an election finishes as soon as all connected voters agree, unless the
+ *     previous one established no leader. All members must be Baton servers: Apache ZooKeeper always waits, so a member
+ *     that decided 200 ms earlier would find no leader
  * @param emptyStart when this member elects a candidate without data
  */
 public record ElectionSettings(

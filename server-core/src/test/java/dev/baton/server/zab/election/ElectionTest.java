@@ -84,6 +84,39 @@ class ElectionTest {
                 """);
     }
 
+    /** Member 1 learns of member 3 only through member 2. If it kept deciding early, it would restart every election. */
+    @Test
+    void afterAFailedElectionTheShortcutIsNotUsedUntilALeaderIsEstablished() {
+        ElectionTranscript.play(1, 3, ElectionSettings.DEFAULTS.decidingWhenReachableAgree(), """
+                0 reach 2
+                    to 2: LOOKING none/r0
+                0 start 0x100000005 e1
+                    to 2: LOOKING 1(0x100000005 e1)/r1
+                    to 3: LOOKING 1(0x100000005 e1)/r1
+                1 from 2: LOOKING 2(0x100000005 e1)/r1
+                    to 2: LOOKING 2(0x100000005 e1)/r1
+                    to 3: LOOKING 2(0x100000005 e1)/r1
+                    decides FOLLOWING 2
+                2 start 0x100000005 e1
+                    to 2: LOOKING 1(0x100000005 e1)/r2
+                    to 3: LOOKING 1(0x100000005 e1)/r2
+                3 from 2: LOOKING 2(0x100000005 e1)/r2
+                    to 2: LOOKING 2(0x100000005 e1)/r2
+                    to 3: LOOKING 2(0x100000005 e1)/r2
+                4 from 2: LOOKING 3(0x100000005 e1)/r2
+                    to 2: LOOKING 3(0x100000005 e1)/r2
+                    to 3: LOOKING 3(0x100000005 e1)/r2
+                204 deadline
+                    decides FOLLOWING 3
+                300 established e2
+                400 start 0x200000001 e2
+                    to 2: LOOKING 1(0x200000001 e2)/r3
+                    to 3: LOOKING 1(0x200000001 e2)/r3
+                401 from 2: LOOKING 1(0x200000001 e2)/r3
+                    decides LEADING 1
+                """);
+    }
+
     /** If a leader can send but not receive, it would win and never know it. */
     @Test
     void whoDoubtsItsEarsAsksAndStandsForNothingUntilItHears() {
