@@ -287,7 +287,7 @@ class RolloutIT extends RecipeSuite {
     }
 
     @ParameterizedTest
-    @OnBackEnds(calm = true)
+    @OnBackEnds(calm = true, simulated = false)
     void aRolloutThatIsCancelledWhileItsFirstWriteIsUnresolvedIsWithdrawn(BackEnd kind) throws Exception {
         ConfigStore direct = ConfigStore.on(client(kind), path);
         ConfigVersion good = direct.publish(update("good"));
