@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * reaches that zxid. If the digests differ, the leader sends all of them to every learner. Observer masters relay both
  * directions. Each member judges only itself: it has diverged if a quorum shares a digest other than its own. Without
  * such a quorum, a difference does not show who is right, so it is only reported. Members that send no digest count
- * for neither side.
+ * for neither side, and neither do members that have loaded the leader's snapshot during a dispute.
  */
 final class DigestComparison {
     private static final long NEVER = Long.MAX_VALUE;
@@ -62,6 +63,12 @@ final class DigestComparison {
 
     /** The latest digests that differed without any having a quorum, or empty, and when they were seen. */
     private final SortedMap<Long, Long> undecided = new TreeMap<>();
+
+    /** The learners that differ from this leader while no quorum shows who is right, even if they have disconnected. */
+    private final SortedSet<Long> dissenters = new TreeSet<>();
+
+    /** The learners that got this leader's snapshot during the dispute. Their digests only repeat the leader's. */
+    private final SortedSet<Long> copies = new TreeSet<>();
 
     private long undecidedNanos;
     private long nextRoundNanos = Long.MIN_VALUE;
@@ -106,7 +113,34 @@ final class DigestComparison {
         rounds.clear();
         differingSince.clear();
         undecided.clear();
+        dissenters.clear();
+        copies.clear();
         holdUntilNanos = NEVER;
+    }
+
+    /** Returns whether this leader's data differs from a learner's, and the connected voters could not decide. */
+    boolean isDisputed() {
+        return !dissenters.isEmpty();
+    }
+
+    /** Records that a learner's data is about to be replaced with this member's. */
+    void sendingSnapshot(long learner) {
+        if (isDisputed()) {
+            copies.add(learner);
+        }
+    }
+
+    private void updateDispute(Round round) {
+        Long own = round.digests.get(self);
+        if (digestOfQuorum(round) != null) {
+            dissenters.clear();
+        } else if (hasEndedUndecided(round)) {
+            dissenters.addAll(round.digests.keySet());
+        }
+        dissenters.removeIf(member -> Objects.equals(own, round.digests.get(member)));
+        if (!isDisputed()) {
+            copies.clear();
+        }
     }
 
     /** Forgets a learner whose connection has closed, since it may return with other data. */
@@ -230,6 +264,7 @@ final class DigestComparison {
         if (reply.digests().containsKey(learner)) {
             compareWith(learner, reply.zxid(), round);
         }
+        updateDispute(round);
         if (round.digests.values().stream().distinct().count() > 1) {
             zab.learnersWithDigests().forEach(each -> send(each, reply.zxid(), round));
         }
@@ -331,7 +366,8 @@ final class DigestComparison {
     private @Nullable Long digestOfQuorum(Round round) {
         return round.digests.values().stream()
                 .distinct()
-                .filter(digest -> zab.quorum().isQuorum(member -> digest.equals(round.digests.get(member))))
+                .filter(digest -> zab.quorum()
+                        .isQuorum(member -> !copies.contains(member) && digest.equals(round.digests.get(member))))
                 .findFirst()
                 .orElse(null);
     }
@@ -387,6 +423,9 @@ final class DigestComparison {
         return "the data of member " + self + " differs from that of members " + others
                 + ", and no quorum of equal digests shows which is right."
                 + (groups.isEmpty() ? "" : " The groups with equal data are " + named + ".")
+                + (copies.isEmpty()
+                        ? ""
+                        : " Members " + copies + " do not count, because they copied the leader's data.")
                 + " Nothing is overwritten. Start any missing"
                 + " voter, or choose the data to keep as 'Data of a member differs' in the runbook describes.";
     }
@@ -401,6 +440,8 @@ final class DigestComparison {
 
     private void send(long learner, long zxid, Round round) {
         round.asked.add(learner);
-        zab.reply(learner, new PeerMessage.Digests(zxid, new TreeMap<>(round.digests)));
+        SortedMap<Long, Long> digests = new TreeMap<>(round.digests);
+        digests.keySet().removeAll(copies);
+        zab.reply(learner, new PeerMessage.Digests(zxid, digests));
     }
 }

@@ -117,7 +117,8 @@ public final class Server implements PeerListener {
         context.nowNanos = started ? Math.max(context.nowNanos, nowNanos) : nowNanos;
         context.wallMillis = wallMillis;
         zab.setTime(context.nowNanos);
-        zab.setSnapshotBytes(snapshotBytes());
+        // During a dispute, prefer a DIFF of any size: a snapshot would replace the data that can settle it.
+        zab.setSnapshotBytes(context.digests.isDisputed() ? Long.MAX_VALUE : snapshotBytes());
         service.reads.beginTurn();
         if (!started) {
             started = true;
@@ -558,6 +559,7 @@ public final class Server implements PeerListener {
     private void takeResults() {
         while (zab.takeProgress()) {
             for (Long learner = zab.pollSnapshotRequest(); learner != null; learner = zab.pollSnapshotRequest()) {
+                context.digests.sendingSnapshot(learner);
                 treeSender.want(learner);
             }
             for (PeerCommand.Disconnect end = zab.pollDisconnect(); end != null; end = zab.pollDisconnect()) {

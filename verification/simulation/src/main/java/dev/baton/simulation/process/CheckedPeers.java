@@ -110,7 +110,8 @@ final class CheckedPeers implements PeerConnections {
             snapshotBytes = Math.max(snapshotBytes, snapshotBytesAtLeaderInfo);
         }
         ViolationError.unless(
-                bytes <= Math.max(snapshotBytes, server.window().smallDiffBytes()),
+                server.largeDiffsAllowed()
+                        || bytes <= Math.max(snapshotBytes, server.window().smallDiffBytes()),
                 "C1",
                 "%s sends a DIFF of %s bytes, although a snapshot has at most %s",
                 server,

@@ -98,6 +98,7 @@ public final class SimServer implements SocketOwner {
     private boolean damagesTree;
     private boolean damagesSnapshots;
     private boolean divergenceExpected;
+    private boolean largeDiffsAllowed;
 
     /** @param diskLatencyMaxNanos longest latency of a healthy disk */
     public SimServer(SimCluster cluster, ServerConfig config, int number, long diskLatencyMaxNanos) {
@@ -296,6 +297,15 @@ public final class SimServer implements SocketOwner {
     /** Sets whether some member has a damaged tree. Only then may digests differ. */
     public void expectDivergence(boolean expected) {
         divergenceExpected = expected;
+    }
+
+    /** Lets this member send a DIFF of any size, as a leader does while its data is in dispute. For scripts only. */
+    public void allowLargeDiffs() {
+        largeDiffsAllowed = true;
+    }
+
+    boolean largeDiffsAllowed() {
+        return largeDiffsAllowed;
     }
 
     void onRecovered(DataTree tree) {

@@ -6,6 +6,7 @@ import dev.baton.server.statemachine.Server;
 import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.StorageOp;
 import dev.baton.server.zab.ZabConfig;
+import dev.baton.simulation.disk.DiskCopy;
 import dev.baton.simulation.net.Network;
 import dev.baton.simulation.process.SimServer;
 import dev.baton.wire.op.SetData;
@@ -106,14 +107,7 @@ class DivergedDataTest {
         SimServer damaged = restartDamaged(1);
         assertOnlyRepaired(damaged);
         List<String> kept = divergedFiles(damaged);
-        ScriptedClient client = ensemble.open(damaged);
-        for (int i = 0; i <= StorageOp.Purge.SNAPSHOTS_KEPT_MIN; i++) {
-            ensemble.ok(client, WRITE);
-            damaged.step(Server::takeSnapshot);
-            ensemble.run(3 * Ensemble.TICK);
-        }
-        damaged.purge();
-        ensemble.run(Ensemble.TICK);
+        purgeOldFiles(damaged);
 
         assertThat(kept).anyMatch(name -> name.contains("/log.")).anyMatch(name -> name.contains("/snapshot."));
         assertThat(divergedFiles(damaged)).isEqualTo(kept);
@@ -138,6 +132,63 @@ class DivergedDataTest {
         ensemble.member(1).start();
 
         assertOnlyRepaired(ensemble.member(damaged));
+    }
+
+    @Test
+    void theThirdMemberDecidesEvenIfASnapshotIsSmallerThanWhatItMissed() {
+        start(3, 0, zab -> zab);
+        restartOnly(3, 2);
+        ensemble.awaitAllServing();
+        ScriptedClient client = ensemble.open(ensemble.leader());
+        for (int i = 0; i < 20; i++) {
+            ensemble.ok(client, new SetData.Request("/", new byte[100_000], -1));
+        }
+        ensemble.leader().allowLargeDiffs();
+
+        ensemble.member(1).start();
+
+        assertOnlyRepaired(ensemble.member(3));
+    }
+
+    @Test
+    void aMemberThatCopiesTheLeaderDuringADisputeDoesNotDecideIt() {
+        start(3, 0, zab -> zab);
+        restartOnly(3, 2);
+        ensemble.awaitAllServing();
+        purgeOldFiles(ensemble.leader());
+        // After another restart, the leader's history begins at its last snapshot.
+        ensemble.servers().forEach(SimServer::crash);
+        Stream.of(2, 3).forEach(id -> ensemble.member(id).start());
+        ensemble.awaitAllServing();
+        ensemble.run(Ensemble.TICK);
+
+        restartEmpty(1);
+
+        assertNothingReplaced();
+        assertThat(problemsOf(3).get(0)).contains("members [2]", "Members [1] do not count");
+
+        // The operator chooses the leader's data.
+        restartEmpty(2);
+        ensemble.run(10 * Ensemble.TICK);
+        assertThat(problemsOf(1, 2, 3)).containsOnly("");
+    }
+
+    private void purgeOldFiles(SimServer member) {
+        ScriptedClient client = ensemble.open(member);
+        for (int i = 0; i <= StorageOp.Purge.SNAPSHOTS_KEPT_MIN; i++) {
+            ensemble.ok(client, WRITE);
+            member.step(Server::takeSnapshot);
+            ensemble.run(3 * Ensemble.TICK);
+        }
+        member.purge();
+        ensemble.run(Ensemble.TICK);
+    }
+
+    private void restartEmpty(int id) {
+        SimServer member = ensemble.member(id);
+        member.crash();
+        member.replaceDisk(DiskCopy.empty());
+        member.start();
     }
 
     @ParameterizedTest(name = "writes: {0}")
