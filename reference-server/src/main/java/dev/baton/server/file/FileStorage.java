@@ -48,6 +48,11 @@ public final class FileStorage implements Storage {
     private final List<DiskSpace> space;
     private boolean started;
     private StartTimes startTimes = StartTimes.NONE;
+    private long foreignZxid = Zxid.NONE;
+
+    /** Whether the directory had a snapshot before this start. */
+    private boolean usedBefore;
+
     private boolean closed;
 
     /** Creates the storage. No file is accessed before {@link #recover()}. */
@@ -153,9 +158,11 @@ public final class FileStorage implements Storage {
             if (dir.isSplit()) {
                 locks.add(dir.files().lock(dir.logRoot()));
             }
+            usedBefore = !dir.snapshotFiles().isEmpty();
             Recovery recovery = new Recovery(dir, options, epochs, ensemble);
             RecoveredState recovered = recovery.run();
             startTimes = recovery.times();
+            foreignZxid = recovery.foreignZxid();
             snapshots.refuse(recovery.refusedSnapshots());
             log.start(recovered.lastZxid());
             started = true;
@@ -195,9 +202,19 @@ public final class FileStorage implements Storage {
      * {@link #submit}.
      *
      * @throws IOException if the file cannot be written
+     * @throws StorageException if the log belongs to another history than the snapshot
      */
     public void serveAlone(RecoveredState recovered) throws IOException {
-        if (!Zxid.isStart(recovered.lastZxid()) && dir.logFiles().isEmpty()) {
+        // In an ensemble, the comparison of digests finds and repairs this.
+        if (foreignZxid != Zxid.NONE) {
+            throw new StorageException("From " + Zxid.format(foreignZxid) + " on, the transaction log in " + dir.logs()
+                    + " does not match the snapshot in " + dir.snapshots()
+                    + ". If you have restored or replaced dataDir, move the log files of the previous data away."
+                    + " Otherwise use 'baton restore' with an earlier zxid.");
+        }
+        // A new or freshly restored directory has no log yet.
+        boolean expectsLog = recovered.lastZxid() == Zxid.NONE ? usedBefore : !Zxid.isStart(recovered.lastZxid());
+        if (expectsLog && dir.logFiles().isEmpty()) {
             LOG.warn(
                     "there is no transaction log in {}: starting from the snapshot at {}. Any later changes are lost,"
                             + " unless the server was shut down gracefully. Check dataLogDir",

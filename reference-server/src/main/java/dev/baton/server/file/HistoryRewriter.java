@@ -73,10 +73,8 @@ final class HistoryRewriter {
         if (moved) {
             files.sync(dir.snapshots());
         }
-        // The marker must never outlive the last log file, or recovery would report a lost log directory.
-        if (dir.logFiles().stream().allMatch(log -> log.zxid() > zxid)) {
-            new LogMarker(dir).clear();
-        }
+        // The marker must never name a file that is moved aside, or recovery would report it as lost.
+        new LogMarker(dir).update(zxid);
         moveLogsAfter(zxid, replaced);
         if (cut != null) {
             // Keep a copy of the removed records, so that an operator can still recover them.

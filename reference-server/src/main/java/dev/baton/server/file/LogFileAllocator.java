@@ -89,7 +89,7 @@ final class LogFileAllocator implements AutoCloseable {
         }
         opener.rename(tmp, dir.logFile(zxid));
         opener.sync(dir.logs());
-        new LogMarker(dir).set();
+        new LogMarker(dir).set(zxid);
         ready.channel.position(LogFormat.HEADER_BYTES);
         return new Fresh(ready.channel, ready.size);
     }

@@ -3,6 +3,8 @@ package dev.baton.server.file;
 import dev.baton.server.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * Without it, a lost or unmounted log directory would look like a server that has written nothing since its last
  * snapshot.
  *
- * <p>The marker exists only while a log file does: it is written after the first log file is created, and removed
- * before log files are moved aside. It contains the path of the log directory, for error messages.
+ * <p>The marker exists only while a log file does: it is written after a log file is created, and updated before
+ * log files are moved aside. Its first line is the path of the log directory, for error messages. The second is the
+ * zxid in the name of the newest log file, which reveals an outdated directory.
  */
 final class LogMarker {
     private static final String NAME = "baton-needs-log";
@@ -24,10 +27,11 @@ final class LogMarker {
         this.file = dir.snapshots().resolve(NAME);
     }
 
-    /** Writes the marker if it does not exist. Call this after making a log file durable. */
-    void set() throws IOException {
-        if (dir.isSplit() && !dir.files().exists(file)) {
-            dir.replaceText(file, dir.logRoot().toAbsolutePath() + "\n");
+    /** Writes the marker. Call this after making the log file for this zxid durable. */
+    void set(long zxid) throws IOException {
+        String text = dir.logRoot().toAbsolutePath() + "\n" + Long.toHexString(zxid);
+        if (dir.isSplit() && !text.lines().toList().equals(lines())) {
+            dir.replaceText(file, text + "\n");
         }
     }
 
@@ -38,10 +42,18 @@ final class LogMarker {
         }
     }
 
-    /** Makes the marker match the log files, which a crash, an operator or another server may have changed. */
-    void update() throws IOException {
-        if (dir.isSplit() && !dir.logFiles().isEmpty()) {
-            set();
+    private List<String> lines() throws IOException {
+        return dir.files().exists(file) ? List.of(dir.readText(file).strip().split("\n", -1)) : List.of();
+    }
+
+    /** Makes the marker match the log files that begin at this zxid or earlier. */
+    void update(long upTo) throws IOException {
+        OptionalLong newest = dir.logFiles().stream()
+                .mapToLong(DataDir.Numbered::zxid)
+                .filter(zxid -> zxid <= upTo)
+                .max();
+        if (dir.isSplit() && newest.isPresent()) {
+            set(newest.getAsLong());
         } else {
             clear();
         }
@@ -50,21 +62,29 @@ final class LogMarker {
     /** Returns the directory that had the log if the log is needed but missing, or null. */
     @Nullable
     String missingLogDir() throws IOException {
-        return dir.files().exists(file) && dir.logFiles().isEmpty()
-                ? dir.readText(file).strip()
-                : null;
+        return dir.files().exists(file) && dir.logFiles().isEmpty() ? lines().get(0) : null;
     }
 
     /** @throws StorageException if the log is needed but missing */
     void requireLog() throws IOException {
-        String former = missingLogDir();
-        if (former != null) {
-            throw new StorageException("There is no transaction log in " + dir.logs() + ", but the snapshots in "
-                    + dir.snapshots() + " lack the latest transactions, which were logged in " + former
+        List<String> lines = lines();
+        // Earlier versions wrote only the first line.
+        long newest = lines.size() > 1 && lines.get(1).matches("\\p{XDigit}{1,16}")
+                ? Long.parseUnsignedLong(lines.get(1), 16)
+                : 0;
+        List<DataDir.Numbered> logs = dir.logFiles();
+        if (!lines.isEmpty() && logs.stream().allMatch(log -> log.zxid() < newest)) {
+            String missing = logs.isEmpty()
+                    ? "transaction log"
+                    : "file " + dir.logFile(newest).getFileName();
+            throw new StorageException("There is no " + missing + " in " + dir.logs() + ", but the snapshots in "
+                    + dir.snapshots() + " lack the latest transactions, which were logged in " + lines.get(0)
                     + ". Check dataLogDir and whether its disk is mounted. If the log is lost, remove "
-                    + dir.snapshots() + " on a member of a working ensemble, so that it resynchronizes from the others."
+                    + dir.snapshots() + " and " + dir.logs()
+                    + " on a member of a working ensemble, so that it resynchronizes from the others."
                     + " Otherwise restore a backup, or accept the loss with 'baton restore " + dir.root()
-                    + " --from-logs " + dir.root() + " --to DIR', which keeps fencing tokens increasing.");
+                    + " --from-logs " + (logs.isEmpty() ? dir.root() : dir.logRoot())
+                    + " --to DIR', which keeps fencing tokens increasing.");
         }
     }
 }

@@ -66,6 +66,9 @@ final class Recovery {
     /** The snapshot and logs from which the tree was built. */
     private final Set<Path> used = new LinkedHashSet<>();
 
+    /** The first transaction of an epoch that does not fit the intact tree before it, or {@link Zxid#NONE}. */
+    private long foreignZxid = Zxid.NONE;
+
     private StartTimes times = StartTimes.NONE;
 
     Recovery(DataDir dir, FileStorageOptions options, EpochFiles epochs, EnsembleFile ensemble) {
@@ -117,7 +120,10 @@ final class Recovery {
         }
         long replayed = System.nanoTime();
         syncUsedFiles();
-        new LogMarker(dir).update();
+        // The operator must be able to move a foreign log away without it being reported as lost.
+        if (foreignZxid == Zxid.NONE) {
+            new LogMarker(dir).update(Long.MAX_VALUE);
+        }
         times = new StartTimes(
                 (System.nanoTime() - begun) / NANOS_PER_MILLI,
                 (loaded - begun) / NANOS_PER_MILLI,
@@ -192,6 +198,11 @@ final class Recovery {
     /** Returns how long {@link #run} took. */
     StartTimes times() {
         return times;
+    }
+
+    /** Returns the zxid from which the log appears to belong to another history, or {@link Zxid#NONE}. */
+    long foreignZxid() {
+        return foreignZxid;
     }
 
     /** Returns the snapshots that {@link #run} could not use, although they look complete. */
@@ -306,7 +317,8 @@ final class Recovery {
                 throw new StorageException(
                         "There are transaction logs in " + dir.logs() + " but no snapshot in " + dir.snapshots()
                                 + ". Without one it is unknown whether the logs are complete. Check dataDir and whether"
-                                + " its disk is mounted. If the snapshots are lost, move " + dir.logs()
+                                + " its disk is mounted. If the snapshots are lost, move " + dir.snapshots()
+                                + (dir.isSplit() ? " and " + dir.logs() : "")
                                 + " away on a member of a working ensemble, so that it resynchronizes from the others."
                                 + " Otherwise restore a backup. Set snapshot.trust.empty=true once only if the logs come"
                                 + " from a server older than 3.5.");
@@ -421,6 +433,7 @@ final class Recovery {
 
     /** Applies a transaction and verifies the digest. May run on the {@link LoadThread}. */
     private void apply(TxnEntry entry) {
+        boolean beginsEpoch = Zxid.epoch(entry.zxid()) > Zxid.epoch(tree.lastZxid());
         tree.apply(entry.header(), entry.txn(), TreeListener.NONE);
         if (entry.digest() != null
                 && entry.digest().version() == SnapshotFormat.DIGEST_VERSION
@@ -428,6 +441,7 @@ final class Recovery {
                 && entry.digest().treeDigest() != tree.digest()) {
             // Log only the first mismatch, since later digests usually differ as a consequence.
             if (digestMismatches++ == 0) {
+                foreignZxid = beginsEpoch ? entry.zxid() : Zxid.NONE;
                 LOG.warn("the tree differs from the digest in the log zxid=0x{}", Long.toHexString(entry.zxid()));
             }
         }

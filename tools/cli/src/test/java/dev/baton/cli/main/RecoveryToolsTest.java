@@ -373,6 +373,34 @@ class RecoveryToolsTest {
     }
 
     @Test
+    void aServerRefusesAnOutdatedLogDirectory() throws IOException, InterruptedException {
+        start("split", "dataLogDir=DIR/log");
+        client.create("/earlier", null);
+        client.close();
+        server.close();
+        start("split", "dataLogDir=DIR/unmounted");
+        client.create("/acknowledged", null);
+        client.close();
+        server.kill();
+
+        assertThatThrownBy(() -> start("split", "dataLogDir=DIR/log")).hasMessageContaining(dir + "/unmounted");
+    }
+
+    @Test
+    void aServerRefusesTheLogOfAnotherRestore() throws IOException, InterruptedException {
+        run(0, "restore DIR/data --to DIR/first");
+        client.create("/later", null);
+        run(0, "restore DIR/data --to DIR/second --above-token " + (1L << 61));
+        start("second", "dataLogDir=DIR/log");
+        client.create("/lock", null, EPHEMERAL);
+        client.close();
+        server.close();
+
+        assertThatThrownBy(() -> start("first", "dataLogDir=DIR/log")).hasMessageContaining("does not match");
+        start("first", "dataLogDir=DIR/empty");
+    }
+
+    @Test
     void afterACleanShutdownTheLogIsNotNeeded() throws IOException, InterruptedException {
         start("split", "dataLogDir=DIR/log");
         client.create("/acknowledged", null);
