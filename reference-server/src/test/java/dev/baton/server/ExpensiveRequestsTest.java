@@ -263,7 +263,51 @@ class ExpensiveRequestsTest {
     @ParameterizedTest
     @MethodSource("operations")
     void theServerSurvivesAndKeepsServingOthers(OpCode op) throws Exception {
-        Attack attack = attackWith(op);
+        assertHarmless(attackWith(op));
+    }
+
+    @Test
+    void aclChecksWithManyIdentities() throws IOException {
+        List<OpRequest> requests = new ArrayList<>(listOf(120, i -> digest(colliding(i))));
+        requests.addAll(Collections.nCopies(1_000, new SetData.Request("/acl", null, -1)));
+        assertHarmless(new Attack(requests, MANY));
+    }
+
+    @Test
+    void quotaStatisticsThatAreCountedAgainAndAgain() throws IOException {
+        String statistics = "/zookeeper/quota/wide/zookeeper_stats";
+        List<OpRequest> requests = new ArrayList<>(List.of(create("/zookeeper/quota/wide", 0)));
+        requests.addAll(Collections.nCopies(
+                1_000, multi(8, i -> i % 2 == 0 ? create(statistics, 0) : new Delete.Request(statistics, -1))));
+        assertHarmless(new Attack(requests, 8));
+    }
+
+    @Test
+    void aFullTreeTogetherWithWatchesAndLargeReplies() throws IOException {
+        List<RawClient> watchers = new ArrayList<>();
+        try (RawClient owner = RawClient.session(port)) {
+            OpRequest filler =
+                    new Create.Request("/filler", new byte[350_000], Acl.OPEN, CreateMode.EPHEMERAL_SEQUENTIAL.flag());
+            int err;
+            do {
+                err = owner.call(filler).header().err();
+            } while (err == 0);
+            for (int i = 0; i < 32; i++) {
+                RawClient watcher = RawClient.session(port);
+                watchers.add(watcher);
+                // A character beyond Latin-1 doubles the memory of a string.
+                send(watcher, encode(watcher, List.of(new Exists.Request("/\u20ac" + i + MEGABYTE, true))), false);
+            }
+            assertHarmless(new Attack(listOf(6, i -> multiRead(64 >> i, new GetData.Request("/wide", false))), MANY));
+            owner.call(new CloseSession.Request());
+        } finally {
+            for (RawClient watcher : watchers) {
+                watcher.close();
+            }
+        }
+    }
+
+    private void assertHarmless(Attack attack) throws IOException {
         List<RawClient> attackers = new ArrayList<>();
         try (RawClient witness = RawClient.session(port)) {
             for (int i = 0; i <= attack.silentCount(); i++) {
@@ -277,10 +321,13 @@ class ExpensiveRequestsTest {
             if (attack.silentCount() > 0) {
                 attackers.stream().skip(1).forEach(silent -> threads.execute(() -> send(silent, frames, false)));
                 // Clients that read nothing never learn how far the server has got, so this part has a fixed length.
-                CompletableFuture<?> over = new CompletableFuture<>()
-                        .completeOnTimeout(op, attack.silentCount() > 8 ? 700 : 150, TimeUnit.MILLISECONDS);
-                longest = Collections.max(List.of(longest, longestWriteUntil(witness, over)));
+                longest = Collections.max(List.of(longest, longestWriteUntil(witness, after(TICK))));
             }
+            // Cleaning up after the attackers takes time too.
+            for (RawClient attacker : attackers) {
+                attacker.close();
+            }
+            longest = Collections.max(List.of(longest, longestWriteUntil(witness, after(TICK.dividedBy(10)))));
 
             assertThat(longest).isLessThan(TICK);
         } finally {
@@ -303,8 +350,7 @@ class ExpensiveRequestsTest {
                 attackers.add(attacker);
                 threads.execute(() -> send(attacker, incomplete, false));
             }
-            CompletableFuture<?> over = new CompletableFuture<>().completeOnTimeout(frame, 1, TimeUnit.SECONDS);
-            assertThat(longestWriteUntil(witness, over)).isLessThan(TICK);
+            assertThat(longestWriteUntil(witness, after(TICK))).isLessThan(TICK);
         } finally {
             for (RawClient attacker : attackers) {
                 attacker.close();
@@ -334,6 +380,10 @@ class ExpensiveRequestsTest {
             longest = Math.max(longest, serverNanos() - begin);
         } while (!completesSoon(over));
         return Duration.ofNanos(longest);
+    }
+
+    private static CompletableFuture<?> after(Duration time) {
+        return new CompletableFuture<>().completeOnTimeout(time, time.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Waits briefly for the attack to finish, so that the witness does not become a load of its own. */

@@ -45,8 +45,11 @@ import org.jspecify.annotations.Nullable;
 public final class OptionMapper {
     private static final long KIB = 1024;
 
-    /** The proposal window may use at most one eighth of the heap. */
-    private static final int HEAP_PER_WINDOW = 8;
+    /** The proposal window holds 1/16 of the heap. Large entries can occupy twice their size. */
+    private static final int HEAP_PER_WINDOW = 16;
+
+    /** A small heap gives up to twice its share to reach this, so that writers slow down before a voter drops out. */
+    private static final long SMALL_WINDOW_BYTES = 16 << 20;
 
     // Room for transactions that are larger than any request, such as closing a session with many ephemeral znodes.
     private static final int PACKET_BYTES = 64 << 20;
@@ -186,7 +189,8 @@ public final class OptionMapper {
                         options.get(OptionTable.SYNC_LIMIT))
                 .withObserverMasterPort(options.get(OptionTable.OBSERVER_MASTER_PORT));
         ZabConfig.WindowLimits window = config.window();
-        long windowBytes = Math.min(window.bytesMax(), Runtime.getRuntime().maxMemory() / HEAP_PER_WINDOW);
+        long share = Runtime.getRuntime().maxMemory() / HEAP_PER_WINDOW;
+        long windowBytes = Math.min(window.bytesMax(), Math.max(share, Math.min(2 * share, SMALL_WINDOW_BYTES)));
         config =
                 config.withWindow(new ZabConfig.WindowLimits(window.entriesMax(), windowBytes, window.logEntriesMax()));
         int silence = options.get(OptionTable.SILENCE_LIMIT);

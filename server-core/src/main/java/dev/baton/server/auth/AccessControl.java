@@ -156,6 +156,7 @@ public final class AccessControl {
         }
         if (id.scheme().equals(AUTH)) {
             boolean found = false;
+            comparedCount += who.ids().size();
             for (AclId proved : who.ids()) {
                 AuthScheme scheme = policy.scheme(proved.scheme());
                 if (scheme == null ? policy.isOfProvider(proved.scheme()) : scheme.isAuthenticated()) {
@@ -176,14 +177,14 @@ public final class AccessControl {
         }
         AuthScheme scheme = policy.scheme(wanted.scheme());
         if (scheme == null) {
-            return policy.isOfProvider(wanted.scheme()) && who.ids().contains(wanted);
+            return policy.isOfProvider(wanted.scheme()) && who.contains(wanted);
         }
         return switch (scheme) {
             case IP -> matchesAddress(wanted.id(), who.address());
-            case DIGEST, X509, KEY -> who.ids().contains(wanted);
+            case DIGEST, X509, KEY -> who.contains(wanted);
             case SASL ->
-                who.ids().contains(wanted)
-                        || who.ids().contains(scheme.id(SASL_SUPER_USER))
+                who.contains(wanted)
+                        || who.contains(scheme.id(SASL_SUPER_USER))
                         || wanted.id().equals(policy.sasl().anyUser()) && who.has(scheme.schemeName());
             case ENSEMBLE -> false;
         };

@@ -3,6 +3,8 @@ package dev.baton.server.auth;
 import dev.baton.data.AclId;
 import dev.baton.data.ClientInfo;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,7 @@ public final class Identities {
     /** The scheme of the super user identity, which only the operator's configuration can grant. */
     public static final String SUPER_SCHEME = "super";
 
+    private static final int LINEAR_SEARCH_MAX = 4;
     private static final AclId SUPER = new AclId(SUPER_SCHEME, "");
     private static final IpAddress NO_ADDRESS = IpAddress.of(new byte[4]);
 
@@ -19,17 +22,22 @@ public final class Identities {
 
     /**
      * The remote address, or null if another member forwarded these identities. The address is then parsed from the IDs
-     * on demand, since few ACLs need it.
+     * on first use, since few ACLs need it.
      */
-    private final @Nullable IpAddress address;
+    private @Nullable IpAddress address;
 
     private final List<AclId> ids;
+
+    /** The same IDs, for lookups. An ACL check looks up each of its entries. */
+    private final Collection<AclId> index;
+
     private final boolean isSuper;
 
     private Identities(@Nullable IpAddress address, List<AclId> ids) {
         this.address = address;
         this.ids = ids;
-        this.isSuper = ids.contains(SUPER);
+        this.index = ids.size() <= LINEAR_SEARCH_MAX ? ids : new HashSet<>(ids);
+        this.isSuper = index.contains(SUPER);
     }
 
     /** Returns the identity that every connection has: its remote address. */
@@ -48,7 +56,7 @@ public final class Identities {
 
     /** Returns these identities and one more. */
     public Identities with(AclId id) {
-        if (ids.contains(id)) {
+        if (contains(id)) {
             return this;
         }
         List<AclId> more = new ArrayList<>(ids.size() + 1);
@@ -66,6 +74,10 @@ public final class Identities {
         return isSuper;
     }
 
+    boolean contains(AclId id) {
+        return index.contains(id);
+    }
+
     /** Returns whether one of the identities has this scheme. */
     public boolean has(String scheme) {
         for (AclId id : ids) {
@@ -78,7 +90,12 @@ public final class Identities {
 
     /** Returns the remote address of the connection, or 0.0.0.0 if it is unknown. */
     public IpAddress address() {
-        return address == null ? forwardedAddress() : address;
+        IpAddress known = address;
+        if (known == null) {
+            known = forwardedAddress();
+            address = known;
+        }
+        return known;
     }
 
     private IpAddress forwardedAddress() {

@@ -152,7 +152,7 @@ final class PendingQuotas {
         if (definitionChangeCount == 0) {
             return tree.quotas().enclosing(path);
         }
-        for (String at = path; at.length() > 1; at = ZnodePath.parentKey(at)) {
+        for (String at = deepestDefinition(path); at.length() > 1; at = ZnodePath.parentKey(at)) {
             byte[] limits = text(Quotas.limitsPath(at));
             if (limits != null) {
                 String statistics = Quotas.statisticsPath(at);
@@ -164,6 +164,20 @@ final class PendingQuotas {
             }
         }
         return null;
+    }
+
+    /** Returns the longest prefix of a path that has a znode below {@link Quotas#ROOT}. No deeper quota can exist. */
+    private String deepestDefinition(String path) {
+        int end = 0;
+        while (end < path.length()) {
+            int slash = path.indexOf('/', end + 1);
+            int next = slash < 0 ? path.length() : slash;
+            if (text(Quotas.ROOT + path.substring(0, next)) == null) {
+                break;
+            }
+            end = next;
+        }
+        return path.substring(0, end);
     }
 
     /** Returns the future data of a znode, or null if it will not exist. */

@@ -7,8 +7,10 @@ public final class PreparedTxn {
     private final TxnEntry entry;
     private final PendingChanges.Sealed changes;
     private final long extraHeapBytes;
+    private final long work;
 
-    PreparedTxn(TxnEntry entry, PendingChanges.Sealed changes, long extraHeapBytes) {
+    PreparedTxn(TxnEntry entry, PendingChanges.Sealed changes, long extraHeapBytes, long work) {
+        this.work = work;
         this.extraHeapBytes = extraHeapBytes;
         this.entry = entry;
         this.changes = changes;
@@ -21,6 +23,14 @@ public final class PreparedTxn {
     /** Estimates the heap that many operations or a long ACL take, in addition to the encoded transaction. */
     public long extraHeapBytes() {
         return extraHeapBytes;
+    }
+
+    /**
+     * Returns the processor time for ACL checks and quotas, which the transaction's size does not reflect. The unit is
+     * the time that one byte of an ordinary write takes.
+     */
+    public long work() {
+        return work;
     }
 
     PendingChanges.Sealed changes() {

@@ -51,8 +51,19 @@ public final class TxnPreparer {
     private static final Set<String> RESERVED = Set.of("/", "/zookeeper", "/zookeeper/quota", "/zookeeper/config");
 
     /** The maximum number of writes to quota statistics in one multi. Each can make the server recount a subtree. */
-    private static final int STATISTICS_WRITES_MAX = 16;
+    private static final int STATISTICS_WRITES_MAX = 4;
 
+    /** The limit for data below {@link Quotas#ROOT}, which is parsed on every write that the quota covers. */
+    private static final int QUOTA_DATA_BYTES_MAX = 256;
+
+    /** The limit for the depth of znodes below {@link Quotas#ROOT}. Nested quotas count the same znodes repeatedly. */
+    private static final int QUOTA_DEPTH_MAX = 32;
+
+    // The work of checking an ACL entry and of counting a znode, in the unit of PreparedTxn.work().
+    private static final int ACL_ENTRY_WORK = 16;
+    private static final int ZNODE_WORK = 16;
+
+    private final DataTree tree;
     private final PrepareOptions options;
     private final TxnSize size;
     private final BiConsumer<TxnContext, String> onLimit;
@@ -78,6 +89,7 @@ public final class TxnPreparer {
             BiConsumer<TxnContext, RuntimeException> onInternalError,
             BiConsumer<TxnContext, String> onLimit) {
         this.size = new TxnSize(options.txnBytesMax());
+        this.tree = tree;
         this.onLimit = onLimit;
         this.options = options;
         this.pending = new PendingChanges(tree, options.enforceQuota());
@@ -96,6 +108,7 @@ public final class TxnPreparer {
      * @param request a request for which {@link OpCode#isWrite()} is true, other than closeSession
      */
     public PreparedTxn prepare(OpRequest request, TxnContext context) {
+        long comparedBefore = access.comparedCount();
         Txn txn;
         try {
             if (request.op() == OpCode.MULTI) {
@@ -120,7 +133,8 @@ public final class TxnPreparer {
         TxnType type = txn.kind() == Txn.Kind.ERROR
                 ? TxnType.ERROR
                 : TxnType.of(request.op().code());
-        return seal(type, txn, context);
+        return seal(
+                type, txn, context, ACL_ENTRY_WORK * (access.comparedCount() - comparedBefore) + recountWork(request));
     }
 
     /**
@@ -216,12 +230,16 @@ public final class TxnPreparer {
     }
 
     private PreparedTxn seal(TxnType type, Txn txn, TxnContext context) {
+        return seal(type, txn, context, 0);
+    }
+
+    private PreparedTxn seal(TxnType type, Txn txn, TxnContext context, long work) {
         TxnHeader header =
                 new TxnHeader(context.sessionId(), context.cxid(), context.zxid(), context.wallMillis(), type);
         TxnDigest digest = type == TxnType.ERROR ? null : new TxnDigest(TxnDigest.VERSION, pending.digest());
         long extraHeapBytes = size.extraHeapBytes();
         size.reset();
-        return new PreparedTxn(new TxnEntry(header, txn, digest), pending.seal(context.zxid()), extraHeapBytes);
+        return new PreparedTxn(new TxnEntry(header, txn, digest), pending.seal(context.zxid()), extraHeapBytes, work);
     }
 
     private Txn multi(Multi.Request request, TxnContext context) {
@@ -229,7 +247,7 @@ public final class TxnPreparer {
         if (ops.size() > options.multiOpsMax()) {
             return error(ErrorCode.BAD_ARGUMENTS);
         }
-        if (ops.stream().filter(TxnPreparer::writesStatistics).count() > STATISTICS_WRITES_MAX) {
+        if (recountsOf(request) > STATISTICS_WRITES_MAX) {
             onLimit.accept(
                     context,
                     "refusing a multi: it updates quota statistics more than " + STATISTICS_WRITES_MAX
@@ -255,14 +273,39 @@ public final class TxnPreparer {
         return new MultiTxn(subs);
     }
 
-    private static boolean writesStatistics(OpRequest op) {
-        String path = op instanceof CreateRequest create
+    /** Returns the {@linkplain PreparedTxn#work work} of counting znodes for quotas that a write can cause. */
+    public long recountWork(OpRequest write) {
+        return (long) ZNODE_WORK * tree.nodeCount() * Math.min(recountsOf(write), STATISTICS_WRITES_MAX);
+    }
+
+    private static int recountsOf(OpRequest write) {
+        if (write instanceof Multi.Request multi) {
+            return multi.ops().stream().mapToInt(TxnPreparer::recountsOf).sum();
+        }
+        String path = write instanceof CreateRequest create
                 ? create.path()
-                : op instanceof SetData.Request set ? set.path() : "";
-        return path.startsWith(Quotas.ROOT) && Quotas.ofStatistics(path) != null;
+                : write instanceof SetData.Request set ? set.path() : "";
+        return path.startsWith(Quotas.ROOT) && Quotas.ofStatistics(path) != null ? 1 : 0;
+    }
+
+    private static boolean isOversizedQuota(String path, byte @Nullable [] data) {
+        if (!path.startsWith(Quotas.ROOT + "/")) {
+            return false;
+        }
+        long depth =
+                path.chars().skip(Quotas.ROOT.length()).filter(c -> c == '/').count();
+        return depth > QUOTA_DEPTH_MAX || data != null && data.length > QUOTA_DATA_BYTES_MAX;
     }
 
     private Txn single(OpRequest request, TxnContext context) {
+        if (request instanceof CreateRequest create && isOversizedQuota(create.path(), create.data())
+                || request instanceof SetData.Request set && isOversizedQuota(set.path(), set.data())) {
+            onLimit.accept(
+                    context,
+                    "refusing a write: znodes below " + Quotas.ROOT + " are limited to " + QUOTA_DATA_BYTES_MAX
+                            + " bytes and " + QUOTA_DEPTH_MAX + " levels. Use 'baton setquota' on a shorter path");
+            return error(ErrorCode.BAD_ARGUMENTS);
+        }
         return switch (request.op()) {
             case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL -> creates.prepare((CreateRequest) request, context);
             case DELETE -> delete((Delete.Request) request, context);

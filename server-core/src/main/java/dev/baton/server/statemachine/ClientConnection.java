@@ -73,8 +73,11 @@ final class ClientConnection implements Requester, Watcher.Sink, Proposer.Writer
     /** The size of the reply for which the oldest queued request is waiting in {@link ReplyMemory}, or 0. */
     long awaitedBytes;
 
-    /** The size of the queued requests, excluding proposed writes, which the {@link Proposer} limits. */
+    /** The memory of the queued requests, excluding proposed writes, which the {@link Proposer} limits. */
     long requestBytes;
+
+    /** The size of the largest write since the queue was last empty. A queued read may return that much data. */
+    int largestWriteBytes;
 
     /** Running totals of the estimated cost of the reads that have entered and left the queue. */
     private long enqueuedReadBytes;
@@ -163,18 +166,22 @@ final class ClientConnection implements Requester, Watcher.Sink, Proposer.Writer
 
     void enqueue(QueuedRequest request) {
         queue.add(request);
-        requestBytes += request.bytes;
+        requestBytes += request.heapBytes;
         enqueuedReadBytes += request.replyBytes;
         request.readBytesUpTo = enqueuedReadBytes;
         if (request.kind == QueuedRequest.Kind.WRITE) {
             unproposed.add(request);
+            largestWriteBytes = Math.max(largestWriteBytes, request.bytes);
         }
     }
 
     QueuedRequest dequeue() {
         QueuedRequest first = queue.remove();
-        requestBytes -= first.proposed ? 0 : first.bytes;
+        requestBytes -= first.proposed ? 0 : first.heapBytes;
         dequeuedReadBytes += first.replyBytes;
+        if (queue.isEmpty()) {
+            largestWriteBytes = 0;
+        }
         return first;
     }
 
@@ -183,7 +190,7 @@ final class ClientConnection implements Requester, Watcher.Sink, Proposer.Writer
         QueuedRequest write = unproposed.remove();
         write.proposed = true;
         write.proposedNanos = nowNanos;
-        requestBytes -= write.bytes;
+        requestBytes -= write.heapBytes;
     }
 
     /** Returns the estimated cost of the reads queued ahead of a write. */

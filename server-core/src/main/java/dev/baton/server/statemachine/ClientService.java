@@ -77,7 +77,7 @@ final class ClientService {
                 context.zab.isStandalone() ? null : context,
                 (txn, cause) -> context.out.report(events -> events.requestFailed(txn.sessionId(), cause)),
                 (txn, problem) -> context.reportLimit(txn.sessionId(), null, problem));
-        memory = new ReplyMemory(context);
+        memory = new ReplyMemory(context, watches);
         Handlers handlers = new Handlers(tree, access, watches, context.limits.cachedChildrenMin());
         replies = new ReplyWriter(context, handlers, memory);
         reads = new ReadScheduler(context, replies, memory, access, watches);
@@ -273,6 +273,7 @@ final class ClientService {
         if (write != null) {
             requests.applied(write, result, entry.zxid());
         }
+        reads.limitMemory();
     }
 
     /** Records how long ago the leader proposed the transaction. The clocks of the two members can differ. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param cxid the cxid in its transaction header
  * @param zxid on a leader, the zxid of its transaction; on a learner, the last zxid in the log when the write was sent,
  *     which its transaction's zxid must exceed
- * @param bytes on a leader, the memory used by its transaction; on a learner, the size of the message
+ * @param bytes its share of the {@link Proposer}'s capacity
  * @param prepared the transaction, if this server prepared it
  * @param connection the client waiting for the reply, which may have disconnected, or null if none is waiting here
  * @param request the request to reply to; null for session creation, and if no local client made the request
@@ -18,7 +18,7 @@ record PendingWrite(
         long sessionId,
         int cxid,
         long zxid,
-        int bytes,
+        long bytes,
         @Nullable PreparedTxn prepared,
         @Nullable ClientConnection connection,
         @Nullable QueuedRequest request) {}

@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * session, and learners with their next request. Each learner gets the same share as all local connections together,
  * and divides it among its own connections in the same way. Session expiry bypasses the fair queue.
  *
+ * <p>A write counts against the queue's capacity with its memory and with its {@linkplain PreparedTxn#work work}. Only a
+ * commit frees capacity, so this also bounds the time that writes take in one turn of the event loop.
+ *
  * <p>Each ensemble member assigns its clients' writes a number, which it uses to match transactions to writes. The
  * client's xid cannot serve that purpose, since some clients restart at 1 on each connection. The number replaces the
  * xid in the transaction header, where only the originating member interprets it. It includes the server ID and is
@@ -170,9 +173,10 @@ final class Proposer {
      * large as the clients' capacity, so that client load cannot starve them.
      */
     boolean hasReserveCapacity() {
+        // Clients can hold up to twice their capacity in bytes, because the last write may overshoot it.
         return context.takesProposals()
                 && !context.digests.holdsWrites()
-                && bytes < 2L * context.limits.proposalBytesMax()
+                && bytes < 3L * context.limits.proposalBytesMax()
                 && queue.size() < 2L * context.limits.proposalCountMax();
     }
 
@@ -245,10 +249,13 @@ final class Proposer {
             // the queue.
             writers.removeIf(writer -> writer instanceof ClientConnection gone && gone.ended());
         }
-        // Scale the cost by the number of waiting local connections, so that together they get one learner's share.
-        long sharing = 1L + Math.max(0, writers.size() - learners.size());
-        writers.add(connection.writeTicket, sharing * costOf(opCode, requestBytes));
+        writers.add(connection.writeTicket, sharing() * costOf(opCode, requestBytes));
         return false;
+    }
+
+    /** Returns the factor for a local connection's cost, so that all waiting ones together get one learner's share. */
+    private long sharing() {
+        return 1L + Math.max(0, writers.size() - learners.size());
     }
 
     /**
@@ -274,6 +281,7 @@ final class Proposer {
         boolean readsFit = readBytes == 0
                 || connection.awaitedBytes == 0
                         && readBytes + connection.channel.outboundBytes() <= context.limits.outboundBytesSoft();
+        boolean waited = connection == permitted;
         if (session.closing() || !readsFit || !mayWrite(connection, pending.type, pending.bytes)) {
             return false;
         }
@@ -284,27 +292,32 @@ final class Proposer {
                 return false;
             }
         }
-        proposeOrForward(connection, session, pending, request);
+        long work = proposeOrForward(connection, session, pending, request);
+        if (waited) {
+            writers.charge(connection.writeTicket, sharing() * work);
+        }
         return true;
     }
 
-    private void proposeOrForward(
+    /** Returns the write's work, as far as this server knows it. */
+    private long proposeOrForward(
             ClientConnection connection, Session<ClientConnection> session, QueuedRequest pending, OpRequest request) {
         context.counters.writeCount++;
         connection.markProposed(context.nowNanos);
         if (locals.answers(session, pending, request)) {
-            return;
+            return 0;
         }
         int cxid = numberOf(pending);
         if (!context.isLeading()) {
             PeerMessage.Request message = messageOf(session.id(), cxid, request, pending.who.ids());
+            long work = preparer.recountWork(request);
             if (sizeOf(message) <= context.limits.memory().txnBytesMax()) {
-                forward(message, connection, pending);
+                forward(message, work + pending.heapBytes - pending.bytes, connection, pending);
             } else {
                 // Only strings with invalid UTF-8 grow this much when re-encoded.
                 pending.answerHere(ErrorCode.BAD_ARGUMENTS.code());
             }
-            return;
+            return work;
         }
         TxnContext txnContext = next(session.id(), cxid, pending.who);
         PreparedTxn txn;
@@ -314,7 +327,8 @@ final class Proposer {
         } else {
             txn = preparer.prepare(request, session.local() ? txnContext.ofLocalSession() : txnContext);
         }
-        propose(txn, connection, pending);
+        propose(txn, pending.heapBytes, connection, pending);
+        return txn.work();
     }
 
     /**
@@ -324,9 +338,9 @@ final class Proposer {
      */
     void beginSession(long id, int timeoutMillis, @Nullable ClientConnection connection) {
         if (context.isLeading()) {
-            propose(preparer.createSession(timeoutMillis, nextServerContext(id)), connection, null);
+            propose(preparer.createSession(timeoutMillis, nextServerContext(id)), 0, connection, null);
         } else {
-            forward(messageOf(id, 0, new CreateSession.Request(timeoutMillis), null), connection, null);
+            forward(messageOf(id, 0, new CreateSession.Request(timeoutMillis), null), 0, connection, null);
         }
     }
 
@@ -339,15 +353,20 @@ final class Proposer {
 
     /** Proposes a transaction that no client requested. */
     void propose(PreparedTxn txn) {
-        propose(txn, null, null);
+        propose(txn, 0, null, null);
     }
 
     private TxnContext next(long sessionId, int cxid, Identities who) {
         return new TxnContext(sessionId, cxid, context.zab.nextZxid(), context.wallMillis, who);
     }
 
-    /** Encodes a transaction once and proposes it. */
-    private void propose(PreparedTxn txn, @Nullable ClientConnection connection, @Nullable QueuedRequest request) {
+    /**
+     * Encodes a transaction once and proposes it.
+     *
+     * @param requestBytes the size of the request, which can be huge although it fails with a tiny transaction
+     */
+    private void propose(
+            PreparedTxn txn, int requestBytes, @Nullable ClientConnection connection, @Nullable QueuedRequest request) {
         TxnHeader header = txn.entry().header();
         long zxid = header.zxid();
         Verify.that(
@@ -355,7 +374,11 @@ final class Proposer {
         scratch.clear(SCRATCH_BYTES_KEPT);
         txn.entry().encode(scratch);
         byte[] entry = scratch.toByteArray();
-        int held = (int) Math.min(Integer.MAX_VALUE, entry.length + txn.extraHeapBytes());
+        long held = Math.max(requestBytes, entry.length + txn.extraHeapBytes()) + txn.work();
+        if (requestBytes > 0) {
+            // A client's write may fill the clients' capacity, but never the reserve.
+            held = Math.min(held, context.limits.proposalBytesMax());
+        }
         add(new PendingWrite(header.clientId(), header.cxid(), zxid, held, txn, connection, request));
         context.counters.proposed(entry.length);
         context.memberCounters.proposed(zxid, context.nowNanos);
@@ -373,13 +396,16 @@ final class Proposer {
     }
 
     private void forward(
-            PeerMessage.Request message, @Nullable ClientConnection connection, @Nullable QueuedRequest request) {
+            PeerMessage.Request message,
+            long extraBytes,
+            @Nullable ClientConnection connection,
+            @Nullable QueuedRequest request) {
         // The zxid isn't known yet, but it will be beyond the current end of the log.
         add(new PendingWrite(
                 message.sessionId(),
                 message.cxid(),
                 context.zab.lastZxid(),
-                sizeOf(message),
+                sizeOf(message) + extraBytes,
                 null,
                 connection,
                 request));
@@ -488,10 +514,10 @@ final class Proposer {
         Identities who = Identities.forwarded(ids == null ? List.of() : ids);
         context.counters.writeCount++;
         TxnContext txnContext = next(request.sessionId(), request.cxid(), who);
-        propose(
-                movedMeanwhile
-                        ? preparer.refuse(ErrorCode.SESSION_MOVED, txnContext)
-                        : prepare(learner, request, txnContext));
+        PreparedTxn txn = movedMeanwhile
+                ? preparer.refuse(ErrorCode.SESSION_MOVED, txnContext)
+                : prepare(learner, request, txnContext);
+        propose(txn, request.body().length, null, null);
     }
 
     /**

@@ -43,6 +43,9 @@ final class QueuedRequest {
     /** A request with at least this many paths, operations or ACL entries waits in its encoded form. */
     private static final int ELEMENTS_PACKED_MIN = 256;
 
+    /** The heap that a decoded path, operation or ACL entry takes beyond its encoded size. */
+    private static final int ELEMENT_HEAP_BYTES = 80;
+
     /** The only possible change is from write to refused. */
     Kind kind;
 
@@ -55,6 +58,9 @@ final class QueuedRequest {
 
     /** The size of the request as the client sent it. */
     final int bytes;
+
+    /** The estimated memory of the request's content while it waits. */
+    final int heapBytes;
 
     private final @Nullable OpRequest request;
 
@@ -80,6 +86,9 @@ final class QueuedRequest {
     /** For a sync: whether everything that it waits for is applied. */
     boolean confirmed;
 
+    /** For a sync: whether it is sent to the leader only after the connection's {@link Kind#BARRIER} is confirmed. */
+    boolean withheld;
+
     /** For a write: whether it was proposed, sent to the leader, or refused without a proposal. */
     boolean proposed;
 
@@ -94,14 +103,17 @@ final class QueuedRequest {
         this.who = who;
         this.type = type;
         this.bytes = bytes;
-        if (request != null && elementsOf(request) >= ELEMENTS_PACKED_MIN) {
+        int elements = request == null ? 0 : elementsOf(request);
+        if (request != null && elements >= ELEMENTS_PACKED_MIN) {
             WireWriter out = new WireWriter(bytes);
             request.writeTo(out);
             this.packed = out.toByteArray();
             this.request = null;
+            this.heapBytes = bytes;
         } else {
             this.packed = null;
             this.request = request;
+            this.heapBytes = bytes + ELEMENT_HEAP_BYTES * elements;
         }
     }
 

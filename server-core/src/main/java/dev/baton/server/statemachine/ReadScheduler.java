@@ -97,7 +97,7 @@ final class ReadScheduler {
             readers.charge(connection.readTicket, work);
         }
         permitted = null;
-        limitWatches();
+        limitMemory();
         return done;
     }
 
@@ -105,12 +105,18 @@ final class ReadScheduler {
         return replies.work() + ACL_ENTRY_WORK * access.comparedCount();
     }
 
+    /** Enforces the limits for watches and replies. Must be called whenever the tree or the watches may have grown. */
+    void limitMemory() {
+        limitWatches();
+        memory.resize();
+    }
+
     /**
      * Closes the connections with the most watches while over the limit. Rejecting the request instead would penalize
      * whichever client happens to come next.
      */
     private void limitWatches() {
-        long max = context.limits.memory().watchBytesMax();
+        long max = context.limits.memory().watchBytesAllowed(context.tree.heapBytes());
         while (watches.sizeBytes() > max) {
             ClientConnection most =
                     Collections.max(context.connections.all(), Comparator.comparingLong(ClientConnection::watchBytes));

@@ -1,6 +1,9 @@
 package dev.baton.server.statemachine;
 
+import dev.baton.server.watch.WatchManager;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -16,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The child list cache takes a quarter of the memory for large replies. A reply that shares a cached list still
  * counts at its full size, because the list can be evicted at any time and the reply then keeps it in memory.
+ *
+ * <p>The memory for large replies shrinks when the tree and the watches need it.
  */
 final class ReplyMemory {
     /** Every connection may have this many bytes waiting, so that a client with small requests never waits for memory. */
@@ -31,15 +36,11 @@ final class ReplyMemory {
     private static final long NEVER = Long.MAX_VALUE;
 
     private static final class Pool {
-        final long max;
         final ArrayDeque<ClientConnection> waiting = new ArrayDeque<>();
+        long max;
 
         /** An upper bound: clients may have read some of these bytes since the last update. */
         long used;
-
-        Pool(long max) {
-            this.max = max;
-        }
 
         boolean fits(long bytes) {
             return used == 0 || used + bytes <= max;
@@ -47,9 +48,10 @@ final class ReplyMemory {
     }
 
     private final ServerContext context;
-    private final Pool large;
-    private final Pool ordinary;
-    private final long cacheBytesMax;
+    private final WatchManager watches;
+    private final Pool large = new Pool();
+    private final Pool ordinary = new Pool();
+    private long cacheBytesMax;
 
     /** The channels that exceed the free allowance. A closed channel stays here while it is flushing. */
     private final Set<ClientChannel> holders = new LinkedHashSet<>();
@@ -60,14 +62,37 @@ final class ReplyMemory {
     private long pollNanos = NEVER;
     private long sweepNanos = Long.MIN_VALUE;
 
-    ReplyMemory(ServerContext context) {
+    ReplyMemory(ServerContext context, WatchManager watches) {
         this.context = context;
-        int bytesMax = context.limits.memory().replyBytesMax();
+        this.watches = watches;
+        ordinary.max = context.limits.memory().replyBytesMax() / 4;
+        resize();
+    }
+
+    /** Returns the size of the largest reply that the heap currently allows. */
+    long replyBytesMax() {
+        return context.limits.memory().replyBytesAllowed(context.tree.heapBytes() + watches.sizeBytes());
+    }
+
+    /** Adapts the memory for large replies to the tree and the watches, and closes connections that hold too much. */
+    void resize() {
+        long bytesMax = replyBytesMax();
+        if (bytesMax == large.max + cacheBytesMax) {
+            return;
+        }
         // Give the child list cache a fixed share. If it competed with replies for memory, a list would be evicted just
         // when many clients are reading it.
         cacheBytesMax = bytesMax / 4;
-        large = new Pool(bytesMax - cacheBytesMax);
-        ordinary = new Pool(bytesMax / 4);
+        large.max = bytesMax - cacheBytesMax;
+        // Allow some excess, so that ordinary writes do not abort a reply that was admitted just below the limit.
+        long tolerated = bytesMax + bytesMax / 4;
+        if (large.used > tolerated) {
+            updateAll();
+        }
+        while (large.used > tolerated) {
+            disconnect(Collections.max(holders, Comparator.comparingLong(holder -> holder.largeBytes)));
+        }
+        limitCache(0);
     }
 
     /** Returns whether a reply of this size belongs to the pool for large replies. */

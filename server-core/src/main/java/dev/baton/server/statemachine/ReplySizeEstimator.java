@@ -29,21 +29,21 @@ final class ReplySizeEstimator {
         this.tree = tree;
     }
 
-    int of(OpRequest request, int requestBytes, long sessionId) {
+    int of(OpRequest request, int requestBytes, ClientConnection connection) {
         long sum = requestBytes;
         if (request instanceof MultiRead.Request multi) {
             for (OpRequest op : multi.ops()) {
-                sum += single(op, sessionId);
+                sum += single(op, connection);
             }
         } else {
-            sum += single(request, sessionId);
+            sum += single(request, connection);
         }
         return (int) Math.min(Integer.MAX_VALUE, sum);
     }
 
-    private long single(OpRequest request, long sessionId) {
+    private long single(OpRequest request, ClientConnection connection) {
         if (request instanceof GetData.Request get) {
-            return ofZnode(get.path(), Znode::dataLength);
+            return Math.max(ofZnode(get.path(), Znode::dataLength), connection.largestWriteBytes);
         } else if (request instanceof GetChildren.Request get) {
             return ofZnode(get.path(), ReplySizeEstimator::ofChildren);
         } else if (request instanceof GetChildren2.Request get) {
@@ -55,7 +55,8 @@ final class ReplySizeEstimator {
         } else if (request instanceof GetAllChildrenNumber.Request) {
             return (long) CHILD_BYTES * tree.nodeCount();
         } else if (request instanceof GetEphemerals.Request) {
-            return (long) CHILD_BYTES * tree.ephemeralCountOf(sessionId) + tree.ephemeralPathBytesOf(sessionId);
+            return (long) CHILD_BYTES * tree.ephemeralCountOf(connection.sessionId())
+                    + tree.ephemeralPathBytesOf(connection.sessionId());
         }
         return FRAME_BYTES;
     }

@@ -86,8 +86,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
             reader = null;
         }
         work += reply.work();
-        if (err == ReplyBuilder.TOO_LARGE
-                || reservedBytes > context.limits.memory().replyBytesMax()) {
+        if (err == ReplyBuilder.TOO_LARGE || err == ReplyBuilder.NO_ROOM && reservedBytes > memory.replyBytesMax()) {
             // The reply can never fit. Send an error instead of closing the connection, which would cause a retry.
             err = ErrorCode.MARSHALLING_ERROR.code();
             context.reportLimit(connection.sessionId(), connection.channel, tooLarge(request));
@@ -110,7 +109,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
 
     private boolean reserve(long bytes) {
         reservedBytes = bytes;
-        boolean admitted = bytes <= context.limits.memory().replyBytesMax()
+        boolean admitted = bytes <= memory.replyBytesMax()
                 && (urgent ? memory.admitNow(bytes) : memory.admit(Verify.notNull(reader, "no read"), bytes));
         if (admitted) {
             memory.limitCache(bytes);
@@ -127,7 +126,7 @@ final class ReplyWriter implements ClientConnection.EventWriter {
                 : request instanceof GetChildren2.Request get ? get.path() : null;
         return "refusing " + (path == null ? request.op() : "to list " + WriteStages.shortened(path))
                 + ": the reply would have " + reservedBytes + " bytes, and the heap allows "
-                + context.limits.memory().replyBytesMax() + ". Increase the heap";
+                + memory.replyBytesMax() + ". Increase the heap";
     }
 
     /** Replies to a write that was applied. A failed multi has no error in the header, since its results contain it. */

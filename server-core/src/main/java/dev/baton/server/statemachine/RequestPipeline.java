@@ -194,6 +194,13 @@ final class RequestPipeline {
         PendingSync sync = syncs.remove();
         Verify.that(sync.message().equals(message), "syncs are confirmed in the order of their requests");
         sync.request().confirmed = true;
+        if (sync.request().kind == QueuedRequest.Kind.BARRIER) {
+            for (QueuedRequest queued : sync.connection().queue) {
+                if (queued.withheld) {
+                    sendSync(sync.connection(), queued);
+                }
+            }
+        }
         if (!sync.connection().ended()) {
             processQueue(sync.connection());
         }
@@ -304,12 +311,21 @@ final class RequestPipeline {
             }
         }
         QueuedRequest pending = pending(QueuedRequest.Kind.READ, connection, xid, request, bytes, sinceNanos);
-        pending.replyBytes = estimate.of(request, bytes, connection.sessionId());
+        pending.replyBytes = estimate.of(request, bytes, connection);
         enqueue(connection, pending);
     }
 
     private void admitSync(ClientConnection connection, QueuedRequest pending) {
+        QueuedRequest head = connection.queue.peek();
+        // A sync outlives its connection, so a client that keeps reconnecting could pile them up while commits stall.
+        pending.withheld = head != null && head.kind == QueuedRequest.Kind.BARRIER && !head.confirmed;
         enqueue(connection, pending);
+        if (!pending.withheld) {
+            sendSync(connection, pending);
+        }
+    }
+
+    private void sendSync(ClientConnection connection, QueuedRequest pending) {
         // The leader needs neither the client's path nor its identities, and no flow control limits syncs.
         PeerMessage.Request message = Proposer.messageOf(connection.sessionId(), pending.xid, SYNC, List.of());
         syncs.add(new PendingSync(message, connection, pending));

@@ -26,6 +26,12 @@ public record ServerLimits(
     /** The default share of the heap for the tree. A member holds two trees while it loads its leader's snapshot. */
     public static final int TREE_HEAP_PERCENT = 40;
 
+    /**
+     * The share of the heap for the tree, watches and large replies together. The rest is for requests, proposals,
+     * sessions, snapshots and the garbage collector.
+     */
+    private static final int SHARED_HEAP_PERCENT = 55;
+
     /** The heap used by a session in the tree, the leader's timers and a snapshot, excluding its connection. */
     private static final int SESSION_HEAP_BYTES = 384;
 
@@ -56,6 +62,8 @@ public record ServerLimits(
      *     rejected
      * @param sessionsMax the number of sessions at which new ones are rejected. It is separate from the tree limit,
      *     because an operator needs a session to delete znodes
+     * @param sharedBytesMax the limit for the tree, watches and large replies together, in that order of priority.
+     *     Watches and replies always keep an eighth of their own limits, so that a large tree can still be read
      */
     public record Memory(
             int replyBytesMax,
@@ -64,7 +72,10 @@ public record ServerLimits(
             int txnBytesMax,
             long learnerBytesMax,
             long treeBytesMax,
-            long sessionsMax) {
+            long sessionsMax,
+            long sharedBytesMax) {
+        private static final int LIMIT_PER_MINIMUM = 8;
+
         public Memory {
             if (replyBytesMax < 1
                     || watchBytesMax < 1
@@ -72,7 +83,8 @@ public record ServerLimits(
                     || txnBytesMax < 1
                     || learnerBytesMax < 1
                     || treeBytesMax < 1
-                    || sessionsMax < 1) {
+                    || sessionsMax < 1
+                    || sharedBytesMax < 1) {
                 throw new IllegalArgumentException("limits must be positive");
             }
         }
@@ -87,13 +99,33 @@ public record ServerLimits(
                     2 * Math.max(requestBytesMax, DEFAULT_REQUEST_BYTES),
                     learnerBytesMax,
                     heapBytes / 100 * TREE_HEAP_PERCENT,
-                    heapBytes / 16 / SESSION_HEAP_BYTES);
+                    heapBytes / 16 / SESSION_HEAP_BYTES,
+                    heapBytes / 100 * SHARED_HEAP_PERCENT);
+        }
+
+        /** Returns the limit for all watches, given the size of the tree. */
+        long watchBytesAllowed(long treeBytes) {
+            long left = sharedBytesMax - treeBytes - replyBytesMax / LIMIT_PER_MINIMUM;
+            return Math.min(watchBytesMax, Math.max(left, watchBytesMax / LIMIT_PER_MINIMUM));
+        }
+
+        /** Returns the limit for large replies, given the size of the tree and watches. One znode always fits. */
+        long replyBytesAllowed(long treeAndWatchBytes) {
+            long minimum = Math.max(replyBytesMax / LIMIT_PER_MINIMUM, txnBytesMax);
+            return Math.min(replyBytesMax, Math.max(sharedBytesMax - treeAndWatchBytes, minimum));
         }
 
         /** Returns a copy with a different limit for the tree. */
         public Memory withTreeBytesMax(long bytes) {
             return new Memory(
-                    replyBytesMax, watchBytesMax, ephemeralBytesMax, txnBytesMax, learnerBytesMax, bytes, sessionsMax);
+                    replyBytesMax,
+                    watchBytesMax,
+                    ephemeralBytesMax,
+                    txnBytesMax,
+                    learnerBytesMax,
+                    bytes,
+                    sessionsMax,
+                    sharedBytesMax);
         }
     }
 

@@ -69,7 +69,13 @@ final class TreeStore {
 
     private static long heapBytesOf(Znode node) {
         long bytes = ZNODE_HEAP_BYTES + (node.owner == 0 ? 0 : INDEX_HEAP_BYTES) + (long) node.content.length;
-        return bytes < REGION_BYTES / 2 ? bytes : (bytes + REGION_BYTES - 1) / REGION_BYTES * REGION_BYTES;
+        if (bytes < REGION_BYTES / 16) {
+            return bytes;
+        }
+        // Include the unusable rest of a region: for example, only two arrays of 350 KB fit into one.
+        return bytes < REGION_BYTES
+                ? REGION_BYTES / (REGION_BYTES / bytes)
+                : (bytes + REGION_BYTES - 1) / REGION_BYTES * REGION_BYTES;
     }
 
     /** Returns the znode at the path in these bytes. The path begins with a slash, or is empty for the root. */

@@ -3,15 +3,19 @@ package dev.baton.server.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.data.Acl;
+import dev.baton.data.AclId;
 import dev.baton.data.ErrorCode;
+import dev.baton.data.Perms;
 import dev.baton.server.txn.CreateTxn;
 import dev.baton.wire.op.Create;
 import dev.baton.wire.op.Exists;
 import dev.baton.wire.op.GetData;
+import dev.baton.wire.op.Multi;
 import dev.baton.wire.op.Ping;
 import dev.baton.wire.op.SetData;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class BackPressureTest {
@@ -97,6 +101,20 @@ class BackPressureTest {
     }
 
     @Test
+    void aWriteThatExceedsTheRoomForProposalsDoesNotDelayExpiry() {
+        TestClient writer = server.connect(40_000);
+        server.autoPersist = false;
+        List<Acl> acl = IntStream.range(0, 16_000)
+                .mapToObj(i -> new Acl(Perms.ALL, new AclId("digest", i + ":x")))
+                .toList();
+        writer.send(new Multi.Request(
+                List.of(new Create.Request("/a", null, acl, 0), new Create.Request("/b", null, acl, 0))));
+        server.run(12_000);
+        assertThat(server.server.view().serverStats().counters().expiredSessionCount())
+                .isEqualTo(2);
+    }
+
+    @Test
     void aClientThatFreezesWithManyReadsInFlightLosesItsSessionOnTime() {
         a.ok(new Create.Request("/big", new byte[4_000], Acl.OPEN, 0));
         for (int i = 0; i < 20; i++) {
@@ -138,7 +156,7 @@ class BackPressureTest {
         TestClient client = tight.connect();
         tight.autoPersist = false;
         for (int i = 0; i < 5; i++) {
-            client.send(new Create.Request("/n" + i, new byte[900], Acl.OPEN, 0));
+            client.send(new Create.Request("/n" + i, new byte[800], Acl.OPEN, 0));
         }
         assertThat(tight.lastAppended()).isEqualTo(1 + 3);
         tight.persist();

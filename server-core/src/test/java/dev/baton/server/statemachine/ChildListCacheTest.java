@@ -38,8 +38,8 @@ class ChildListCacheTest {
             .withReaper(new ReaperPolicy(1_000, 0, 0))
             .withLimits(new ServerLimits(100, SOFT, 200_000, 100, 1 << 20, 8, 100)
                     .withCachedChildrenMin(2)
-                    .withMemory(
-                            new ServerLimits.Memory(REPLY_BYTES, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 30, 1_000)));
+                    .withMemory(new ServerLimits.Memory(
+                            REPLY_BYTES, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 30, 1_000, 1 << 30)));
 
     private TestServer server = new TestServer(SMALL);
     private TestClient client = server.connect(40_000);

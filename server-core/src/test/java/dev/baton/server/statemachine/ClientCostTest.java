@@ -27,7 +27,9 @@ import dev.baton.wire.op.Ping;
 import dev.baton.wire.op.SetAcl;
 import dev.baton.wire.op.SetData;
 import dev.baton.wire.op.SetWatches;
+import dev.baton.wire.op.Sync;
 import java.lang.management.ManagementFactory;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -45,7 +47,7 @@ class ClientCostTest {
 
     private void restartWith(long watchBytesMax, long ephemeralBytesMax) {
         ServerLimits.Memory memory = new ServerLimits.Memory(
-                64 << 20, watchBytesMax, ephemeralBytesMax, TXN_BYTES_MAX, 1 << 20, 1 << 30, 100);
+                64 << 20, watchBytesMax, ephemeralBytesMax, TXN_BYTES_MAX, 1 << 20, 1 << 30, 100, 1 << 30);
         server = new TestServer(TestServer.config().withLimits(ServerLimits.DEFAULTS.withMemory(memory)));
         client = server.connect(40_000);
     }
@@ -272,6 +274,92 @@ class ClientCostTest {
         Multi.Request recounts =
                 multi(1_000, i -> i % 2 == 0 ? create(statistics, Acl.OPEN, 0) : new Delete.Request(statistics, -1));
         assertThat(client.errorOf(recounts)).isEqualTo(ErrorCode.BAD_ARGUMENTS);
+    }
+
+    /** Sends a write repeatedly while nothing commits, and returns how many were proposed. All must be answered later. */
+    private long proposedOf(int count, OpRequest write) {
+        long before = server.lastAppended();
+        server.autoPersist = false;
+        for (int i = 0; i < count; i++) {
+            client.send(write);
+        }
+        long proposed = server.lastAppended() - before;
+        server.persist();
+        assertThat(client.receive()).hasSize(count);
+        return proposed;
+    }
+
+    @Test
+    void largeWritesThatFailCountWithTheSizeOfTheirRequests() {
+        assertThat(proposedOf(50, new SetData.Request("/missing", new byte[1 << 20], -1)))
+                .isLessThanOrEqualTo(16);
+    }
+
+    @Test
+    void smallWritesThatCheckALongAclCountWithTheirWork() {
+        client.ok(create("/a", listOf(16_000, i -> new Acl(Perms.ALL, new AclId("digest", i + ":x"))), 0));
+        assertThat(proposedOf(200, new SetData.Request("/a", null, -1))).isLessThan(100);
+    }
+
+    @Test
+    void smallWritesThatCountASubtreeCountWithTheirWork() {
+        client.create("/a");
+        client.ok(multi(20_000, i -> create("/a/" + i, Acl.OPEN, 0)));
+        String statistics = client.create("/zookeeper/quota/a") + "/zookeeper_stats";
+        OpRequest recount =
+                new Multi.Request(List.of(create(statistics, Acl.OPEN, 0), new Delete.Request(statistics, -1)));
+        assertThat(proposedOf(200, recount)).isLessThan(100);
+    }
+
+    @Test
+    void aQuotaThatWouldSlowDownEveryWriteIsRefused() {
+        String quota = client.create("/zookeeper/quota/a");
+        String limits = quota + "/zookeeper_limits";
+        byte[] padded = TestClient.bytes("count=" + "0".repeat(100_000));
+        assertThat(client.errorOf(new Create.Request(limits, padded, Acl.OPEN, 0)))
+                .isEqualTo(ErrorCode.BAD_ARGUMENTS);
+        client.create(limits);
+        assertThat(client.errorOf(new SetData.Request(limits, padded, -1))).isEqualTo(ErrorCode.BAD_ARGUMENTS);
+        client.set(limits, "count=N,bytes=N=;byteHardLimit=N;countHardLimit=N".replace("N", "" + Long.MAX_VALUE));
+
+        for (int depth = 2; depth <= 32; depth++) {
+            quota = client.create(quota + "/a");
+        }
+        assertThat(client.errorOf(create(quota + "/a", Acl.OPEN, 0))).isEqualTo(ErrorCode.BAD_ARGUMENTS);
+        assertThat(server.events.startingWith("limitReached")).isNotEmpty();
+    }
+
+    @Test
+    void aClientThatKeepsReconnectingLeavesNoSyncsBehindWhileCommitsStall() {
+        server.autoPersist = false;
+        client.send(create("/a", Acl.OPEN, 0));
+        TestClient resumed = server.open();
+        resumed.resume(client.session, 40_000);
+        WeakReference<OpRequest> abandoned = sendSync(resumed);
+        TestClient last = server.open();
+        last.resume(client.session, 40_000);
+        last.send(new Sync.Request("/"));
+
+        System.gc();
+        assertThat(abandoned.get()).isNull();
+        server.persist();
+        assertThat(last.receiveTexts()).containsExactly("1 OK");
+    }
+
+    private static WeakReference<OpRequest> sendSync(TestClient sender) {
+        OpRequest sync = new Sync.Request("/" + "x".repeat(60_000));
+        sender.server.step(server -> server.request(sender.channel, 1, sync));
+        return new WeakReference<>(sync);
+    }
+
+    @Test
+    void waitingRequestsCountWithTheirDecodedSize() {
+        server.autoPersist = false;
+        client.send(create("/a", Acl.OPEN, 0));
+        for (int i = 0; i < 20; i++) {
+            client.send(new SetWatches.Request(0, listOf(250, n -> "/"), List.of(), List.of()));
+        }
+        assertThat(server.pauses).containsExactly(client.channel);
     }
 
     @Test

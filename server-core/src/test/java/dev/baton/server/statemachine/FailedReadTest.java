@@ -22,7 +22,7 @@ class FailedReadTest {
         AccessControl access = new AccessControl(AuthPolicy.DEFAULTS);
         WatchManager watches = new WatchManager(tree, access, (type, count) -> {});
         ReplyWriter replies =
-                new ReplyWriter(context, new Handlers(tree, access, watches, 1), new ReplyMemory(context));
+                new ReplyWriter(context, new Handlers(tree, access, watches, 1), new ReplyMemory(context, watches));
         ClientChannel channel = new ClientChannel(1, RemoteClient.of(new byte[] {127, 0, 0, 1}, 40_000));
         ClientConnection connection = new ClientConnection(channel, 1, Identities.SERVER, watches, replies, 1);
         context.connections.add(connection);

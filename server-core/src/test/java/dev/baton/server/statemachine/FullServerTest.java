@@ -30,7 +30,7 @@ class FullServerTest {
 
     private final TestServer server = new TestServer(TestServer.config()
             .withLimits(ServerLimits.DEFAULTS.withMemory(new ServerLimits.Memory(
-                    1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 20, TREE_BYTES_MAX, SESSIONS_MAX))));
+                    1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 20, TREE_BYTES_MAX, SESSIONS_MAX, 1 << 30))));
     private final TestClient client = server.connect(40_000);
 
     /** Sends requests until one is refused, and returns the number of accepted ones. */

@@ -30,8 +30,8 @@ class ReplyMemoryTest {
 
     private final TestServer server = new TestServer(TestServer.config()
             .withLimits(new ServerLimits(100, SOFT, HARD, 100, 1 << 20, 8, 100)
-                    .withMemory(
-                            new ServerLimits.Memory(LARGE_POOL, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 30, 1_000))));
+                    .withMemory(new ServerLimits.Memory(
+                            LARGE_POOL, 1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 30, 1_000, 1 << 30))));
     private final TestClient client = server.connect(40_000);
 
     @BeforeEach
@@ -142,10 +142,31 @@ class ReplyMemoryTest {
 
     /** The reads looked small when the write behind them was proposed, and must be answered before it is applied. */
     @Test
-    void readsThatGrewWhileTheyWaitedCannotExceedTheLimit() {
+    void aClientCanPipelineReadsOfWhatItHasJustWritten() {
         client.ok(new SetData.Request("/data", null, -1));
         server.autoPersist = false;
         client.send(new SetData.Request("/data", new byte[DATA], -1));
+        for (int i = 0; i < 20; i++) {
+            client.send(GET);
+        }
+        client.send(new SetData.Request("/data", null, -1));
+
+        int replies = 0;
+        for (int i = 0; i < 22; i++) {
+            server.persist();
+            replies += client.receive().size();
+            server.step(s -> s.drained(client.channel));
+        }
+        assertThat(replies).isEqualTo(22);
+    }
+
+    @Test
+    void readsThatGrewWhileTheyWaitedCannotExceedTheLimit() {
+        client.ok(new SetData.Request("/data", null, -1));
+        TestClient other = server.connect();
+        server.autoPersist = false;
+        other.send(new SetData.Request("/data", new byte[DATA], -1));
+        client.send(new SetData.Request("/", null, -1));
         for (int i = 0; i < 5; i++) {
             client.send(reads(20));
         }

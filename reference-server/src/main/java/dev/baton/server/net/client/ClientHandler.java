@@ -1,6 +1,7 @@
 package dev.baton.server.net.client;
 
 import dev.baton.server.auth.CheckedProof;
+import dev.baton.server.auth.IpAddress;
 import dev.baton.server.auth.ProviderAnswer;
 import dev.baton.server.driver.ServerDriver;
 import dev.baton.server.net.FrameBuffer;
@@ -178,6 +179,11 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Reques
             // Drop the reader's reference to the array, or each connection would keep its last large frame in memory.
             reader.reset(NO_BYTES, 0, 0);
         }
+    }
+
+    @Override
+    public IpAddress address() {
+        return channel.peer().address();
     }
 
     @Override

@@ -20,7 +20,7 @@ public record ClientLimits(
         long stalledMillis,
         long largeFramesBytesMax) {
     private static final long DEFAULT_STALLED_MILLIS = 60_000;
-    private static final int HEAP_PER_LARGE_FRAMES = 8;
+    private static final int HEAP_PER_LARGE_FRAMES = 16;
 
     public ClientLimits(
             int frameBytesMax, int perAddressMax, int totalMax, long handshakeMillis, int backlog, long stalledMillis) {

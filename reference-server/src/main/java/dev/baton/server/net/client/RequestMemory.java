@@ -1,15 +1,17 @@
 package dev.baton.server.net.client;
 
+import dev.baton.server.auth.IpAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Limits the memory of the large requests of all connections together, from their first bytes until the state machine
  * has taken them. A connection that cannot reserve memory stops reading and waits. Meanwhile, connections that hold
- * memory without completing their requests are closed. Confined to the event loop.
+ * memory without completing their requests are closed, and the client addresses take turns. Confined to the event loop.
  */
 final class RequestMemory {
     static final long POLL_MILLIS = 20;
@@ -33,6 +35,9 @@ final class RequestMemory {
 
     /** A connection that receives large requests. */
     interface Receiver {
+        /** Returns the client's address. */
+        IpAddress address();
+
         Use use();
 
         /** Continues after the memory was reserved. */
@@ -110,6 +115,15 @@ final class RequestMemory {
         }
     }
 
+    /** Lets other machines go first, so that one with many stalled connections cannot keep them waiting for each. */
+    private void moveToBack(IpAddress address) {
+        for (Receiver receiver : List.copyOf(waiting.keySet())) {
+            if (receiver.address().equals(address)) {
+                waiting.put(receiver, Objects.requireNonNull(waiting.remove(receiver)));
+            }
+        }
+    }
+
     private void schedulePoll() {
         if (!polling && !waiting.isEmpty()) {
             polling = true;
@@ -136,6 +150,7 @@ final class RequestMemory {
             }
             hold(receiver, first.getValue());
             waiting.remove(receiver);
+            moveToBack(receiver.address());
             receiver.reserved();
         }
         if (++pollCount % POLLS_PER_KEEP_ALIVE == 0) {

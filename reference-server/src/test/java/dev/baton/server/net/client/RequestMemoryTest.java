@@ -2,6 +2,7 @@ package dev.baton.server.net.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.baton.server.auth.IpAddress;
 import dev.baton.server.net.client.RequestMemory.Use;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +20,12 @@ class RequestMemoryTest {
         boolean continued;
         boolean keptAlive;
         boolean evicted;
+        byte host = 1;
+
+        @Override
+        public IpAddress address() {
+            return IpAddress.of(new byte[] {10, 0, 0, host});
+        }
 
         @Override
         public Use use() {
@@ -64,6 +71,19 @@ class RequestMemoryTest {
         poll(1);
 
         assertThat(holder.evicted).isTrue();
+        assertThat(waiter.continued).isTrue();
+    }
+
+    @Test
+    void anotherMachineDoesNotWaitForEveryStalledConnection() {
+        for (int i = 0; i < 50; i++) {
+            memory.reserve(new Connection(), 60);
+        }
+        waiter.host = 2;
+        memory.reserve(waiter, 10);
+
+        poll(RequestMemory.PATIENCE_POLLS);
+
         assertThat(waiter.continued).isTrue();
     }
 
