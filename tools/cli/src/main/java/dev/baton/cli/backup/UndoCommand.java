@@ -1,5 +1,6 @@
 package dev.baton.cli.backup;
 
+import dev.baton.cli.znode.BulkWriter;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
@@ -10,7 +11,6 @@ import dev.baton.cli.znode.SequenceRestorer;
 import dev.baton.cli.znode.Subtree;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.BatonException;
-import dev.baton.client.error.NoAuthException;
 import dev.baton.server.backup.Difference;
 import dev.baton.server.backup.History;
 import dev.baton.server.backup.PastTree;
@@ -50,6 +50,8 @@ import picocli.CommandLine.Parameters;
         })
 public final class UndoCommand implements Callable<Integer> {
     private static final int CHANGES_SHOWN = 20;
+    private static final String RERUN_ADVICE = "Running the command again also reverts what clients have written in the"
+            + " meantime, so stop them and check with --dry-run first.";
 
     private final BatonCommand baton;
 
@@ -134,13 +136,10 @@ public final class UndoCommand implements Callable<Integer> {
             sequences.write(client, steps, baton.progress());
             sequences.finish(client);
         } catch (BatonException e) {
-            baton.printNote("Stopped. Some znodes may already have been reverted. Run the command again."
-                    + (e instanceof NoAuthException
-                            ? " You need the permissions that the restored ACLs require."
-                            : ""));
-            throw e;
+            baton.printNote("Stopped. Some znodes may already have been reverted. " + BulkWriter.remedyFor(e) + RERUN_ADVICE);
+throw e;
         }
-        sequences.requireComplete();
+        sequences.requireComplete(RERUN_ADVICE);
         baton.printer().print("Done: " + summary + ".", counts);
         return ExitCode.OK;
     }
@@ -198,7 +197,7 @@ public final class UndoCommand implements Callable<Integer> {
             throw new CommandException(
                     ExitCode.FAILED,
                     "Another client deleted and recreated " + recreated
-                            + ". Nothing was changed. Run the command again.");
+                            + ". Nothing was changed. " + RERUN_ADVICE);
         }
     }
 

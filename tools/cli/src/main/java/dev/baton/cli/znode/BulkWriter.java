@@ -1,5 +1,8 @@
 package dev.baton.cli.znode;
 
+import dev.baton.client.error.OutcomeUnknownException;
+import dev.baton.client.error.QuotaExceededException;
+import dev.baton.client.error.NoAuthException;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.Transaction;
@@ -22,6 +25,9 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class BulkWriter {
     private static final int BATCH_OPS_MAX = 256;
     private static final int BATCH_BYTES_MAX = 64 * 1024;
+
+    /** The largest request that fits the default {@code jute.maxbuffer}, not counting its 8-byte header. */
+    private static final int REQUEST_BYTES_MAX = 0xFFFFF - 8;
 
     private BulkWriter() {}
 
@@ -46,7 +52,12 @@ public final class BulkWriter {
             }
             bytes += size;
             sent.incrementAndGet();
-            if (request instanceof CreateRequest create) {
+            // A large znode may fit the server's limit only without the overhead of a transaction.
+            if (size > BATCH_BYTES_MAX && request instanceof CreateRequest create) {
+                createLarge(client, create);
+            } else if (size > BATCH_BYTES_MAX && request instanceof SetData.Request set) {
+                client.setData(set.path(), set.data(), set.version());
+            } else if (request instanceof CreateRequest create) {
                 batch = batch.create(create.path(), create.data(), optionsOf(create));
             } else if (request instanceof SetData.Request set) {
                 batch = batch.setData(set.path(), set.data(), set.version());
@@ -58,6 +69,37 @@ public final class BulkWriter {
             }
         }
         commit(batch);
+    }
+
+    private static void createLarge(BatonClient client, CreateRequest create) {
+        // A create also carries the ACL, so the largest values fit only into a setData.
+        boolean needsSetData = sizeOf(create) > REQUEST_BYTES_MAX
+                && sizeOf(new SetData.Request(create.path(), create.data(), 0)) <= REQUEST_BYTES_MAX;
+        client.create(create.path(), needsSetData ? null : create.data(), optionsOf(create));
+        if (needsSetData) {
+            client.setData(create.path(), create.data(), 0);
+        }
+    }
+
+    /** Returns whether {@link #send} applies these creates and deletes atomically. */
+    static boolean fitsOneTransaction(List<OpRequest> requests) {
+        return requests.size() <= BATCH_OPS_MAX
+                && requests.stream().mapToLong(BulkWriter::sizeOf).sum() <= BATCH_BYTES_MAX;
+    }
+
+    /** Returns what the operator must fix before a retry, followed by a space, or an empty string. */
+    public static String remedyFor(RuntimeException failure) {
+        if (failure instanceof NoAuthException) {
+            return "Add --auth for a user whom both the current and the restored ACLs allow to make the change, or for"
+                    + " the super user. ";
+        }
+        if (failure instanceof QuotaExceededException) {
+            return "Raise the quota with 'baton setquota', or delete data: the current and the restored znodes must"
+                    + " fit at the same time. ";
+        }
+        return failure instanceof OutcomeUnknownException
+                ? "If this happens every time, a znode is probably too large: raise jute.maxbuffer on the servers. "
+                : "";
     }
 
     private static void commit(Transaction batch) {

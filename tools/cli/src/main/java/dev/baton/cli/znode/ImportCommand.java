@@ -5,7 +5,6 @@ import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.client.BatonClient;
 import dev.baton.client.error.BatonException;
-import dev.baton.client.error.NoAuthException;
 import dev.baton.data.Acl;
 import dev.baton.server.backup.Difference;
 import dev.baton.server.backup.ProgressListener;
@@ -39,7 +38,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Creates znodes from an export file.",
             "Restores their data and ACLs, creates missing parents, and never deletes anything.",
-            "Validates the whole file first, and skips znodes that already match, so it is safe to run again."
+            "Validates the whole file first, and skips znodes that already match, so an interrupted import can be resumed."
         },
         footer = {
             "",
@@ -50,6 +49,8 @@ import picocli.CommandLine.Parameters;
 public final class ImportCommand extends ZnodeCommand {
     private static final int PART_ZNODES_MAX = 256;
     private static final int PART_BYTES_MAX = 1 << 20;
+    private static final String RERUN_ADVICE = "Running the command again also recreates the znodes that clients have"
+            + " deleted in the meantime, and with --existing overwrite it reverts their changes.";
 
     @Parameters(index = "0", paramLabel = "FILE", description = "The export file, or - for standard input.")
     private String file = "";
@@ -134,11 +135,8 @@ public final class ImportCommand extends ZnodeCommand {
                 counts = pass(client, export, total, true);
                 sequences.finish(client);
             } catch (BatonException | CommandException e) {
-                baton.printNote("Stopped. Some znodes may already be imported. Run the command again."
-                        + (e instanceof NoAuthException
-                                ? " You need the permissions that the imported ACLs require."
-                                : ""));
-                throw e;
+                baton.printNote("Stopped. Some znodes may already be imported. " + BulkWriter.remedyFor(e) + RERUN_ADVICE);
+throw e;
             }
         }
         long kept = counts.read.get() - counts.created - counts.changed;
@@ -149,7 +147,7 @@ public final class ImportCommand extends ZnodeCommand {
                                         : "Created %d znodes, changed %d and kept %d.")
                                 .formatted(counts.created, counts.changed, kept),
                         new TreeMap<>(Map.of("create", counts.created, "change", counts.changed, "keep", kept)));
-        sequences.requireComplete();
+        sequences.requireComplete(RERUN_ADVICE);
     }
 
     private Counts pass(BatonClient client, Path export, long total, boolean writes)

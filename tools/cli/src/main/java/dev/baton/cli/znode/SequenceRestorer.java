@@ -1,5 +1,8 @@
 package dev.baton.cli.znode;
 
+import dev.baton.server.tree.ZnodeLifetime;
+import java.util.NavigableMap;
+import java.util.LinkedHashMap;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.client.BatonClient;
@@ -43,10 +46,22 @@ public final class SequenceRestorer {
     /** The value that the counter of each parent must reach. */
     private final Map<String, Integer> needed = new TreeMap<>();
 
-    /** The value that each counter will have after the planned creates alone, as far as it is known. */
-    private final Map<String, Long> expected = new HashMap<>();
+    /** The value that each counter had before the job, as far as it is known. */
+    private final Map<String, Integer> current = new HashMap<>();
 
-    private final List<String> problems = new ArrayList<>();
+    /** The number of children that will be created under each parent. */
+    private final Map<String, Long> creates = new HashMap<>();
+
+    /** The parents under which children with sequence numbers will be created. */
+    private final Set<String> queues = new HashSet<>();
+
+    private final List<Problem> problems = new ArrayList<>();
+
+    private record Problem(String parent, int value, String reason) {
+        String message() {
+            return "Cannot advance the sequence counter of " + parent + " to " + value + ": " + reason;
+        }
+    }
 
     /** Records that the counter of a znode must reach a value. */
     public void need(String parent, int value) {
@@ -58,19 +73,27 @@ public final class SequenceRestorer {
     /** Records the counter that a znode has now. */
     public void found(String parent, int value) {
         if (value > 0) {
-            expected.merge(parent, (long) value, Long::sum);
+            current.put(parent, value);
         }
     }
 
     /** Records steps that will be written. Each create advances the counter of its parent by one. */
     public void plan(List<Difference> steps) {
-        steps.stream()
-                .filter(step -> step.before() == null)
-                .forEach(step -> expected.merge(ZnodePath.parent(step.path()), 1L, Long::sum));
+        for (Difference step : steps) {
+            if (step.before() == null) {
+                creates.merge(ZnodePath.parent(step.path()), 1L, Long::sum);
+                if (SequenceCounter.numberOf(step.path()) >= 0) {
+                    queues.add(ZnodePath.parent(step.path()));
+                }
+            }
+        }
     }
 
     private boolean isBehind(String parent) {
-        return needed.getOrDefault(parent, 0) > expected.getOrDefault(parent, 0L);
+        // A queue cannot wait for the creates to advance its counter, because running producers would take the names
+        // of the items that are still missing.
+        long planned = queues.contains(parent) ? 0 : creates.getOrDefault(parent, 0L);
+        return needed.getOrDefault(parent, 0) > current.getOrDefault(parent, 0) + planned;
     }
 
     /** Returns the number of counters that must still be advanced. */
@@ -79,43 +102,112 @@ public final class SequenceRestorer {
     }
 
     /**
-     * Writes steps, and advances each counter right after the first restored child. If that happened later, running
-     * producers could take the names of the other children; if earlier, the server could delete the parent as an empty
-     * container.
+     * Writes steps, and advances each counter in the transaction that creates the parent and its first child. If that
+     * happened later, running producers could take the names of the other children; without the child, the server
+     * could delete the parent as an empty container.
      */
     public void write(BatonClient client, List<Difference> steps, ProgressListener progress) {
-        Set<String> parents = new TreeSet<>();
-        Set<String> early = new HashSet<>();
-        for (Difference step : steps) {
-            String path = step.path();
-            if (step.before() == null && isBehind(ZnodePath.parent(path)) && parents.add(ZnodePath.parent(path))) {
-                while (early.add(path) && !path.equals(ZnodePath.ROOT)) {
-                    path = ZnodePath.parent(path);
-                }
+        Map<String, Difference> unwritten = new LinkedHashMap<>();
+        steps.forEach(step -> unwritten.put(step.path(), step));
+        // Descendants go first, because writing them also advances the counters of their new ancestors.
+        firstCreates(steps).descendingMap().forEach((parent, first) -> {
+            if (isBehind(parent)) {
+                writeWithAncestors(client, first, unwritten);
+            }
+        });
+        BulkWriter.send(client, Undo.requests(List.copyOf(unwritten.values())), progress, "Writing");
+    }
+
+    /** Maps each znode whose counter is behind to its first new child, or to itself if it is new and gets none. */
+    private NavigableMap<String, String> firstCreates(List<Difference> steps) {
+        NavigableMap<String, String> first = new TreeMap<>();
+        List<Difference> created = steps.stream().filter(step -> step.before() == null).toList();
+        created.forEach(step -> first.putIfAbsent(ZnodePath.parent(step.path()), step.path()));
+        created.stream().filter(this::mayAdvanceWhileEmpty).forEach(step -> first.putIfAbsent(step.path(), step.path()));
+        first.keySet().removeIf(parent -> !isBehind(parent));
+        return first;
+    }
+
+    private boolean mayAdvanceWhileEmpty(Difference step) {
+        return queues.contains(step.path()) || step.after() != null && step.after().owner() != ZnodeLifetime.CONTAINER_OWNER;
+    }
+
+    /** Creates a znode and its missing ancestors, and advances the counters along the way. */
+    private void writeWithAncestors(BatonClient client, String leaf, Map<String, Difference> unwritten) {
+        List<Difference> changed = new ArrayList<>();
+        List<Difference> created = new ArrayList<>();
+        for (String path = leaf; ; path = ZnodePath.parent(path)) {
+            Difference step = unwritten.remove(path);
+            if (step != null) {
+                (step.before() == null ? created : changed).add(0, step);
+            }
+            if (path.equals(ZnodePath.ROOT)) {
+                break;
             }
         }
-        List<Difference> first =
-                steps.stream().filter(step -> early.contains(step.path())).toList();
-        List<Difference> rest =
-                steps.stream().filter(step -> !early.contains(step.path())).toList();
-        BulkWriter.send(client, Undo.requests(first), ProgressListener.NONE, "");
-        advance(client, parents);
-        BulkWriter.send(client, Undo.requests(rest), progress, "Writing");
+        // The creates may depend on the restored ACL of an ancestor.
+        BulkWriter.send(client, Undo.requests(changed), ProgressListener.NONE, "");
+        int count = created.size();
+        while (count > 0 && !tryCreateAndAdvance(client, created.subList(0, count))) {
+            count--;
+        }
+        BulkWriter.send(client, Undo.requests(created.subList(count, created.size())), ProgressListener.NONE, "");
+        advance(client, countersOf(created));
+    }
+
+    /** Creates znodes and advances their counters atomically. Returns false if that is too large or not allowed. */
+    private boolean tryCreateAndAdvance(BatonClient client, List<Difference> created) {
+        List<OpRequest> requests = new ArrayList<>(Undo.requests(created));
+        for (String parent : countersOf(created)) {
+            requests.addAll(Undo.advanceSequence(parent, needed.getOrDefault(parent, 0)));
+        }
+        if (!BulkWriter.fitsOneTransaction(requests)) {
+            return false;
+        }
+        try {
+            BulkWriter.send(client, requests, ProgressListener.NONE, "");
+            return true;
+        } catch (NoAuthException | QuotaExceededException e) {
+            return false;
+        }
+    }
+
+    /** Returns the znodes whose counters must advance together with these creates. */
+    private Set<String> countersOf(List<Difference> created) {
+        Set<String> parents = new TreeSet<>();
+        created.forEach(step -> parents.add(ZnodePath.parent(step.path())));
+        created.stream().filter(this::mayAdvanceWhileEmpty).forEach(step -> parents.add(step.path()));
+        parents.removeIf(parent -> !isBehind(parent));
+        return parents;
     }
 
     /** Advances the counters of the parents that got no children. */
     public void finish(BatonClient client) {
         advance(client, needed.keySet().stream().filter(this::isBehind).toList());
+        // The restored children may have advanced a counter far enough by themselves.
+        problems.removeIf(problem -> isSolved(client, problem));
     }
 
-    /** Fails if a counter is still behind. This is checked only after writing, because the data matters more. */
-    public void requireComplete() {
+    private static boolean isSolved(BatonClient client, Problem problem) {
+        try {
+            return distance(client, problem.parent(), problem.value()) == 0;
+        } catch (NoAuthException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Fails if a counter is still behind. This is checked only after writing, because the data matters more.
+     *
+     * @param rerunAdvice tells the operator how to run the command again
+     */
+    public void requireComplete(String rerunAdvice) {
         if (!problems.isEmpty()) {
             throw new CommandException(
                     ExitCode.FAILED,
-                    String.join("\n", problems)
+                    String.join("\n", problems.stream().map(Problem::message).toList())
                             + "\nThe znodes were written, but sequential creates under these parents may fail"
-                            + " or reuse numbers. Fix the problems above and run the command again.");
+                            + " or reuse numbers. Fix the problems above. " + rerunAdvice);
         }
     }
 
@@ -123,16 +215,15 @@ public final class SequenceRestorer {
         for (String parent : parents) {
             int value = needed.getOrDefault(parent, 0);
             needed.remove(parent);
-            String problem = "Cannot advance the sequence counter of " + parent + " to " + value + ": ";
             try {
                 int left = advance(client, parent, value);
                 if (left > 0) {
-                    problems.add(problem + "this takes " + left + " single steps. Raise --max-sequence-steps.");
+                    problems.add(new Problem(parent, value, "this takes " + left + " single steps. Raise --max-sequence-steps."));
                 }
             } catch (NoAuthException e) {
-                problems.add(problem + "this needs the create and delete permissions. Add --auth.");
+                problems.add(new Problem(parent, value, "this needs the create and delete permissions. Add --auth."));
             } catch (QuotaExceededException e) {
-                problems.add(problem + "its quota is exhausted. Raise the quota.");
+                problems.add(new Problem(parent, value, "its quota is exhausted. Raise the quota."));
             } catch (NoNodeException e) {
                 // The parent was deleted meanwhile, and its counter with it.
             }

@@ -1,5 +1,7 @@
 package dev.baton.cli.main;
 
+import dev.baton.server.tree.SequenceCounter;
+import dev.baton.server.backup.History;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -322,6 +324,87 @@ class RecoveryToolsTest {
         assertThat(err.toString()).contains("Undo /app instead");
         run(0, "undo /app" + options);
         assertThat(err.toString()).contains("1 znodes differ but are left unchanged", "/app/leader");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"undo /app --yes --from DIR/data --at MOMENT", "import DIR/export"})
+    void aRunningProducerCannotTakeTheNameOfARestoredItem(String command) throws InterruptedException, IOException {
+        Transaction all = client.transaction().create("/app", null).create("/app/jobs", null);
+        for (int i = 0; i < 600; i++) {
+            all = all.create("/app/jobs/job-", null, SEQUENTIAL);
+        }
+        all.commit();
+        String moment = now();
+        Files.writeString(dir.resolve("export"), run(0, "export /app"));
+        run(0, "deleteall /app");
+
+        run(0, command.replace("MOMENT", moment));
+
+        long created = client.exists("/app/jobs").orElseThrow().czxid();
+        try (History history = History.open(dir.resolve("data"), null)) {
+            assertThat(SequenceCounter.of(history.at(created).find("/app/jobs").stat()))
+                    .as("the counter when the queue first became visible")
+                    .isGreaterThanOrEqualTo(600);
+        }
+        assertThat(client.countDescendants("/app/jobs")).isEqualTo(600);
+    }
+
+    @Test
+    void aQueueWithoutGapsNeedsNoDeletePermission() throws InterruptedException, IOException {
+        Files.writeString(dir.resolve("jobs"), """
+                {"path":"/jobs","acl":["world:anyone:cr"],"sequence":2}
+                {"path":"/jobs/job-0000000000"}
+                {"path":"/jobs/job-0000000001"}
+                {"complete":true}
+                """);
+
+        run(0, "import DIR/jobs");
+
+        assertThat(nextJob("/jobs")).isEqualTo("job-0000000002");
+    }
+
+    @Test
+    void anUndoThatExceedsAQuotaNamesTheRemedyAndItsRisk() throws InterruptedException, IOException {
+        start("limited", "enforceQuota=true");
+        createChildren("/app", 2);
+        String undo = "undo /app --yes --from DIR/limited --at " + now();
+        client.delete("/app/n0");
+        client.create("/app/new", null);
+        run(0, "setquota -N 3 /app");
+
+        run(ExitCode.FAILED, undo);
+
+        assertThat(err.toString()).contains("baton setquota", "also reverts");
+        run(0, "setquota -N 4 /app");
+        run(0, undo);
+    }
+
+    @Test
+    void anAclThatLetsNobodyCreateChildrenNeedsTheSuperUser() throws InterruptedException, IOException {
+        start("secured", "DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4=");
+        createChildren("/app", 2);
+        client.setAcl("/app", List.of(new Acl(Perms.ALL & ~Perms.CREATE, AclId.ANYONE)));
+        String undo = "undo /app --yes --from DIR/secured --at " + now();
+        run(0, "deleteall /app");
+
+        run(ExitCode.NO_RIGHT, undo);
+
+        assertThat(err.toString()).contains("super user");
+        run(0, undo + " --auth digest:super:secret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"delete /big", "set /big small"})
+    void anUndoRestoresTheLargestPossibleZnode(String mistake) throws InterruptedException {
+        byte[] data = new byte[1_048_551];
+        client.create("/big", null);
+        client.setData("/big", data);
+        String moment = now();
+        run(0, mistake);
+
+        run(0, "undo /big --yes --from DIR/data --at " + moment);
+
+        assertThat(client.exists("/big").orElseThrow().dataLength()).isEqualTo(data.length);
     }
 
     // ---- log show ----
