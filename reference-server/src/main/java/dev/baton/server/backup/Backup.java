@@ -99,16 +99,22 @@ public record Backup(Path file, Manifest manifest) {
             throws IOException {
         IOException missing = new IOException("There is no complete snapshot in " + dataDir + ".");
         StorageException unusable = null;
+        List<StoredHistory.Snapshot> damaged = new ArrayList<>();
         int attemptsMax = ATTEMPTS_MAX + history.snapshots().size();
         for (int attempt = 0; attempt < attemptsMax; attempt++) {
-            List<StoredHistory.Snapshot> snapshots = startingBefore(covered, history.snapshots());
+            List<StoredHistory.Snapshot> snapshots = startingBefore(covered, history.snapshots().stream().filter(snapshot -> !damaged.contains(snapshot)).toList());
             if (snapshots.isEmpty()) {
                 break;
             }
             List<String> replacements = history.replacements();
             // If files are purged meanwhile or old logs are missing, retry with a later snapshot.
-            StoredHistory.Snapshot base = snapshots.get(Math.min(attempt, snapshots.size() - 1));
+            StoredHistory.Snapshot base = snapshots.get(Math.min(attempt - damaged.size(), snapshots.size() - 1));
             try {
+                if (SnapshotChecksum.isWrong(base.file())) {
+                    damaged.add(base);
+                    unusable = new StorageException("Snapshot " + base.file() + " is damaged: wrong checksum. Back up another member instead.");
+                    continue;
+                }
                 Manifest manifest = write(history, files, base, file, now);
                 if (history.replacements().equals(replacements)) {
                     publish(temporary(file), file);
@@ -354,10 +360,13 @@ public record Backup(Path file, Manifest manifest) {
         return file.resolveSibling(file.getFileName() + VERIFIED);
     }
 
-    /** Deletes the oldest backups of a directory. Returns the deleted ones. */
+    /**
+     * Deletes the oldest backups of a directory, and returns them. Backups with a higher zxid than the newest one are
+     * kept, because that one may come from a server that has lost its data.
+     */
     public static List<Backup> deleteOldest(Path directory, int keep) throws IOException {
         List<Backup> all = list(directory);
-        List<Backup> old = all.subList(0, Math.max(0, all.size() - keep));
+        List<Backup> old = all.subList(0, Math.max(0, all.size() - keep)).stream().filter(backup -> backup.manifest().lastZxid() <= all.get(all.size() - 1).manifest().lastZxid()).toList();
         for (Backup backup : old) {
             Files.deleteIfExists(backup.file());
             Files.deleteIfExists(mark(backup.file()));

@@ -1,5 +1,7 @@
 package dev.baton.cli.main;
 
+import dev.baton.server.file.StoredHistory;
+import dev.baton.server.backup.Backup;
 import dev.baton.server.tree.SequenceCounter;
 import dev.baton.server.backup.History;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -436,6 +438,51 @@ class RecoveryToolsTest {
         assertThat(run(0, "log show --from DIR/data " + options).lines()).hasSizeBetween(1000, 1001);
 
         assertThat(err.toString()).contains("201 earlier changes are not shown", "--max");
+    }
+
+    // ---- backup ----
+
+    @Test
+    void aBackupSkipsDamagedSnapshots() throws IOException, InterruptedException {
+        start("http", WITH_HTTP);
+        client.create("/saved", null);
+        post("snapshot", new byte[0]);
+        client.create("/later", null);
+        Path backups = Files.createDirectory(dir.resolve("backups"));
+        String save = "backup save --data-dir DIR/http --keep 1 DIR/backups";
+        run(0, save);
+        List<StoredHistory.Snapshot> snapshots =
+                StoredHistory.in(dir.resolve("http"), dir.resolve("http")).snapshots();
+
+        flipBit(snapshots.get(1).file());
+        run(0, save);
+        run(0, "backup verify " + Backup.list(backups).get(0).file());
+
+        flipBit(snapshots.get(0).file());
+        run(ExitCode.FAILED, save);
+        assertThat(err.toString()).contains("is damaged");
+        run(0, "backup verify " + Backup.list(backups).get(0).file());
+    }
+
+    private static void flipBit(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(file, bytes);
+    }
+
+    @Test
+    void backupsOfAnEmptiedServerDoNotDisplaceOneWithData() throws IOException, InterruptedException {
+        createQueue("/jobs", CreateMode.PERSISTENT);
+        Path backups = Files.createDirectory(dir.resolve("backups"));
+        run(0, "backup save --data-dir DIR/data DIR/backups");
+        Backup good = Backup.list(backups).get(0);
+        start("emptied", "");
+        client.sync("/");
+
+        run(0, "backup save --data-dir DIR/emptied --keep 1 DIR/backups");
+        run(0, "backup save --data-dir DIR/emptied --keep 1 DIR/backups");
+
+        assertThat(Backup.list(backups)).contains(good).hasSize(2);
     }
 
     // ---- lost directories ----
