@@ -1,5 +1,7 @@
 package dev.baton.cli.backup;
 
+import dev.baton.server.tree.ZnodeLifetime;
+import java.util.HashMap;
 import dev.baton.cli.znode.BulkWriter;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
@@ -79,6 +81,9 @@ public final class UndoCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
+    /** The transaction that created a znode, and the {@linkplain ZnodeState#owner() owner} that encodes its type. */
+    private record Creation(long zxid, long owner) {}
+
     public UndoCommand(BatonCommand baton) {
         this.baton = baton;
     }
@@ -90,6 +95,7 @@ public final class UndoCommand implements Callable<Integer> {
         BatonClient client = baton.client();
         SortedMap<String, ZnodeState> past;
         ZnodeState pastParent;
+        Map<String, Creation> recreated = new HashMap<>();
         try (History history = source.open(baton.progress())) {
             String gap = moment.gapIn(history);
             if (gap != null) {
@@ -100,6 +106,11 @@ public final class UndoCommand implements Callable<Integer> {
             PastTree tree = Source.treeAt(baton, history, moment.zxidIn(history));
             past = tree.subtree(path);
             pastParent = past.isEmpty() || path.equals(ZnodePath.ROOT) ? null : tree.find(ZnodePath.parent(path));
+            history.forEachChange(tree.zxid() + 1, Long.MAX_VALUE, change -> {
+                if (change.operation().equals("create") && past.containsKey(change.path())) {
+                    recreated.put(change.path(), new Creation(change.zxid(), change.owner()));
+                }
+            });
         }
         SortedMap<String, ZnodeState> present = readPresent(client);
         if (noChildren) {
@@ -111,6 +122,7 @@ public final class UndoCommand implements Callable<Integer> {
         List<Difference> steps = Undo.steps(present, past);
         planSequences(present, past, pastParent, steps);
         noteKept(Undo.kept(present, past));
+        boolean hasWrongTypes = noteWrongTypes(present, past, recreated);
         Map<String, Object> counts = new TreeMap<>(Map.of(
                 "create",
                 count(steps, "created"),
@@ -140,6 +152,13 @@ public final class UndoCommand implements Callable<Integer> {
 throw e;
         }
         sequences.requireComplete(RERUN_ADVICE);
+        if (hasWrongTypes) {
+            throw new CommandException(
+                    ExitCode.FAILED,
+                    "The data was restored, but the server may delete the recreated znodes above once they have no"
+                            + " children. To restore their types, remove them with 'baton deleteall' and repeat the undo. "
+                            + RERUN_ADVICE);
+        }
         baton.printer().print("Done: " + summary + ".", counts);
         return ExitCode.OK;
     }
@@ -177,6 +196,41 @@ throw e;
             sequences.need(pastParent.path(), SequenceCounter.of(pastParent.stat()));
         }
         sequences.plan(steps);
+    }
+
+    /**
+     * Names the znodes that have become containers or TTL nodes, and returns whether there are any. Servers show them
+     * as persistent, so only the log has their types. Changing a type would mean deleting the whole subtree, including
+     * any held locks, so that is left to the operator.
+     */
+    private boolean noteWrongTypes(
+            Map<String, ZnodeState> present, Map<String, ZnodeState> past, Map<String, Creation> recreated) {
+        boolean found = false;
+        List<String> unknown = new ArrayList<>();
+        for (ZnodeState now : present.values()) {
+            ZnodeState then = past.get(now.path());
+            if (then == null
+                    || then.stat().czxid() == now.stat().czxid()
+                    || then.stat().ephemeralOwner() != 0
+                    || now.stat().ephemeralOwner() != 0) {
+                continue;
+            }
+            Creation creation = recreated.get(now.path());
+            if (creation == null || creation.zxid() != now.stat().czxid()) {
+                unknown.add(now.path());
+            } else if (creation.owner() != 0 && ZnodeLifetime.of(creation.owner()) != ZnodeLifetime.of(then.owner())) {
+                found = true;
+                baton.printNote(now.path() + " was recreated as a "
+                        + (creation.owner() == ZnodeLifetime.CONTAINER_OWNER ? "container" : "TTL node")
+                        + ", and an undo cannot change its type.");
+            }
+        }
+        if (!unknown.isEmpty()) {
+            baton.printNote("Warning: " + unknown.size() + " znodes were recreated after these files end, for example "
+                    + unknown.get(0) + ", so their types are unknown. If they are now containers or TTL nodes, the"
+                    + " server may delete them. To be sure, remove them before the undo.");
+        }
+        return found;
     }
 
     private void noteKept(List<Difference> kept) {

@@ -409,6 +409,26 @@ class RecoveryToolsTest {
         assertThat(client.exists("/big").orElseThrow().dataLength()).isEqualTo(data.length);
     }
 
+    @Test
+    void anUndoNamesAZnodeThatAClientHasRecreatedAsAContainer() throws InterruptedException {
+        createChildren("/app", 1);
+        String undo = "undo /app --yes --at " + now();
+        run(0, "backup save --data-dir DIR/data DIR/backup.zip");
+        run(0, "deleteall /app");
+        client.create("/app", null, CreateOptions.of(CreateMode.CONTAINER));
+
+        run(ExitCode.FAILED, undo + " --from DIR/data");
+
+        assertThat(err.toString()).contains("/app was recreated as a container");
+        assertThat(client.exists("/app/n0")).isPresent();
+        run(0, undo + " --from DIR/backup.zip");
+        assertThat(err.toString()).contains("types are unknown", "/app");
+        run(0, "deleteall /app");
+        run(0, undo + " --from DIR/data");
+        run(0, undo + " --from DIR/data");
+        assertThat(err.toString()).doesNotContain("recreated");
+    }
+
     // ---- log show ----
 
     @Test
