@@ -160,13 +160,20 @@ public final class BackupCommand {
         try (BackupObserver observer = BackupObserver.start(ensemble, number, dataDir, memberConfig)) {
             observer.awaitData(baton.timeout(DATA_TIMEOUT));
             baton.printNote("Following the ensemble. " + dataDir + " is in sync.");
+            boolean savedLastState = false;
             while (true) {
-                if (!observer.follows()) {
-                    baton.printNote("The observer is not connected to a leader, so this"
-                            + " backup may be missing recent transactions.");
-                }
                 // A new observer has no log yet. Passing the log directory explicitly keeps that from being an error.
-                saveOrNote(dataDir, dataDir, target, keep);
+                if (observer.follows()) {
+                    saveOrNote(dataDir, dataDir, target, keep);
+                    savedLastState = false;
+                } else {
+                    baton.printNote("The observer is not connected to a leader, so the backups may be missing recent"
+                            + " transactions, and none are deleted. " + BackupObserver.AFTER_RESTORE);
+                    // Without pruning, further copies of the same state would fill the disk.
+                    if (!savedLastState) {
+                        savedLastState = saveOrNote(dataDir, dataDir, target, null);
+                    }
+                }
                 observer.awaitEnd(every);
             }
         }
@@ -181,10 +188,11 @@ public final class BackupCommand {
         }
     }
 
-    /** Saves a backup, or prints why that was not possible. */
-    private void saveOrNote(@Nullable Path dataDir, @Nullable Path logDir, Path target, @Nullable Integer keep) {
+    /** Saves a backup, or prints why that was not possible and returns false. */
+    private boolean saveOrNote(@Nullable Path dataDir, @Nullable Path logDir, Path target, @Nullable Integer keep) {
         try {
             saveOnce(dataDir, logDir, target, keep);
+            return true;
         } catch (ClosedByInterruptException e) {
             // The command is being stopped. The interrupt flag is still set, so the caller's next wait throws
             // InterruptedException.
@@ -194,6 +202,7 @@ public final class BackupCommand {
             baton.printNote(
                     "Backup failed at " + Instant.now() + ": " + e.getMessage() + " Retrying at the next interval.");
         }
+        return false;
     }
 
     private void saveOnce(@Nullable Path dataDir, @Nullable Path logDir, Path target, @Nullable Integer keep)

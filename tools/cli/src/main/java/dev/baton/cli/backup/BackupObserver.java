@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * it.
  */
 final class BackupObserver implements AutoCloseable {
+    static final String AFTER_RESTORE = "If the ensemble was restored or rebuilt, it no longer accepts the observer's"
+            + " data: restart this command with a new --data-dir.";
+
     private static final int PURGE_HOURS = 1;
     private static final int LAST_BYTE = 254;
     private static final int BYTE_VALUES = 256;
@@ -101,7 +104,7 @@ final class BackupObserver implements AutoCloseable {
                         "No leader accepted the observer within " + timeout.toSeconds()
                                 + " s. This machine must be able to reach the quorum and election"
                                 + " ports of all members. If they use TLS or authentication"
-                                + " between members, pass a member's zoo.cfg with --config.");
+                                + " between members, pass a member's zoo.cfg with --config. " + AFTER_RESTORE);
             }
             awaitEnd(POLL);
         }

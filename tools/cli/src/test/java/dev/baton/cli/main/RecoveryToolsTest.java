@@ -1,5 +1,9 @@
 package dev.baton.cli.main;
 
+import org.junit.jupiter.api.Tag;
+import dev.baton.server.PortReservation;
+import java.time.Duration;
+import static org.awaitility.Awaitility.await;
 import dev.baton.server.file.StoredHistory;
 import dev.baton.server.backup.Backup;
 import dev.baton.server.tree.SequenceCounter;
@@ -503,6 +507,39 @@ class RecoveryToolsTest {
         run(0, "backup save --data-dir DIR/emptied --keep 1 DIR/backups");
 
         assertThat(Backup.list(backups)).contains(good).hasSize(2);
+    }
+
+    @Test
+    @Tag("extended")
+    void aDisconnectedObserverDeletesNoBackups() throws IOException, InterruptedException {
+        Path backups = Files.createDirectory(dir.resolve("backups"));
+        Files.writeString(Files.createDirectory(dir.resolve("member")).resolve("myid"), "1");
+        Thread follow = new Thread(() -> BatonMain.run(
+                new Settings(Map.of("BATON_CONNECT", server.connectString()), dir, Terminal.NONE),
+                new PrintWriter(out, true),
+                new PrintWriter(err, true),
+                "backup", "follow", "--every=1s", "--keep=1", "--data-dir=" + dir.resolve("observer"), backups.toString()));
+        String warning = "not connected to a leader";
+        try (PortReservation quorum = PortReservation.open();
+                PortReservation election = PortReservation.open()) {
+            start("member", "standaloneEnabled=false\nserver.1=127.0.0.1:" + quorum.port() + ":" + election.port());
+            client.create("/saved", null);
+            client.close();
+            follow.start();
+            await().atMost(Duration.ofMinutes(1)).until(out::toString, text -> text.contains(".zip"));
+
+            server.close();
+
+            await().atMost(Duration.ofMinutes(1))
+                    .until(err::toString, text -> text.indexOf(warning) < text.lastIndexOf(warning));
+        } finally {
+            follow.interrupt();
+            follow.join();
+        }
+        assertThat(err.toString().substring(err.toString().indexOf(warning)))
+                .doesNotContain("Deleted")
+                .contains("new --data-dir");
+        assertThat(Backup.list(backups)).hasSize(2);
     }
 
     // ---- lost directories ----
