@@ -68,6 +68,7 @@ public final class LogCommand {
                     @Nullable
                     String path)
             throws IOException {
+        requireValid(path);
         try (History history = source.open(ProgressListener.NONE)) {
             Predicate<Change> isLater = since == null ? change -> true : Moment.parse(baton, since)::precedes;
             boolean findsBursts = !expand && baton.printer().format() == OutputFormat.TABLE;
@@ -88,11 +89,18 @@ public final class LogCommand {
             description = "Shows who changed a znode and when, with the data after each change.",
             footer = {"", "Example:", "  baton log blame --from /var/lib/zookeeper /config/timeout"})
     int blame(@Mixin Source source, @Parameters(paramLabel = "PATH") String path) throws IOException {
+        requireValid(path);
         try (History history = source.open(ProgressListener.NONE)) {
             LogLines lines = new LogLines(
                     Integer.MAX_VALUE, false, change -> change.path().equals(path));
             history.forEachChangeWithPrevious(0, history.range().lastZxid(), lines::add);
             return print(lines, history, source) ? ExitCode.OK : ExitCode.NO_ZNODE;
+        }
+    }
+
+    private static void requireValid(@Nullable String path) {
+        if (path != null && !ZnodePath.isValid(path)) {
+            throw new CommandException(ExitCode.USAGE, "'" + path + "' is not a valid znode path.");
         }
     }
 
@@ -127,6 +135,7 @@ public final class LogCommand {
         }
         if (lines.stream().anyMatch(Line::isBurst)) {
             baton.printNote("An undo also reverts all later changes below its path; check it with --dry-run."
+                    + " A pause splits a burst, so look for earlier lines of the same session."
                     + " --expand lists the changes of a burst.");
         }
         return !lines.isEmpty();
@@ -177,6 +186,7 @@ public final class LogCommand {
                     @Nullable
                     String path)
             throws IOException {
+        requireValid(path);
         String[] both = moments.split(Pattern.quote(".."), 2);
         if (both.length < 2) {
             throw new CommandException(

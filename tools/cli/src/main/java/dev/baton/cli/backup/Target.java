@@ -91,6 +91,8 @@ final class Target {
                                 + history.zxid()
                                 + ".",
                         object);
+        baton.printNote("If a server has a separate dataLogDir, move the version-2 directory in there aside before you"
+                + " start it.\nOtherwise it may replay the old log on top of the new data.");
         if (servers != null) {
             baton.printNote("\nCopy each subdirectory to the dataDir of the member with that server"
                     + " ID. Do not start a member\nwithout its directory: empty members can"

@@ -202,6 +202,13 @@ class RecoveryToolsTest {
         assertThat(dir.resolve("other")).doesNotExist();
     }
 
+    @Test
+    void aRestoreWarnsAboutTheOldLog() {
+        run(0, "restore DIR/data --to DIR/restored");
+
+        assertThat(err.toString()).contains("dataLogDir");
+    }
+
     // ---- undo and import ----
 
     @ParameterizedTest
@@ -462,6 +469,14 @@ class RecoveryToolsTest {
         assertThat(run(0, "log show --from DIR/data " + options).lines()).hasSizeBetween(1000, 1001);
 
         assertThat(err.toString()).contains("201 earlier changes are not shown", "--max");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"show /app/", "blame app", "diff 0x1..0x1 /app/"})
+    void anInvalidPathIsNotMistakenForOneWithoutChanges(String command) {
+        run(ExitCode.USAGE, "log " + command + " --from DIR/data");
+
+        assertThat(err.toString()).contains("not a valid znode path");
     }
 
     // ---- backup ----
