@@ -102,7 +102,11 @@ public record Backup(Path file, Manifest manifest) {
         List<StoredHistory.Snapshot> damaged = new ArrayList<>();
         int attemptsMax = ATTEMPTS_MAX + history.snapshots().size();
         for (int attempt = 0; attempt < attemptsMax; attempt++) {
-            List<StoredHistory.Snapshot> snapshots = startingBefore(covered, history.snapshots().stream().filter(snapshot -> !damaged.contains(snapshot)).toList());
+            List<StoredHistory.Snapshot> snapshots = startingBefore(
+                    covered,
+                    history.snapshots().stream()
+                            .filter(snapshot -> !damaged.contains(snapshot))
+                            .toList());
             if (snapshots.isEmpty()) {
                 break;
             }
@@ -112,7 +116,8 @@ public record Backup(Path file, Manifest manifest) {
             try {
                 if (SnapshotChecksum.isWrong(base.file())) {
                     damaged.add(base);
-                    unusable = new StorageException("Snapshot " + base.file() + " is damaged: wrong checksum. Back up another member instead.");
+                    unusable = new StorageException(
+                            "Snapshot " + base.file() + " is damaged: wrong checksum. Back up another member instead.");
                     continue;
                 }
                 Manifest manifest = write(history, files, base, file, now);
@@ -366,7 +371,10 @@ public record Backup(Path file, Manifest manifest) {
      */
     public static List<Backup> deleteOldest(Path directory, int keep) throws IOException {
         List<Backup> all = list(directory);
-        List<Backup> old = all.subList(0, Math.max(0, all.size() - keep)).stream().filter(backup -> backup.manifest().lastZxid() <= all.get(all.size() - 1).manifest().lastZxid()).toList();
+        List<Backup> old = all.subList(0, Math.max(0, all.size() - keep)).stream()
+                .filter(backup -> backup.manifest().lastZxid()
+                        <= all.get(all.size() - 1).manifest().lastZxid())
+                .toList();
         for (Backup backup : old) {
             Files.deleteIfExists(backup.file());
             Files.deleteIfExists(mark(backup.file()));

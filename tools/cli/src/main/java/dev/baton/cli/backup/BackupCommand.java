@@ -79,7 +79,8 @@ public final class BackupCommand {
             @Option(
                             names = "--keep",
                             paramLabel = "N",
-                            description = "Delete all but the newest N backups in the directory, except those with a higher zxid than the new one.")
+                            description =
+                                    "Delete all but the newest N backups in the directory, except those with a higher zxid than the new one.")
                     @Nullable
                     Integer keep,
             @Parameters(paramLabel = "DIR|FILE", description = "An existing directory, or the name of a new .zip file.")
@@ -133,7 +134,8 @@ public final class BackupCommand {
             @Option(
                             names = "--keep",
                             paramLabel = "N",
-                            description = "Delete all but the newest N backups in the directory, except those with a higher zxid than the new one.")
+                            description =
+                                    "Delete all but the newest N backups in the directory, except those with a higher zxid than the new one.")
                     @Nullable
                     Integer keep,
             @Option(

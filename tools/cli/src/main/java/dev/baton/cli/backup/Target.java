@@ -89,10 +89,9 @@ final class Target {
                         verb + " " + tree.size() + " znodes at " + BackupCommand.hex(tree.zxid()) + " to " + to
                                 + ".\nOld sessions cannot be resumed, and fencing tokens will be above "
                                 + history.zxid()
-                                + ".",
+                                + ".\nIf a server has a separate dataLogDir, move the version-2 directory in there aside"
+                                + " before you start it.\nOtherwise it may replay the old log on top of the new data.",
                         object);
-        baton.printNote("If a server has a separate dataLogDir, move the version-2 directory in there aside before you"
-                + " start it.\nOtherwise it may replay the old log on top of the new data.");
         if (servers != null) {
             baton.printNote("\nCopy each subdirectory to the dataDir of the member with that server"
                     + " ID. Do not start a member\nwithout its directory: empty members can"

@@ -1,14 +1,12 @@
 package dev.baton.cli.backup;
 
-import dev.baton.server.tree.ZnodeLifetime;
-import java.util.HashMap;
-import dev.baton.cli.znode.BulkWriter;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.output.OutputFormat;
 import dev.baton.cli.output.Printer;
 import dev.baton.cli.output.Table;
+import dev.baton.cli.znode.BulkWriter;
 import dev.baton.cli.znode.SequenceRestorer;
 import dev.baton.cli.znode.Subtree;
 import dev.baton.client.BatonClient;
@@ -19,9 +17,11 @@ import dev.baton.server.backup.PastTree;
 import dev.baton.server.backup.Undo;
 import dev.baton.server.backup.ZnodeState;
 import dev.baton.server.tree.SequenceCounter;
+import dev.baton.server.tree.ZnodeLifetime;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -148,8 +148,9 @@ public final class UndoCommand implements Callable<Integer> {
             sequences.write(client, steps, baton.progress());
             sequences.finish(client);
         } catch (BatonException e) {
-            baton.printNote("Stopped. Some znodes may already have been reverted. " + BulkWriter.remedyFor(e) + RERUN_ADVICE);
-throw e;
+            baton.printNote(
+                    "Stopped. Some znodes may already have been reverted. " + BulkWriter.remedyFor(e) + RERUN_ADVICE);
+            throw e;
         }
         sequences.requireComplete(RERUN_ADVICE);
         if (hasWrongTypes) {
@@ -250,8 +251,7 @@ throw e;
         if (recreated != null) {
             throw new CommandException(
                     ExitCode.FAILED,
-                    "Another client deleted and recreated " + recreated
-                            + ". Nothing was changed. " + RERUN_ADVICE);
+                    "Another client deleted and recreated " + recreated + ". Nothing was changed. " + RERUN_ADVICE);
         }
     }
 

@@ -1,11 +1,11 @@
 package dev.baton.cli.znode;
 
-import dev.baton.client.error.OutcomeUnknownException;
-import dev.baton.client.error.QuotaExceededException;
-import dev.baton.client.error.NoAuthException;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.Transaction;
+import dev.baton.client.error.NoAuthException;
+import dev.baton.client.error.OutcomeUnknownException;
+import dev.baton.client.error.QuotaExceededException;
 import dev.baton.data.Acl;
 import dev.baton.data.CreateMode;
 import dev.baton.server.backup.ProgressListener;

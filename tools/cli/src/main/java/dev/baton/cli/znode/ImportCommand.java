@@ -135,8 +135,9 @@ public final class ImportCommand extends ZnodeCommand {
                 counts = pass(client, export, total, true);
                 sequences.finish(client);
             } catch (BatonException | CommandException e) {
-                baton.printNote("Stopped. Some znodes may already be imported. " + BulkWriter.remedyFor(e) + RERUN_ADVICE);
-throw e;
+                baton.printNote(
+                        "Stopped. Some znodes may already be imported. " + BulkWriter.remedyFor(e) + RERUN_ADVICE);
+                throw e;
             }
         }
         long kept = counts.read.get() - counts.created - counts.changed;

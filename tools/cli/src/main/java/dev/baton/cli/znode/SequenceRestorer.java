@@ -1,8 +1,5 @@
 package dev.baton.cli.znode;
 
-import dev.baton.server.tree.ZnodeLifetime;
-import java.util.NavigableMap;
-import java.util.LinkedHashMap;
 import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.client.BatonClient;
@@ -13,14 +10,17 @@ import dev.baton.server.backup.Difference;
 import dev.baton.server.backup.ProgressListener;
 import dev.baton.server.backup.Undo;
 import dev.baton.server.tree.SequenceCounter;
+import dev.baton.server.tree.ZnodeLifetime;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.path.ZnodePath;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -121,15 +121,19 @@ public final class SequenceRestorer {
     /** Maps each znode whose counter is behind to its first new child, or to itself if it is new and gets none. */
     private NavigableMap<String, String> firstCreates(List<Difference> steps) {
         NavigableMap<String, String> first = new TreeMap<>();
-        List<Difference> created = steps.stream().filter(step -> step.before() == null).toList();
+        List<Difference> created =
+                steps.stream().filter(step -> step.before() == null).toList();
         created.forEach(step -> first.putIfAbsent(ZnodePath.parent(step.path()), step.path()));
-        created.stream().filter(this::mayAdvanceWhileEmpty).forEach(step -> first.putIfAbsent(step.path(), step.path()));
+        created.stream()
+                .filter(this::mayAdvanceWhileEmpty)
+                .forEach(step -> first.putIfAbsent(step.path(), step.path()));
         first.keySet().removeIf(parent -> !isBehind(parent));
         return first;
     }
 
     private boolean mayAdvanceWhileEmpty(Difference step) {
-        return queues.contains(step.path()) || step.after() != null && step.after().owner() != ZnodeLifetime.CONTAINER_OWNER;
+        return queues.contains(step.path())
+                || step.after() != null && step.after().owner() != ZnodeLifetime.CONTAINER_OWNER;
     }
 
     /** Creates a znode and its missing ancestors, and advances the counters along the way. */
@@ -159,7 +163,13 @@ public final class SequenceRestorer {
     private boolean tryCreateAndAdvance(BatonClient client, List<Difference> created) {
         List<OpRequest> requests = new ArrayList<>(Undo.requests(created));
         for (String parent : countersOf(created)) {
-            requests.addAll(Undo.advanceSequence(parent, needed.getOrDefault(parent, 0)));
+            int value = needed.getOrDefault(parent, 0);
+            long children = created.stream()
+                    .filter(step -> ZnodePath.parent(step.path()).equals(parent))
+                    .count();
+            if (value > current.getOrDefault(parent, 0) + children) {
+                requests.addAll(Undo.advanceSequence(parent, value));
+            }
         }
         if (!BulkWriter.fitsOneTransaction(requests)) {
             return false;
@@ -218,7 +228,8 @@ public final class SequenceRestorer {
             try {
                 int left = advance(client, parent, value);
                 if (left > 0) {
-                    problems.add(new Problem(parent, value, "this takes " + left + " single steps. Raise --max-sequence-steps."));
+                    problems.add(new Problem(
+                            parent, value, "this takes " + left + " single steps. Raise --max-sequence-steps."));
                 }
             } catch (NoAuthException e) {
                 problems.add(new Problem(parent, value, "this needs the create and delete permissions. Add --auth."));

@@ -1,15 +1,8 @@
 package dev.baton.cli.main;
 
-import org.junit.jupiter.api.Tag;
-import dev.baton.server.PortReservation;
-import java.time.Duration;
-import static org.awaitility.Awaitility.await;
-import dev.baton.server.file.StoredHistory;
-import dev.baton.server.backup.Backup;
-import dev.baton.server.tree.SequenceCounter;
-import dev.baton.server.backup.History;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.config.Settings;
@@ -23,7 +16,12 @@ import dev.baton.data.AclId;
 import dev.baton.data.CreateMode;
 import dev.baton.data.Perms;
 import dev.baton.server.BatonServer;
+import dev.baton.server.PortReservation;
+import dev.baton.server.backup.Backup;
+import dev.baton.server.backup.History;
 import dev.baton.server.config.ConfigLoader;
+import dev.baton.server.file.StoredHistory;
+import dev.baton.server.tree.SequenceCounter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -33,6 +31,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -41,6 +40,7 @@ import java.util.Properties;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -204,9 +204,7 @@ class RecoveryToolsTest {
 
     @Test
     void aRestoreWarnsAboutTheOldLog() {
-        run(0, "restore DIR/data --to DIR/restored");
-
-        assertThat(err.toString()).contains("dataLogDir");
+        assertThat(run(0, "restore DIR/data --to DIR/restored")).contains("dataLogDir");
     }
 
     // ---- undo and import ----
@@ -533,7 +531,12 @@ class RecoveryToolsTest {
                 new Settings(Map.of("BATON_CONNECT", server.connectString()), dir, Terminal.NONE),
                 new PrintWriter(out, true),
                 new PrintWriter(err, true),
-                "backup", "follow", "--every=1s", "--keep=1", "--data-dir=" + dir.resolve("observer"), backups.toString()));
+                "backup",
+                "follow",
+                "--every=1s",
+                "--keep=1",
+                "--data-dir=" + dir.resolve("observer"),
+                backups.toString()));
         String warning = "not connected to a leader";
         try (PortReservation quorum = PortReservation.open();
                 PortReservation election = PortReservation.open()) {
