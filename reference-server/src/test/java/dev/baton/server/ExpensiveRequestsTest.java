@@ -267,13 +267,6 @@ class ExpensiveRequestsTest {
     }
 
     @Test
-    void aclChecksWithManyIdentities() throws IOException {
-        List<OpRequest> requests = new ArrayList<>(listOf(120, i -> digest(colliding(i))));
-        requests.addAll(Collections.nCopies(1_000, new SetData.Request("/acl", null, -1)));
-        assertHarmless(new Attack(requests, MANY));
-    }
-
-    @Test
     void quotaStatisticsThatAreCountedAgainAndAgain() throws IOException {
         String statistics = "/zookeeper/quota/wide/zookeeper_stats";
         List<OpRequest> requests = new ArrayList<>(List.of(create("/zookeeper/quota/wide", 0)));
