@@ -114,7 +114,7 @@ public record Backup(Path file, Manifest manifest) {
             // If files are purged meanwhile or old logs are missing, retry with a later snapshot.
             StoredHistory.Snapshot base = snapshots.get(Math.min(attempt - damaged.size(), snapshots.size() - 1));
             try {
-                if (SnapshotChecksum.isWrong(base.file())) {
+                if (!history.matchesChecksum(base)) {
                     damaged.add(base);
                     unusable = new StorageException(
                             "Snapshot " + base.file() + " is damaged: wrong checksum. Back up another member instead.");

@@ -8,6 +8,7 @@ import dev.baton.wire.io.MalformedRecordException;
 import dev.baton.wire.io.WireReader;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
@@ -16,6 +17,7 @@ import java.nio.channels.FileChannel;
 import java.util.Arrays;
 import java.util.zip.Adler32;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /** Reads complete snapshots, and offers a quick completeness check that does not read the whole file. */
@@ -111,6 +113,27 @@ final class SnapshotReader {
             }
         }
         throw new MalformedRecordException("the snapshot is truncated in the middle of a record, at byte " + position);
+    }
+
+    /** Returns whether the checksum at the end of a snapshot matches all bytes before it. */
+    static boolean matchesChecksum(FileOpener files, DataDir.Numbered file) throws IOException {
+        int sealBytes = Long.BYTES + SEAL_END.length;
+        try (InputStream in = open(files, file)) {
+            Adler32 adler = new Adler32();
+            // The last bytes read stay at the front of the buffer, because they may be the seal.
+            byte[] buffer = new byte[sealBytes + PART_BYTES];
+            if (in.readNBytes(buffer, 0, sealBytes) < sealBytes) {
+                return false;
+            }
+            int length;
+            while ((length = in.read(buffer, sealBytes, PART_BYTES)) > 0) {
+                adler.update(buffer, 0, length);
+                System.arraycopy(buffer, length, buffer, 0, sealBytes);
+            }
+            return new WireReader(buffer).readLong() == adler.getValue();
+        } catch (ZipException | EOFException | MalformedRecordException e) {
+            return false;
+        }
     }
 
     private static InputStream open(FileOpener files, DataDir.Numbered file) throws IOException {

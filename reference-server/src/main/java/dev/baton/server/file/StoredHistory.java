@@ -89,6 +89,11 @@ public final class StoredHistory {
         return whole;
     }
 
+    /** Verifies a snapshot without loading it, since a member's machine may have no memory for a second tree. */
+    public boolean matchesChecksum(Snapshot snapshot) throws IOException {
+        return SnapshotReader.matchesChecksum(dir.files(), new DataDir.Numbered(snapshot.file(), snapshot.zxid()));
+    }
+
     /** Returns the log files that may contain transactions after a zxid, in order. */
     public List<Path> logFilesAfter(long zxid) throws IOException {
         return dir.logFilesFrom(zxid + 1).stream().map(DataDir.Numbered::path).toList();
