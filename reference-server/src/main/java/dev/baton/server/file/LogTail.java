@@ -163,7 +163,9 @@ final class LogTail {
             if (follower >= 0) {
                 // A valid record follows the bad one. A crash explains that only if the bad one lost a sector and all
                 // later records could belong to the same unsynced batch.
-                boolean lost = hasHalfOfMark() || hasLostSector(follower) && !isZeroData(follower);
+                // Baton ends every batch with a mark, so in a member's log the missing mark itself indicates a crash.
+                boolean interrupted = ofLearner || !isIntactFrom(follower);
+                boolean lost = hasHalfOfMark() || hasLostSector(follower) && !isZeroData(follower, interrupted);
                 return !lost || !isOneBatch(follower, ofLearner);
             }
             // The bad record is the last one. If it is complete and lost no sector, a crash cannot explain it.
@@ -250,15 +252,15 @@ final class LogTail {
         /**
          * Returns whether the zeros in the first record are probably its data rather than a lost sector: the record's
          * framing is intact, and no long run of zeros begins or ends at a sector boundary. The zero bytes of a number
-         * can extend a lost sector's run, so being near a boundary counts too if both ends of the run are, or if the
-         * file also lacks the end of its last record.
+         * can extend a lost sector's run, so being near a boundary counts too if both ends of the run are, or if
+         * something else indicates that a write was {@code interrupted}.
          */
-        private boolean isZeroData(int follower) {
+        private boolean isZeroData(int follower, boolean interrupted) {
             int length = view.getInt(Long.BYTES);
             if (length + LogFormat.RECORD_OVERHEAD_BYTES != follower || tail[follower - 1] != LogFormat.END_OF_RECORD) {
                 return false;
             }
-            int slack = endsWithRecord(follower) ? 0 : Long.BYTES;
+            int slack = interrupted ? Long.BYTES : 0;
             int run = 0;
             for (int at = LogFormat.RECORD_HEADER_BYTES; at < follower; at++) {
                 if (tail[at] == 0) {
@@ -280,10 +282,11 @@ final class LogTail {
             return (sectorOffset + last) % SECTOR_BYTES <= last - first;
         }
 
-        private boolean endsWithRecord(int follower) {
+        /** Returns whether the rest of the tail consists of valid records, without a gap. */
+        private boolean isIntactFrom(int follower) {
             int end = follower;
-            for (int at = follower; at >= 0; at = follower(end)) {
-                end = at + sizeOf(at);
+            while (follower(end) == end) {
+                end += sizeOf(end);
             }
             return end == tail.length;
         }

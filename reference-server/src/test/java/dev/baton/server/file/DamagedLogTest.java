@@ -110,11 +110,26 @@ class DamagedLogTest {
                 .hasMessageContaining("log.1 is damaged at byte 16");
     }
 
+    /** What else indicates that a write was interrupted. */
+    enum CrashEvidence {
+        NONE,
+        INCOMPLETE_LAST_RECORD,
+        SECOND_LOST_SECTOR,
+        MEMBER_LOG_WITHOUT_MARK
+    }
+
     /** The zeros of the lost sector merge with zeros of the record on both sides, so they begin at no border. */
     @ParameterizedTest
-    @CsvSource({"3, false, true", "3, true, true", "400, true, true", "400, false, false"})
+    @CsvSource({
+        "3, NONE, true",
+        "3, INCOMPLETE_LAST_RECORD, true",
+        "400, INCOMPLETE_LAST_RECORD, true",
+        "400, SECOND_LOST_SECTOR, true",
+        "400, MEMBER_LOG_WITHOUT_MARK, true",
+        "400, NONE, false"
+    })
     void aLostSectorBesideZerosIsTornUnlessItLooksLikeData(
-            int zerosAfterSector, boolean endIsMissing, boolean isTorn, @TempDir Path other) throws IOException {
+            int zerosAfterSector, CrashEvidence evidence, boolean isTorn, @TempDir Path other) throws IOException {
         byte[] data = new byte[2_000];
         data[0] = 0x7f;
         int dataAt = LogFormat.HEADER_BYTES
@@ -126,15 +141,23 @@ class DamagedLogTest {
         Recorder recorder = new Recorder();
         FileStorage storage = new FileStorage(Disks.options(other).withPreallocBytes(0), recorder);
         storage.recover();
-        for (long zxid = 1; zxid <= 3; zxid++) {
+        if (evidence == CrashEvidence.MEMBER_LOG_WITHOUT_MARK) {
+            storage.saveEnsemble(EnsembleRecord.NONE.withId(new EnsembleId(7, 1)));
+        }
+        for (long zxid = 1; zxid <= 4; zxid++) {
             storage.submit(new StorageOp.Append(zxid, zxid, Entries.create(zxid, data, Entries.TIME)));
         }
-        recorder.awaitPersisted(3);
+        recorder.awaitPersisted(4);
         storage.close();
         Path file = Disks.versionDir(other).resolve("log.1");
         byte[] whole = Files.readAllBytes(file);
-        byte[] torn = Arrays.copyOf(whole, whole.length - BatchEnd.BYTES - (endIsMissing ? SECTOR : 0));
+        int missing = evidence == CrashEvidence.INCOMPLETE_LAST_RECORD ? SECTOR : 0;
+        byte[] torn = Arrays.copyOf(whole, whole.length - BatchEnd.BYTES - missing);
         Arrays.fill(torn, SECTOR, 2 * SECTOR, (byte) 0);
+        if (evidence == CrashEvidence.SECOND_LOST_SECTOR) {
+            // This sector lies within the third record.
+            Arrays.fill(torn, 9 * SECTOR, 10 * SECTOR, (byte) 0);
+        }
         Files.write(file, torn);
 
         if (isTorn) {
