@@ -67,7 +67,8 @@ public final class OptionTable {
             OptionType.ints(1, 100_000, "ticks"),
             10,
             "Ensembles: how long a member may take to find the leader, and how long it may go"
-                    + " without progress while it synchronizes.");
+                    + " without progress while it synchronizes. A newly elected leader waits at most"
+                    + " 30 seconds for a quorum to accept it.");
     public static final ServerOption<Integer> SYNC_LIMIT = row(
             "syncLimit",
             OptionType.ints(1, 100_000, "ticks"),

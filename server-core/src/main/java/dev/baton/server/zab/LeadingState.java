@@ -119,7 +119,7 @@ final class LeadingState implements RoleState {
             return;
         }
         context.role(PeerState.LEADING, ZabPhase.DISCOVERY, context.self(), 0, entered);
-        timeoutAt = nowNanos + context.config.initLimitNanos();
+        timeoutAt = nowNanos + context.config.discoveryLimitNanos();
         List<PeerMessage.LearnerInfo> waiting = new ArrayList<>(context.earlyLearners.values());
         context.earlyLearners.clear();
         waiting.forEach(info -> onLearnerInfo(nowNanos, info));

@@ -115,6 +115,7 @@ public record ZabConfig(
 
     private static final long START_WAIT_NANOS_MAX = 2_000_000_000L;
     private static final long EMPTY_START_WAIT_NANOS_MAX = 30_000_000_000L;
+    private static final long DISCOVERY_NANOS_MAX = 30_000_000_000L;
 
     /** The number of attempts to connect to the leader. */
     static final int CONNECT_ATTEMPTS = 5;
@@ -382,5 +383,13 @@ public record ZabConfig(
      */
     long emptyStartWaitNanos() {
         return Math.min(initLimitNanos(), EMPTY_START_WAIT_NANOS_MAX);
+    }
+
+    /**
+     * Returns how long an elected leader waits for a quorum to promise its epoch. Its voters may have joined another
+     * leader without telling it. No data is transferred in this phase, so a large {@code initLimit} is capped.
+     */
+    long discoveryLimitNanos() {
+        return Math.min(initLimitNanos(), DISCOVERY_NANOS_MAX);
     }
 }

@@ -4,6 +4,7 @@ import static dev.baton.server.zab.ZabProbe.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.baton.server.ensemble.TestConfigs;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.election.Vote;
@@ -317,6 +318,28 @@ class LeaderTest {
         assertThat(probe.take()).isEmpty();
         probe.linkDown(2);
         assertThat(probe.take()).startsWith("LOOKING ELECTION QUORUM_LOST");
+    }
+
+    /** A voter that joins another leader does not tell the member that it had voted for. */
+    @Test
+    void aLeaderWhoseVotersHaveLeftDoesNotWaitForALargeInitLimit() {
+        ZabConfig config = ZabConfig.of(3, TestConfigs.of(3, 0), 2_000 * ZabProbe.MILLI, 30_000, 5);
+        ZabProbe probe = new ZabProbe(config, state(1, 1, E1 + 1)).elected().forget();
+        probe.pass(30_000 * ZabProbe.MILLI);
+        assertThat(probe.take()).startsWith("LOOKING ELECTION NO_QUORUM_CAME");
+    }
+
+    @Test
+    void aLargeInitLimitAppliesOnlyOnceAQuorumHasPromisedTheEpoch() {
+        ZabConfig config = ZabConfig.of(3, TestConfigs.of(3, 0), 2_000 * ZabProbe.MILLI, 30_000, 5);
+        ZabProbe probe = new ZabProbe(config, state(1, 1, E1 + 1)).elected();
+        // Member 1 loses power before its promise, which leaves the connection open.
+        probe.linkUp(1).from(1, probe.info(1, 1)).persistAll().pass(30_000 * ZabProbe.MILLI);
+        assertThat(probe.take()).contains("LOOKING ELECTION NO_QUORUM_CAME");
+
+        probe.elected(2).promises(2, 1, 1, E1 + 1).persistAll().pass(600_000 * ZabProbe.MILLI);
+        probe.from(2, new PeerMessage.Ack(Zxid.start(3)));
+        assertThat(probe.zab.isServingLeader()).isTrue();
     }
 
     /** The learners of a busy machine can need longer than a tick to connect. */
