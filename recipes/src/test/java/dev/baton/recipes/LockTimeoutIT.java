@@ -47,13 +47,16 @@ class LockTimeoutIT extends RecipeSuite {
         closing(DistributedSemaphore.on(other, path + "/permits", 1, billing).acquire(LIMIT));
         BatonClient client = client(on);
 
-        assertTimesOut(
-                () -> Mutex.on(client, path + "/lock").acquire(SOON),
-                "held by billing/pod-7 on host .* for at least \\d+ ms, 1 other is waiting");
+        String expected = "held by billing/pod-7 on host .* for at least \\d+ ms, 1 other is waiting";
+        assertTimesOut(() -> Mutex.on(client, path + "/lock").acquire(SOON), expected);
         assertTimesOut(
                 () -> DistributedSemaphore.on(client, path + "/permits", 1).acquire(SOON),
-                "1 requested, limit 1; the oldest permit is held by billing/pod-7");
-        assertTimesOut(() -> CohortLock.of(Mutex.on(client, path + "/lock"), 8).acquire(SOON), "held by billing/pod-7");
+                "1 requested, limit 1; the oldest permit is held by billing/pod-7 on host .* for at least \\d+ ms");
+        assertTimesOut(() -> CohortLock.of(Mutex.on(client, path + "/lock"), 8).acquire(SOON), expected);
+        assertTimesOut(() -> CohortLock.of(Mutex.on(client, path + "/lock"), 8).acquire(Duration.ofNanos(1)), expected);
+        MultiLock several = MultiLock.of(List.of(Mutex.on(client, path + "/free"), Mutex.on(client, path + "/lock")));
+        assertTimesOut(() -> several.acquire(SOON), expected);
+        assertTimesOut(() -> CohortLock.of(several, 8).acquire(SOON), expected);
         assertThat(waiter).isNotDone();
     }
 
@@ -70,6 +73,19 @@ class LockTimeoutIT extends RecipeSuite {
         closing(cohort.acquire(LIMIT));
         assertTimesOut(() -> cohort.acquire(SOON), "held by the calling thread itself");
         assertTimesOut(() -> Mutex.on(client, path + "-cohort").acquire(SOON), "held by this process");
+        assertTimesOut(
+                () -> CohortLock.of(Mutex.on(client, path), 8).acquire(SOON), "held by the calling thread itself");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false, slow = true)
+    void tellsAThreadThatItWaitsForItsOwnPermits(BackEnd on) throws Exception {
+        DistributedSemaphore semaphore = DistributedSemaphore.on(client(on), path, 3);
+        closing(semaphore.acquire(2, LIMIT));
+        assertTimesOut(() -> semaphore.acquire(2, SOON), "every permit in use is held by the calling thread itself");
+
+        closing(DistributedSemaphore.on(client(on), path, 3).acquire(LIMIT));
+        assertTimesOut(() -> semaphore.acquire(SOON), "the calling thread itself holds 2");
     }
 
     @ParameterizedTest
@@ -85,11 +101,26 @@ class LockTimeoutIT extends RecipeSuite {
 
     @ParameterizedTest
     @OnBackEnds(simulated = false, slow = true)
+    void namesTheMemberThatHoldsACohortLock(BackEnd on) throws Exception {
+        CohortLock cohort = CohortLock.of(Mutex.on(client(on), path), 8);
+        closing(get(CompletableFuture.supplyAsync(
+                        () -> cohort.acquireAsync(LIMIT), task -> new Thread(task, "importer").start())
+                .thenCompose(acquisition -> acquisition)));
+        var waiter = cohort.acquireAsync(Duration.ofHours(1));
+
+        assertTimesOut(() -> cohort.acquire(SOON), "thread 'importer' for at least \\d+ ms, 1 other is waiting");
+        assertThat(waiter.cancel(false)).isTrue();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false, slow = true)
     void saysThatThereIsNoConnection(BackEnd on) {
         FaultProxy link = link(on);
         link.refuse();
         BatonClient client = client(link, LONG_SESSION);
 
         assertTimesOut(() -> Mutex.on(client, path).acquire(SOON), "no connection to the ensemble");
+        assertTimesOut(() -> CohortLock.of(Mutex.on(client, path), 8).acquire(SOON), "no connection to the ensemble");
+        assertTimesOut(() -> DistributedSemaphore.on(client, path, 1).acquire(SOON), "no connection to the ensemble");
     }
 }

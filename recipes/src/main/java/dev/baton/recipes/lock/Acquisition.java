@@ -85,7 +85,7 @@ final class Acquisition<T> implements ContentionDriver.Listener {
         } else if (reason == NotAdmittedReason.TIMEOUT && afterTimeout != null) {
             result.complete(afterTimeout);
         } else if (reason == NotAdmittedReason.TIMEOUT) {
-            TimeoutReport.ofLock(client, spec, Objects.requireNonNull(driver))
+            TimeoutReport.ofLock(client, spec.parent(), Objects.requireNonNull(driver), options.thread())
                     .thenAccept(situation -> result.completeExceptionally(new LockTimeoutException(
                             Failures.context("lock", spec.parent(), client), spec.timeout(), situation)));
         } else {

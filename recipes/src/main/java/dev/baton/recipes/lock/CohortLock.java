@@ -158,15 +158,13 @@ public final class CohortLock implements FencedLock {
     private CompletableFuture<String> describeHolder(Member waiter) {
         Member current = holder;
         if (sharedHandle == null || current == null) {
-            return QueueLock.describeHolder(lock);
+            return QueueLock.describeHolder(lock, waiter.thread());
         }
-        return CompletableFuture.completedFuture(
-                current.thread() == waiter.thread()
-                        ? "held by the calling thread itself; the lock is not reentrant, so release the first handle"
-                        : "held by this process for "
-                                + Duration.ofNanos(System.nanoTime() - grantedNanos)
-                                        .toMillis() + " ms, acquired on thread '"
-                                + current.thread().getName() + "'");
+        return CompletableFuture.completedFuture(TimeoutReport.ofCohortMember(
+                current.thread(),
+                waiter.thread(),
+                Duration.ofNanos(System.nanoTime() - grantedNanos),
+                Math.max(0, machine.waitingCount() - 1)));
     }
 
     private void leave(Member member) {

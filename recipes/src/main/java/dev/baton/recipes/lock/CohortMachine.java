@@ -66,6 +66,11 @@ final class CohortMachine<M> {
         settle();
     }
 
+    /** Returns the number of members that are waiting. */
+    int waitingCount() {
+        return waiting.size();
+    }
+
     /** The process must release the remote lock after the current holder. */
     void recall() {
         recalled = remote == Remote.HELD;

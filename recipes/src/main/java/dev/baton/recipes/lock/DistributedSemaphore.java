@@ -5,6 +5,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.RecipeContext;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.Futures;
+import dev.baton.recipes.internal.contention.ContentionDriver;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.SessionMonitor;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
@@ -385,9 +386,15 @@ public final class DistributedSemaphore implements AutoCloseable {
         return limitNode == null ? path : limitNode.path();
     }
 
-    /** Describes the holders that blocked an acquisition until it timed out. */
-    CompletableFuture<String> describeHolders() {
-        return TimeoutReport.ofSemaphore(client, leases, queue.path());
+    /** Returns this client's participant that is waiting for a permit at the head of the queue, or null. */
+    @Nullable
+    ContentionDriver headOfQueue() {
+        return ContentionDriver.longestWaiting(context, leases);
+    }
+
+    /** Describes the holders that blocked an acquisition until it timed out; see {@link TimeoutReport#ofSemaphore}. */
+    CompletableFuture<String> describeHolders(@Nullable ContentionDriver waiter, Thread caller) {
+        return TimeoutReport.ofSemaphore(client, leases, queue.path(), maxPermits(), waiter, caller);
     }
 
     ContentionSpec contest(boolean waits, Duration timeout, LockOwner owner) {

@@ -40,6 +40,7 @@ final class PermitAcquisition {
     private final boolean failsAfterTimeout;
     private final long startNanos = System.nanoTime();
     private final LockOwner owner;
+    private final Thread caller = Thread.currentThread();
 
     /** Empty if the acquisition ends without permits and without an error. */
     private final CompletableFuture<Optional<LockHandle>> outcome = new CompletableFuture<>();
@@ -128,8 +129,10 @@ final class PermitAcquisition {
         Turn next = new Turn(place);
         turn = next;
         for (int i = 0; i < count; i++) {
-            next.drivers.add(
-                    ContentionDriver.start(semaphore.monitor(), semaphore.contest(place != null, left(), owner), next));
+            ContentionDriver driver =
+                    ContentionDriver.start(semaphore.monitor(), semaphore.contest(place != null, left(), owner), next);
+            driver.requestedBy(caller);
+            next.drivers.add(driver);
         }
         if (place != null) {
             place.lost().thenAccept(next::lost);
@@ -157,7 +160,7 @@ final class PermitAcquisition {
             outcome.complete(Optional.empty());
             return;
         }
-
+        ContentionDriver waiter = turn != null ? turn.drivers.get(0) : semaphore.headOfQueue();
         leave();
         // Run after the tasks that leave() has queued, so that the report does not count this acquisition as a holder.
         semaphore
@@ -166,7 +169,7 @@ final class PermitAcquisition {
                 .scheduleNanos(
                         0,
                         () -> semaphore
-                                .describeHolders()
+                                .describeHolders(waiter, caller)
                                 .thenAccept(holders -> outcome.completeExceptionally(
                                         new LockTimeoutException(context(), timeout, situation + "; " + holders))));
     }

@@ -166,10 +166,10 @@ sealed class QueueLock implements FencedLock permits Mutex {
         return lock instanceof MultiLock several ? several.forCaller(keptByCaller) : lock;
     }
 
-    /** Describes who holds a lock that a cohort is waiting for. */
-    static CompletableFuture<String> describeHolder(FencedLock lock) {
-        return lock instanceof QueueLock one
-                ? TimeoutReport.ofCohort(one.monitor.client(), one.path)
+    /** Describes who holds a lock that a thread in a cohort is waiting for. */
+    static CompletableFuture<String> describeHolder(FencedLock lock, Thread caller) {
+        return isLibraryRequest(lock)
+                ? TimeoutReport.ofFirstBlocked(partsOf(lock), caller)
                 : CompletableFuture.completedFuture("this process is still waiting for " + lock);
     }
 

@@ -1,13 +1,13 @@
 package dev.baton.recipes.lock;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.data.Stat;
 import dev.baton.recipes.internal.contention.ContentionDriver;
-import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
@@ -17,8 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Explains why an acquisition timed out. It reads the queue only after the timeout, so successful acquisitions pay
@@ -32,68 +34,120 @@ final class TimeoutReport {
 
     private TimeoutReport() {}
 
-    /** Describes who holds a lock, and for how long the waiter has seen that holder. The future never fails. */
-    static CompletableFuture<String> ofLock(BatonClient client, ContentionSpec spec, ContentionDriver waiter) {
-        String own = waiter.ownName();
-        return describe(
-                client,
-                view -> list(view, spec.parent()).thenCompose(listed -> {
-                    if (own == null) {
-                        return CompletableFuture.completedFuture(
-                                "the server did not create this client's znode in time");
-                    }
-                    List<String> queue = new ArrayList<>(listed);
-                    queue.remove(own);
-                    if (queue.isEmpty()) {
-                        return CompletableFuture.completedFuture("the lock became free just as the timeout expired");
-                    }
-                    int holders = AdmissionRule.holderCount(queue);
-                    if (queue.subList(0, holders).stream().anyMatch(waiter::isOfSameThread)) {
-                        return CompletableFuture.completedFuture(
-                                "held by the calling thread itself; the lock is not reentrant, so release the first handle or use asJavaLock()");
-                    }
-                    Duration seen = waiter.seenHolding(
-                            queue.get(0), QueuePosition.of(own, queue).aheadCount(name -> true) == 1);
-                    return holder(view, spec.parent(), queue.get(0))
-                            .thenApply(holder -> "held by " + holder
-                                    + (holders > 1 ? " and " + (holders - 1) + " more" : "")
-                                    + (seen == null
-                                            ? ", who acquired it during this wait"
-                                            : " for at least " + seen.toMillis() + " ms")
-                                    + ", " + others(queue.size() - holders) + REMEDY);
-                }));
+    /**
+     * Describes who holds a lock, how many wait for it, and for how long the waiter has seen that holder. The future
+     * never fails.
+     *
+     * @param thread the thread that made the call, if known
+     */
+    static CompletableFuture<String> ofLock(
+            BatonClient client, String path, ContentionDriver waiter, @Nullable Object thread) {
+        // A waiter that gives up forgets its name, and a cohort's waiter may not have received its name yet.
+        String nameAtTimeout = waiter.ownName();
+        return describe(client, view -> list(view, path).thenCompose(listed -> {
+            String own = nameAtTimeout != null ? nameAtTimeout : waiter.ownName();
+            if (own == null) {
+                return CompletableFuture.completedFuture("the server did not create this client's znode in time");
+            }
+            List<String> queue = new ArrayList<>(listed);
+            queue.remove(own);
+            int ahead = QueuePosition.of(own, queue).aheadCount(name -> true);
+            if (ahead == 0) {
+                return CompletableFuture.completedFuture("the lock became free just as the timeout expired");
+            }
+            List<String> holders = lockHolders(queue);
+            if (countHeldBy(thread, client, path, holders) > 0) {
+                return CompletableFuture.completedFuture("held by the calling thread itself; the lock is not"
+                        + " reentrant, so release the first handle or use asJavaLock()");
+            }
+            Duration seen = waiter.seenHolding(queue.get(0), TimeoutReport::lockHolders, ahead == 1);
+            return holder(view, path, queue.get(0))
+                    .thenApply(holder -> "held by " + holder
+                            + (holders.size() > 1 ? " and " + (holders.size() - 1) + " more" : "")
+                            + (seen == null ? ", who acquired it during this wait" : forAtLeast(seen))
+                            + ", " + others(queue.size() - holders.size()) + REMEDY);
+        }));
     }
 
-    /** Describes who holds the lock that a {@link CohortLock} is still waiting for. The future never fails. */
-    static CompletableFuture<String> ofCohort(BatonClient client, String path) {
-        return describe(
-                client,
-                view -> list(view, path)
-                        .thenCompose(queue -> queue.isEmpty()
-                                ? CompletableFuture.completedFuture("the lock became free just as the timeout expired")
-                                : holder(view, path, queue.get(0))
-                                        .thenApply(holder -> "held by " + holder + ", "
-                                                + others(Math.max(
-                                                        0, queue.size() - AdmissionRule.holderCount(queue) - 1))
-                                                + REMEDY)));
+    /**
+     * Describes who holds the first of several locks that this process is waiting for. May be called from any thread.
+     * The future never fails.
+     */
+    static CompletableFuture<String> ofFirstBlocked(List<QueueLock> locks, Object thread) {
+        if (locks.isEmpty()) {
+            return CompletableFuture.completedFuture("the lock became free just as the timeout expired");
+        }
+        QueueLock lock = locks.get(0);
+        BatonClient client = lock.monitor.client();
+        RecipeContext context = RecipeContext.of(client);
+        // A timer fires after the tasks that are already queued, so an acquisition that has only just begun sends its
+        // requests first.
+        CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        CompletableFuture<String> report = begun.thenCompose(unused -> {
+            ContentionDriver waiter = ContentionDriver.longestWaiting(context, lock.path());
+            return waiter == null
+                    ? ofFirstBlocked(locks.subList(1, locks.size()), thread)
+                    : ofLock(client, lock.path(), waiter, thread);
+        });
+        context.scheduleNanos(0, () -> begun.complete(true));
+        return report;
     }
 
-    /** Describes who holds the permits of a semaphore. The result never fails. */
-    static CompletableFuture<String> ofSemaphore(BatonClient client, String leases, String queue) {
-        return describe(
-                client,
-                view -> list(view, leases)
-                        .thenCompose(
-                                permits -> permits.isEmpty()
-                                        ? CompletableFuture.completedFuture("no permit is taken")
-                                        : holder(view, leases, permits.get(0))
-                                                .thenCombine(
-                                                        view.existsAsync(queue),
-                                                        (holder, waiters) ->
-                                                                "the oldest permit is held by " + holder + ", "
-                                                                        + others(waiters.map(Stat::numChildren)
-                                                                                .orElse(0))
-                                                                        + "; release permits sooner, or raise the timeout or the limit")));
+    /**
+     * Describes who holds the permits of a semaphore. The future never fails.
+     *
+     * @param waiter this client's participant at the head of the queue, if any; only the head sees the permits
+     * @param thread the thread that made the call, if known
+     */
+    static CompletableFuture<String> ofSemaphore(
+            BatonClient client,
+            String leases,
+            String queue,
+            int limit,
+            @Nullable ContentionDriver waiter,
+            @Nullable Object thread) {
+        UnaryOperator<List<String>> holdersOf = permits -> permits.subList(0, Math.min(limit, permits.size()));
+        return describe(client, view -> list(view, leases).thenApply(holdersOf).thenCompose(holders -> {
+            if (holders.isEmpty()) {
+                return CompletableFuture.completedFuture("no permit is taken");
+            }
+            long own = countHeldBy(thread, client, leases, holders);
+            if (own == holders.size()) {
+                return CompletableFuture.completedFuture("every permit in use is held by the calling thread itself;"
+                        + " release a handle first, or raise the limit");
+            }
+            Duration seen = waiter == null ? null : waiter.seenHolding(holders.get(0), holdersOf, false);
+            return holder(view, leases, holders.get(0))
+                    .thenCombine(
+                            view.existsAsync(queue),
+                            (holder, waiters) -> "the oldest permit is held by " + holder
+                                    + (seen == null ? "" : forAtLeast(seen))
+                                    + (own == 0 ? "" : ", the calling thread itself holds " + own)
+                                    + ", " + others(waiters.map(Stat::numChildren).orElse(0))
+                                    + "; release permits sooner, or raise the timeout or the limit");
+        }));
+    }
+
+    /** Describes a member of this process that holds a {@link CohortLock}. */
+    static String ofCohortMember(Thread holder, Thread caller, Duration heldFor, int othersWaiting) {
+        return holder == caller
+                ? "held by the calling thread itself; the lock is not reentrant, so release the first handle"
+                : "held by this process, acquired on thread '" + holder.getName() + "'" + forAtLeast(heldFor) + ", "
+                        + others(othersWaiting) + " in this process" + REMEDY;
+    }
+
+    private static List<String> lockHolders(List<String> queue) {
+        return queue.subList(0, AdmissionRule.holderCount(queue));
+    }
+
+    private static long countHeldBy(@Nullable Object thread, BatonClient client, String parent, List<String> holders) {
+        return ContentionDriver.heldByThread(RecipeContext.of(client), parent, thread).stream()
+                .filter(holders::contains)
+                .count();
+    }
+
+    private static String forAtLeast(Duration time) {
+        return " for at least " + time.toMillis() + " ms";
     }
 
     private static CompletableFuture<String> describe(

@@ -15,6 +15,7 @@ import dev.baton.client.internal.SafeLogger;
 import dev.baton.data.CreateMode;
 import dev.baton.data.WatchEventType;
 import dev.baton.data.WatcherType;
+import dev.baton.recipes.LockState;
 import dev.baton.recipes.LostReason;
 import dev.baton.recipes.SequenceExhaustedException;
 import dev.baton.recipes.internal.node.Failures;
@@ -38,6 +39,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -120,7 +123,7 @@ public final class ContentionDriver {
         this.client = monitor.client();
         this.monitor = monitor;
         this.context = monitor.context();
-        this.participants = LocalParticipants.join(context, spec.parent());
+        this.participants = LocalParticipants.join(context, spec.parent(), this);
         this.parents = new ParentPath(context, spec.parent(), spec.persistentParent());
         this.spec = spec;
         this.parent = spec.parent();
@@ -271,25 +274,37 @@ public final class ContentionDriver {
         return ownName;
     }
 
-    /** Records the requesting thread, for {@link #isOfSameThread}. Call it immediately after starting the driver. */
+    /** Records the requesting thread, for {@link #heldByThread}. */
     public void requestedBy(@Nullable Object caller) {
         thread = caller;
     }
 
-    /** Returns whether the thread that is waiting here also requested the given znode in the queue. */
-    public boolean isOfSameThread(String name) {
-        return thread != null && participants.isRequestedBy(name, thread);
+    /** Returns the names of the znodes under a parent that a thread has acquired through this client. */
+    public static List<String> heldByThread(RecipeContext context, String parent, @Nullable Object thread) {
+        return LocalParticipants.under(context, parent).stream()
+                .filter(driver -> thread != null && driver.thread == thread && driver.listenerNotified)
+                .filter(driver -> driver.hold != null && driver.hold.state() != LockState.RELEASED)
+                .flatMap(driver -> Stream.ofNullable(driver.ownName))
+                .toList();
+    }
+
+    /** Returns the participant of this client that has waited longest under a parent, or null if none is waiting. */
+    public static @Nullable ContentionDriver longestWaiting(RecipeContext context, String parent) {
+        return LocalParticipants.under(context, parent).stream()
+                .filter(driver -> !driver.listenerNotified)
+                .findFirst()
+                .orElse(null);
     }
 
     /**
-     * Returns how long this participant has seen another one at the head of the queue, or null if it has not.
+     * Returns for how long this participant has known that another one is a holder, or null if it has not.
      *
+     * @param holdersOf selects the holders from a list of participants in queue order
      * @param directlyAhead whether nobody is waiting between the two, so that this participant saw the previous holder
      *     leave
      */
-    public @Nullable Duration seenHolding(String holder, boolean directlyAhead) {
-        List<String> first = QueuePosition.inOrder(firstListing);
-        if (first.subList(0, AdmissionRule.holderCount(first)).contains(holder)) {
+    public @Nullable Duration seenHolding(String holder, UnaryOperator<List<String>> holdersOf, boolean directlyAhead) {
+        if (holdersOf.apply(QueuePosition.inOrder(firstListing)).contains(holder)) {
             return Duration.ofNanos(System.nanoTime() - firstListingNanos);
         }
         return directlyAhead && lastDepartureNanos != startNanos
@@ -327,9 +342,6 @@ public final class ContentionDriver {
                 if (!finished.isDone()) {
                     ownName = name;
                     participants.appeared(name);
-                    if (thread != null) {
-                        participants.requestedBy(name, thread);
-                    }
                 }
                 machine.created(
                         ticket, name, created.stat().czxid(), created.stat().ephemeralOwner());
@@ -576,7 +588,7 @@ public final class ContentionDriver {
             followed.forEach(name -> participants.unfollow(name, this));
             parents.leave(context.isClosing() && ownName != null && !deleteSent);
             leaveOwnNode();
-            participants.leave();
+            participants.leave(ContentionDriver.this);
             finished.complete(null);
         }
     }

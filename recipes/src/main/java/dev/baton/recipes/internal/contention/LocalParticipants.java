@@ -6,6 +6,7 @@ import dev.baton.recipes.internal.statemachine.QueuePosition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,10 +54,9 @@ final class LocalParticipants {
 
     private OfClient all = new OfClient();
     private String key = "";
-    private int members;
 
-    /** The threads that requested the local znodes, where known. */
-    private final Map<String, Object> threadsByNode = new HashMap<>();
+    /** The participants, in the order in which they joined. */
+    private final Set<ContentionDriver> members = new LinkedHashSet<>();
 
     /** The znodes of local participants, each with the participants that are waiting for it. */
     private final Map<String, List<Following>> followersByNode = new HashMap<>();
@@ -78,20 +78,28 @@ final class LocalParticipants {
      * Registers a participant with its client's other participants under the same znode, until it calls {@link #leave}.
      * They are shared by all recipe objects for that znode, even across views of the client.
      */
-    static LocalParticipants join(RecipeContext context, String parent) {
+    static LocalParticipants join(RecipeContext context, String parent, ContentionDriver member) {
         OfClient all = context.shared(OfClient.class, OfClient::new);
         String key = context.serverPath(parent);
         LocalParticipants participants =
                 all.byParent.computeIfAbsent(key, absent -> new LocalParticipants(context::execute));
         participants.all = all;
         participants.key = key;
-        participants.members++;
+        participants.members.add(member);
         return participants;
     }
 
+    /** Returns a client's participants under a znode, in the order in which they joined. */
+    static List<ContentionDriver> under(RecipeContext context, String parent) {
+        LocalParticipants participants =
+                context.shared(OfClient.class, OfClient::new).byParent.get(context.serverPath(parent));
+        return participants == null ? List.of() : List.copyOf(participants.members);
+    }
+
     /** Removes a participant. When the last one leaves, the client forgets the znode. */
-    void leave() {
-        if (--members == 0) {
+    void leave(ContentionDriver member) {
+        members.remove(member);
+        if (members.isEmpty()) {
             all.byParent.remove(key);
         }
     }
@@ -117,14 +125,6 @@ final class LocalParticipants {
         followersByNode.putIfAbsent(name, new ArrayList<>(2));
     }
 
-    void requestedBy(String name, Object thread) {
-        threadsByNode.put(name, thread);
-    }
-
-    boolean isRequestedBy(String name, Object thread) {
-        return threadsByNode.get(name) == thread;
-    }
-
     /** Reports that the server has deleted a node, or that the node did not exist. */
     void removed(String name) {
         for (Following following : forget(name, true)) {
@@ -140,7 +140,6 @@ final class LocalParticipants {
     }
 
     private List<Following> forget(String name, boolean gone) {
-        threadsByNode.remove(name);
         List<Following> followers = followersByNode.remove(name);
         if (followersByNode.isEmpty()) {
             children = null;

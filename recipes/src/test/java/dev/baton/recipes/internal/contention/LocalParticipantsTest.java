@@ -160,7 +160,7 @@ class LocalParticipantsTest {
 
     private static LocalParticipants join(BatonClient client, String parent) {
         RecipeContext context = RecipeContext.of(client);
-        return CompletableFuture.supplyAsync(() -> LocalParticipants.join(context, parent), context::execute)
+        return CompletableFuture.supplyAsync(() -> LocalParticipants.join(context, parent, null), context::execute)
                 .join();
     }
 }
