@@ -173,7 +173,7 @@ final class RequestSender implements ParentCreator.Requests {
 
     /** Returns the watcher in the form in which it is registered with the session. */
     Watcher scoped(Watcher watcher) {
-        return ScopedWatcher.of(watcher, namespace, caller == Caller.LIBRARY);
+        return new ScopedWatcher(watcher, System.identityHashCode(watcher), namespace, caller == Caller.LIBRARY);
     }
 
     CompletableFuture<TransactionResult> commit(Transaction transaction) {

@@ -12,6 +12,7 @@ import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.session.ReservedXids;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -64,7 +65,7 @@ final class OperationQueue {
 
         /** Returns the request for an operation with a watch, or null if the server cannot support that watch. */
         @Nullable
-        OpRequest request(Operation operation, Iterable<Operation> inFlight);
+        OpRequest request(Operation operation, Collection<Operation> inFlight);
     }
 
     OperationQueue(int maxFrameBytes, WatchIndex watches, ReadBatcher batcher, ServerFeatures features) {

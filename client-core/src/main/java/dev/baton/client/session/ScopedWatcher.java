@@ -2,28 +2,28 @@ package dev.baton.client.session;
 
 import dev.baton.client.event.WatchedEvent;
 import dev.baton.client.event.Watcher;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A watcher that is scoped to a namespace or runs on the event loop. Two instances count as the same watcher if they
- * wrap the same watcher with the same scope and thread.
+ * A watcher with its namespace and its thread. Two instances are equal if they wrap the same object with the same scope
+ * and thread; the watcher's own {@code equals} and {@code hashCode} are user code, and are never called.
  */
 public final class ScopedWatcher implements Watcher {
     private final Watcher watcher;
+    private final int identityHash;
     private final Chroot scope;
     private final boolean onLoop;
 
-    private ScopedWatcher(Watcher watcher, Chroot scope, boolean onLoop) {
+    /**
+     * Wraps a watcher.
+     *
+     * @param identityHash the watcher's {@link System#identityHashCode}, which is random and therefore an input
+     */
+    public ScopedWatcher(Watcher watcher, int identityHash, Chroot scope, boolean onLoop) {
         this.watcher = watcher;
+        this.identityHash = identityHash;
         this.scope = scope;
         this.onLoop = onLoop;
-    }
-
-    /**
-     * Wraps a watcher for a scope. Returns the watcher itself if the scope is the whole tree and it runs on the
-     * callback thread.
-     */
-    public static Watcher of(Watcher watcher, Chroot scope, boolean onLoop) {
-        return scope.prefix().isEmpty() && !onLoop ? watcher : new ScopedWatcher(watcher, scope, onLoop);
     }
 
     /** Returns whether a watcher is fast, never blocks, and runs on the event loop. */
@@ -31,19 +31,25 @@ public final class ScopedWatcher implements Watcher {
         return watcher instanceof ScopedWatcher scoped && scoped.onLoop;
     }
 
-    /** Returns whether two objects are the same watcher. */
-    static boolean same(Watcher one, Watcher other) {
-        return one == other
-                || (one instanceof ScopedWatcher a
-                        && other instanceof ScopedWatcher b
-                        && a.watcher == b.watcher
-                        && a.onLoop == b.onLoop
-                        && a.scope.equals(b.scope));
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ScopedWatcher that
+                && watcher == that.watcher
+                && onLoop == that.onLoop
+                && scope.equals(that.scope);
+    }
+
+    @Override
+    public int hashCode() {
+        return identityHash;
     }
 
     @Override
     public void onEvent(WatchedEvent event) {
-        watcher.onEvent(new WatchedEvent(event.type(), scope.toClient(event.path()), event.zxid()));
+        watcher.onEvent(
+                scope.prefix().isEmpty()
+                        ? event
+                        : new WatchedEvent(event.type(), scope.toClient(event.path()), event.zxid()));
     }
 
     @Override

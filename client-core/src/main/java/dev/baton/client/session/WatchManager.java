@@ -15,9 +15,9 @@ import dev.baton.wire.op.GetData;
 import dev.baton.wire.op.OpRequest;
 import dev.baton.wire.op.RemoveWatches;
 import dev.baton.wire.path.ZnodePath;
-import java.util.Collections;
+import java.util.Collection;
 import java.util.EnumSet;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -230,7 +230,7 @@ final class WatchManager implements OperationQueue.WatchIndex {
     }
 
     @Override
-    public @Nullable OpRequest request(Operation operation, Iterable<Operation> inFlight) {
+    public @Nullable OpRequest request(Operation operation, Collection<Operation> inFlight) {
         WatchUpdate watch = Objects.requireNonNull(operation.watch());
         OpRequest request = operation.request();
         if (request instanceof AddWatch.Request) {
@@ -275,7 +275,7 @@ final class WatchManager implements OperationQueue.WatchIndex {
      * <p>A watcher whose own removal is in flight counts as removed. If it did not, two watchers removed at the same
      * time would each keep the registration for the other.
      */
-    private OpRequest removalRequest(Operation operation, Iterable<Operation> inFlight) {
+    private OpRequest removalRequest(Operation operation, Collection<Operation> inFlight) {
         WatchUpdate watch = Objects.requireNonNull(operation.watch());
         String path = operation.serverPathOrRoot();
         WatcherType type = type(watch);
@@ -287,22 +287,32 @@ final class WatchManager implements OperationQueue.WatchIndex {
         if (watch.kind() == WatchUpdate.Kind.REMOVE_ALL) {
             return new RemoveWatches.Request(path, code);
         }
-        Set<Watcher> leaving = Collections.newSetFromMap(new IdentityHashMap<>());
-        leaving.add(watcher(watch));
-        boolean needed = false;
+        return isNeededByOthers(watch, path, inFlight)
+                ? new CheckWatches.Request(path, code)
+                : new RemoveWatches.Request(path, code);
+    }
+
+    private boolean isNeededByOthers(WatchUpdate removal, String path, Collection<Operation> inFlight) {
+        Set<Table> tables = WatchRegistry.tablesOf(type(removal));
+        if (registry.hasMoreThan(inFlight.size() + 1, tables, path)) {
+            return true; // they cannot all be leaving, which spares a burst of removals the scan below
+        }
+        Set<Watcher> leaving = new LinkedHashSet<>();
+        leaving.add(watcher(removal));
         for (Operation other : inFlight) {
             WatchUpdate update = other.watch();
             if (update == null || !other.serverPathOrRoot().equals(path)) {
                 continue;
             }
             // A request in flight that adds a watcher still needs the registration, unless it has timed out.
-            needed |= update.kind().registers() && !other.isDone();
-            if (update.kind() == WatchUpdate.Kind.REMOVE_ONE && type(update) == type) {
+            if (update.kind().registers() && !other.isDone()) {
+                return true;
+            }
+            if (update.kind() == WatchUpdate.Kind.REMOVE_ONE && type(update) == type(removal)) {
                 leaving.add(watcher(update));
             }
         }
-        needed |= registry.hasOthers(WatchRegistry.tablesOf(type), path, leaving);
-        return needed ? new CheckWatches.Request(path, code) : new RemoveWatches.Request(path, code);
+        return registry.hasOthers(tables, path, leaving);
     }
 
     private static Watcher watcher(WatchUpdate watch) {

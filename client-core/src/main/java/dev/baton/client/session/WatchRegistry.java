@@ -7,6 +7,7 @@ import dev.baton.wire.path.ZnodePath;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,7 +30,8 @@ final class WatchRegistry {
 
     private static final int PATH_OVERHEAD_BYTES = 4;
 
-    private final Map<Table, Map<String, List<Watcher>>> tables = new EnumMap<>(Table.class);
+    /** Thousands of waiting calls can watch one path, so adding and removing a watcher must take constant time. */
+    private final Map<Table, Map<String, Set<Watcher>>> tables = new EnumMap<>(Table.class);
 
     WatchRegistry() {
         for (Table table : Table.values()) {
@@ -38,13 +40,17 @@ final class WatchRegistry {
     }
 
     void add(Table table, String path, Watcher watcher) {
-        table(table)
-                .merge(path, List.of(watcher), (old, one) -> containsIdentity(old, watcher) ? old : plus(old, watcher));
+        // Most paths have a single watcher, which an immutable set stores in far less memory.
+        table(table).merge(path, Set.of(watcher), (old, one) -> {
+            Set<Watcher> all = old.size() == 1 ? new LinkedHashSet<>(old) : old;
+            all.addAll(one);
+            return all;
+        });
     }
 
     /** Returns the watchers to notify of an event, without duplicates, and removes the one-time watches. */
     List<Watcher> fire(WatchEventType type, String path) {
-        List<Watcher> found = new ArrayList<>(2);
+        Set<Watcher> found = new LinkedHashSet<>(4);
         switch (type) {
             case NODE_CREATED, NODE_DATA_CHANGED -> {
                 take(Table.DATA, path, found);
@@ -67,31 +73,28 @@ final class WatchRegistry {
                 // never sent by a server
             }
         }
-        return found;
+        return new ArrayList<>(found);
     }
 
     /** Removes and returns all watchers of a path from these tables. */
     List<Watcher> removeAll(Set<Table> from, String path) {
-        List<Watcher> found = new ArrayList<>();
+        Set<Watcher> found = new LinkedHashSet<>();
         for (Table table : from) {
             take(table, path, found);
         }
-        return found;
+        return new ArrayList<>(found);
     }
 
     /** Removes one watcher of a path. Returns whether there was one. */
     boolean remove(Set<Table> from, String path, Watcher watcher) {
         boolean removed = false;
         for (Table table : from) {
-            List<Watcher> watchers = table(table).get(path);
-            if (watchers != null && containsIdentity(watchers, watcher)) {
-                List<Watcher> left = watchers.stream()
-                        .filter(w -> !ScopedWatcher.same(w, watcher))
-                        .toList();
-                if (left.isEmpty()) {
+            Set<Watcher> watchers = table(table).get(path);
+            if (watchers != null && watchers.contains(watcher)) {
+                if (watchers.size() == 1) {
                     table(table).remove(path);
                 } else {
-                    table(table).put(path, left);
+                    watchers.remove(watcher);
                 }
                 removed = true;
             }
@@ -99,16 +102,15 @@ final class WatchRegistry {
         return removed;
     }
 
+    /** Returns whether a path has more than a given number of watchers in one of these tables. */
+    boolean hasMoreThan(int count, Set<Table> in, String path) {
+        return in.stream()
+                .anyMatch(table -> table(table).getOrDefault(path, Set.of()).size() > count);
+    }
+
     /** Returns whether a path has any watchers besides those being removed. */
     boolean hasOthers(Set<Table> in, String path, Set<Watcher> leaving) {
-        for (Table table : in) {
-            for (Watcher other : table(table).getOrDefault(path, List.of())) {
-                if (leaving.stream().noneMatch(watcher -> ScopedWatcher.same(watcher, other))) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        return in.stream().anyMatch(table -> !leaving.containsAll(table(table).getOrDefault(path, Set.of())));
     }
 
     void clear() {
@@ -155,25 +157,25 @@ final class WatchRegistry {
         return bytes;
     }
 
-    private Map<String, List<Watcher>> table(Table table) {
+    private Map<String, Set<Watcher>> table(Table table) {
         return java.util.Objects.requireNonNull(tables.get(table));
     }
 
-    private void take(Table table, String path, List<Watcher> into) {
-        List<Watcher> watchers = table(table).remove(path);
+    private void take(Table table, String path, Set<Watcher> into) {
+        Set<Watcher> watchers = table(table).remove(path);
         if (watchers != null) {
-            addNew(watchers, into);
+            into.addAll(watchers);
         }
     }
 
-    private void look(Table table, String path, List<Watcher> into) {
-        List<Watcher> watchers = table(table).get(path);
+    private void look(Table table, String path, Set<Watcher> into) {
+        Set<Watcher> watchers = table(table).get(path);
         if (watchers != null) {
-            addNew(watchers, into);
+            into.addAll(watchers);
         }
     }
 
-    private void lookUpwards(String path, List<Watcher> into) {
+    private void lookUpwards(String path, Set<Watcher> into) {
         if (table(Table.RECURSIVE).isEmpty()) {
             return;
         }
@@ -185,29 +187,5 @@ final class WatchRegistry {
             }
             at = ZnodePath.parent(at);
         }
-    }
-
-    private static void addNew(List<Watcher> watchers, List<Watcher> into) {
-        for (Watcher watcher : watchers) {
-            if (!containsIdentity(into, watcher)) {
-                into.add(watcher);
-            }
-        }
-    }
-
-    private static boolean containsIdentity(List<Watcher> watchers, Watcher watcher) {
-        for (Watcher other : watchers) {
-            if (ScopedWatcher.same(other, watcher)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static List<Watcher> plus(List<Watcher> watchers, Watcher watcher) {
-        List<Watcher> longer = new ArrayList<>(watchers.size() + 1);
-        longer.addAll(watchers);
-        longer.add(watcher);
-        return longer;
     }
 }
