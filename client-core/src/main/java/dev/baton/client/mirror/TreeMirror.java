@@ -49,6 +49,9 @@ public final class TreeMirror {
     /** The placeholder stat of every znode in a copy that keeps only names. */
     private static final Stat NO_STAT = new Stat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
+    /** How many names of a listing one step adds to the copy, so that a long listing does not delay pings. */
+    private static final int NAMES_PER_STEP = 1_000;
+
     /** Which znodes the machine copies, and what it keeps of them. */
     public enum Scope {
         /** The root and all its descendants, with their data. */
@@ -84,6 +87,11 @@ public final class TreeMirror {
     /** The paths that the client was not permitted to read, each with the epoch of the last attempt. */
     private final NavigableMap<String, Long> denied = new TreeMap<>();
 
+    /** In a copy of names, the listed children that have not been compared yet. */
+    private final NavigableSet<String> uncompared = new TreeSet<>();
+
+    private final int namesPerStep;
+
     private Level level = Level.STALE;
     private long epoch;
     private boolean begun;
@@ -96,6 +104,11 @@ public final class TreeMirror {
 
     /** Creates an empty copy. */
     public TreeMirror(String root, Scope scope) {
+        this(root, scope, NAMES_PER_STEP);
+    }
+
+    TreeMirror(String root, Scope scope, int namesPerStep) {
+        this.namesPerStep = namesPerStep;
         this.root = root;
         this.scope = scope;
         this.read = scope == Scope.SUBTREE || scope == Scope.CHILDREN ? What.DATA : What.STAT;
@@ -148,6 +161,10 @@ public final class TreeMirror {
             case WATCHING -> watching((TreeMirrorInput.Watching) input, out);
             case EVENT -> event((TreeMirrorInput.Event) input, out);
             case ANSWER -> answer((TreeMirrorInput.Answer) input, out);
+            case RESUME -> {
+                compareNames(out);
+                finish(out);
+            }
         }
         reports.flush(out);
     }
@@ -175,6 +192,7 @@ public final class TreeMirror {
         failed = false;
         asking.clear();
         deferred.clear();
+        uncompared.clear();
         unlisted.clear();
         // Changes that were waiting for their reads will never be reported, so a later gap must start before them.
         completeZxid = Math.min(completeZxid, reports.firstOpenZxid() - 1);
@@ -204,6 +222,9 @@ public final class TreeMirror {
             return;
         }
         see(event.zxid());
+        if (uncompared.remove(path)) { // the listing is older than the event, so apply it first
+            compared(path, NO_STAT, null, out);
+        }
         switch (event.type()) {
             case NODE_DELETED -> {
                 deleted(path, event.zxid());
@@ -339,12 +360,23 @@ public final class TreeMirror {
 
     private void compare(String path, List<TreeMirrorOutput> out) {
         if (scope == Scope.CHILD_NAMES) {
-            compared(path, NO_STAT, null, out);
+            uncompared.add(path);
             return;
         }
         comparing++;
         // Data reads can be batched and stat reads cannot, so reading the data is cheaper even if it is already known.
         out.add(new TreeMirrorOutput.Ask(epoch, read, path, true));
+    }
+
+    private void compareNames(List<TreeMirrorOutput> out) {
+        for (int i = 0; i < namesPerStep && !uncompared.isEmpty(); i++) {
+            String path = uncompared.first();
+            uncompared.remove(path);
+            compared(path, NO_STAT, null, out);
+        }
+        if (!uncompared.isEmpty()) {
+            out.add(new TreeMirrorOutput.Yield());
+        }
     }
 
     private void answer(TreeMirrorInput.Answer answer, List<TreeMirrorOutput> out) {
@@ -472,6 +504,7 @@ public final class TreeMirror {
             unknown += copy.get(child) == null && !reports.beginsWithCreation(child) ? 1 : 0;
             compare(child, out);
         }
+        compareNames(out);
         differing += unknown;
         TreeCopy.Node self = copy.get(path);
         int known = self == null ? 0 : self.childOps();
@@ -508,7 +541,8 @@ public final class TreeMirror {
     }
 
     private void finish(List<TreeMirrorOutput> out) {
-        boolean compared = begun && comparing == 0 && deferred.isEmpty() && level == Level.RESYNCING;
+        boolean compared =
+                begun && comparing == 0 && deferred.isEmpty() && uncompared.isEmpty() && level == Level.RESYNCING;
         if (compared && !failed) {
             // Keep only the paths that were still unreadable in this comparison.
             denied.values().removeIf(attempt -> attempt != epoch);

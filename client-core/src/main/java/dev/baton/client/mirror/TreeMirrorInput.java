@@ -16,7 +16,8 @@ public sealed interface TreeMirrorInput {
         DOWN,
         WATCHING,
         EVENT,
-        ANSWER
+        ANSWER,
+        RESUME
     }
 
     /**
@@ -42,6 +43,14 @@ public sealed interface TreeMirrorInput {
         @Override
         public Kind kind() {
             return Kind.WATCHING;
+        }
+    }
+
+    /** The pause after a {@link TreeMirrorOutput.Yield} is over. */
+    record Resume() implements TreeMirrorInput {
+        @Override
+        public Kind kind() {
+            return Kind.RESUME;
         }
     }
 

@@ -14,7 +14,8 @@ public sealed interface TreeMirrorOutput {
         ASK,
         EMIT,
         LEVEL,
-        RETRY
+        RETRY,
+        YIELD
     }
 
     /** The part of a znode that the driver reads. */
@@ -57,6 +58,14 @@ public sealed interface TreeMirrorOutput {
         @Override
         public Kind kind() {
             return Kind.LEVEL;
+        }
+    }
+
+    /** The machine has more work. Let the event loop serve its sockets, and then send Resume. */
+    record Yield() implements TreeMirrorOutput {
+        @Override
+        public Kind kind() {
+            return Kind.YIELD;
         }
     }
 

@@ -95,12 +95,13 @@ class TreeMirrorSimTest {
         boolean up;
         boolean watching;
         boolean retry;
+        int yields;
         long zxid = 1;
 
         World(long seed, TreeMirror.Scope scope) {
             random = new Random(seed * 0x9E3779B97F4A7C15L);
             this.scope = scope;
-            mirror = new TreeMirror(ROOT, scope);
+            mirror = new TreeMirror(ROOT, scope, 1);
             tree.put("/", new ServerNode(zxid));
         }
 
@@ -169,7 +170,7 @@ class TreeMirrorSimTest {
             if (!up) {
                 connect();
             }
-            for (int i = 0; i < 100_000 && (!toServer.isEmpty() || !toClient.isEmpty() || retry); i++) {
+            for (int i = 0; i < 100_000 && (!toServer.isEmpty() || !toClient.isEmpty() || retry || yields > 0); i++) {
                 if (retry && toServer.isEmpty() && toClient.isEmpty()) {
                     retry = false;
                     step(new TreeMirrorInput.Up(watching));
@@ -272,6 +273,11 @@ class TreeMirrorSimTest {
         }
 
         void deliver() {
+            if (yields > 0 && random.nextInt(8) == 0) { // rarely, so that events overtake the rest of a listing
+                yields--;
+                step(new TreeMirrorInput.Resume());
+                return;
+            }
             TreeMirrorInput input = toClient.poll();
             if (input != null) {
                 step(input);
@@ -286,6 +292,7 @@ class TreeMirrorSimTest {
                     case WATCH, ASK -> toServer.add(output);
                     case EMIT -> items.add(((TreeMirrorOutput.Emit) output).item());
                     case RETRY -> retry = true;
+                    case YIELD -> yields++;
                     case LEVEL -> {
                         // the test reads the level from the mirror
                     }

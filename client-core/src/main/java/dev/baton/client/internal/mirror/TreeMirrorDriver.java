@@ -336,6 +336,7 @@ public final class TreeMirrorDriver implements AutoCloseable {
                     case EMIT -> emit(((TreeMirrorOutput.Emit) output).item());
                     case LEVEL -> levelChanged(((TreeMirrorOutput.Level) output).level());
                     case RETRY -> retryLater();
+                    case YIELD -> context.scheduleNanos(0, () -> step(new TreeMirrorInput.Resume()));
                 }
             }
             stepped();
