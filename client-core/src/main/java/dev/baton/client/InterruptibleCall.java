@@ -1,5 +1,7 @@
 package dev.baton.client;
 
+import dev.baton.client.internal.TaskThread;
+import dev.baton.client.transport.BackgroundThreads;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
@@ -7,37 +9,30 @@ import org.jspecify.annotations.Nullable;
 /** A task that runs once on a pooled thread and can be interrupted without affecting the pool's next task. */
 final class InterruptibleCall<T extends @Nullable Object> {
     private final Callable<T> code;
-
-    // guarded by this
-    private @Nullable Thread worker;
-    private boolean stopped;
+    private final TaskThread thread = new TaskThread(BackgroundThreads::background);
+    private volatile boolean stopped;
 
     InterruptibleCall(Callable<T> code) {
         this.code = code;
     }
 
     T run() throws Exception {
-        synchronized (this) {
+        // Enter before reading the flag. stop() does the opposite, so a task either does not start or is interrupted.
+        thread.enter();
+        try {
             if (stopped) {
                 throw new CancellationException();
             }
-            worker = Thread.currentThread();
-        }
-        try {
             return code.call();
         } finally {
-            synchronized (this) {
-                worker = null;
-                Thread.interrupted(); // clear an interrupt that was meant for this task, not for the next one
-            }
+            thread.leave();
+            Thread.interrupted(); // the task may have set the flag itself
         }
     }
 
-    /** Interrupts the task, or prevents it from starting. */
-    synchronized void stop() {
+    /** Interrupts the task, or prevents it from starting. Does not block. */
+    void stop() {
         stopped = true;
-        if (worker != null) {
-            worker.interrupt();
-        }
+        thread.interrupt();
     }
 }

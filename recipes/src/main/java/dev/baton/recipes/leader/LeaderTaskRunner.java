@@ -4,6 +4,7 @@ import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.error.RequestInterruptedException;
 import dev.baton.client.internal.Durations;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.TaskThread;
 import dev.baton.recipes.internal.contention.LeaseWatchdog;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -66,13 +67,13 @@ final class LeaderTaskRunner implements LeaderListener {
 
         private final Leadership leadership;
         private final LeaseWatchdog watchdog;
+        private final TaskThread thread = new TaskThread(driver.context().newWorker());
 
         /** The reason for ending the leadership, if it has not already ended when the task returns. */
         private volatile EndReason reason = EndReason.RESIGNED;
 
         // guarded by this
         private Phase phase = Phase.WAITING;
-        private @Nullable Thread worker;
         private Timer timer = Timer.NONE;
 
         TaskRun(Leadership leadership) {
@@ -111,6 +112,8 @@ final class LeaderTaskRunner implements LeaderListener {
                 LOG.warn("leader's task failed, resigning {}", leadership, e);
                 pause = PAUSE_AFTER_FAILURE;
             } finally {
+                thread.leave();
+                Thread.interrupted(); // the task may have set the flag, which is not meant for the executor's next task
                 replace(Phase.RUNNING, Phase.OVER);
                 end(pause);
             }
@@ -121,10 +124,9 @@ final class LeaderTaskRunner implements LeaderListener {
                 return false;
             }
             phase = to;
-            worker = to == Phase.RUNNING ? Thread.currentThread() : null;
-            if (from == Phase.RUNNING) {
-                // clears a late interrupt, which is not meant for the thread's next task
-                Thread.interrupted();
+            if (to == Phase.RUNNING) {
+                thread.enter();
+            } else {
                 timer.cancel();
             }
             return true;
@@ -144,10 +146,10 @@ final class LeaderTaskRunner implements LeaderListener {
         }
 
         private synchronized void interrupt() {
-            if (worker == null) {
+            if (phase != Phase.RUNNING) {
                 return;
             }
-            worker.interrupt();
+            thread.interrupt();
             Duration period = grace;
             if (period != null && timer == Timer.NONE) {
                 timer = driver.context().schedule(period, () -> removeNodeDuringTask(period));

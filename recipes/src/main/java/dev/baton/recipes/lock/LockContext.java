@@ -5,6 +5,7 @@ import dev.baton.client.Transaction;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.SafeLogger;
+import dev.baton.client.internal.TaskThread;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -32,19 +34,24 @@ public final class LockContext implements FencedLease {
 
     private final LockHandle handle;
     private final RecipeContext recipe;
-    private final Thread worker = Thread.currentThread();
+
+    /** Runs the cancellation actions and then the interrupt, because the thread that cancels may be the event loop. */
+    private final Executor canceller;
+
+    private final TaskThread thread;
     private final LeaseWatchdog watchdog;
 
     // guarded by this
     private final List<Runnable> onCancel = new ArrayList<>();
     private boolean over;
-    private boolean interrupted;
 
     private volatile @Nullable String cancelled;
 
     private LockContext(LockHandle handle) {
         this.handle = handle;
         this.recipe = DerivedHandle.contextOf(handle);
+        this.canceller = recipe.newWorker();
+        this.thread = new TaskThread(canceller);
         this.watchdog = new LeaseWatchdog(
                 recipe,
                 () -> handle.remainingLease().toNanos(),
@@ -54,6 +61,7 @@ public final class LockContext implements FencedLease {
 
     static <T> T run(String path, LockHandle handle, LockedTask<T> task) throws InterruptedException {
         LockContext context = new LockContext(handle);
+        context.thread.enter();
         ListenerRegistration states = DerivedHandle.follow(handle, Runnable::run, context::onState);
         CompletableFuture<@Nullable Void> returned = new CompletableFuture<>();
         try {
@@ -159,22 +167,8 @@ public final class LockContext implements FencedLease {
             cancelled = why;
             actions = List.copyOf(onCancel);
         }
-        if (actions.isEmpty()) {
-            interrupt();
-            return;
-        }
-        // Switch to a worker, because this thread may be the event loop.
-        recipe.newWorker().execute(() -> {
-            actions.forEach(this::runGuarded);
-            interrupt();
-        });
-    }
-
-    private synchronized void interrupt() {
-        if (!over) {
-            interrupted = true;
-            worker.interrupt();
-        }
+        actions.forEach(action -> canceller.execute(() -> runGuarded(action)));
+        thread.interrupt();
     }
 
     /** Runs one action, logging any exception so that the remaining actions and the interrupt still happen. */
@@ -191,10 +185,8 @@ public final class LockContext implements FencedLease {
         watchdog.stop();
         synchronized (this) {
             over = true;
-            if (interrupted) {
-                Thread.interrupted();
-            }
         }
+        thread.leave();
     }
 
     private void throwIfCancelled(String path, @Nullable Throwable failure) {

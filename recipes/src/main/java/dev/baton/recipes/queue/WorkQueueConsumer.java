@@ -79,7 +79,8 @@ public final class WorkQueueConsumer implements AutoCloseable {
 
     private void abortHandlers() {
         aborted = true;
-        threads.forEach(Thread::interrupt);
+        // An interrupt can block while it closes a handler's channel, and this thread may be the event loop.
+        queue.context.newWorker().execute(() -> threads.forEach(Thread::interrupt));
     }
 
     private void stopTaking() {
