@@ -5,7 +5,6 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.Incubating;
 import dev.baton.client.RecipeContext;
-import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.DeadlineExceededException;
@@ -24,9 +23,10 @@ import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -74,12 +74,11 @@ public final class DistributedRateLimiter {
     private final LeaderClock clock = new LeaderClock(() -> TimeUnit.NANOSECONDS.toMicros(System.nanoTime()));
     private final Gcra gcra;
 
-    private final Deque<Waiter> waiters = new ArrayDeque<>();
+    private final Set<Waiter> waiters = new LinkedHashSet<>();
     private long permits;
     private long validFromMicros;
     private long validUntilMicros;
     private boolean requesting;
-    private Timer timer = Timer.NONE;
 
     /** A call that is waiting for a permit. All times are from the monotonic clock. */
     private record Waiter(long sinceMicros, long deadlineMicros, CompletableFuture<Void> result) {
@@ -166,21 +165,16 @@ public final class DistributedRateLimiter {
     @CheckReturnValue
     public CompletableFuture<Void> acquireAsync(Duration timeout) {
         Arguments.notNegative("timeout", timeout);
-        CompletableFuture<Void> result = new CompletableFuture<>();
         long since = clock.monotonicMicros();
         long deadline = since + TimeUnit.NANOSECONDS.toMicros(RecipeContext.nanos(timeout));
-        result.whenComplete((done, error) -> {
-            if (result.isCancelled()) {
-                context.execute(() -> {
-                    waiters.removeIf(waiter -> waiter.result() == result);
-                    serve();
-                });
-            }
-        });
         return context.call(() -> {
-            waiters.add(new Waiter(since, deadline, result));
+            Waiter waiter = new Waiter(since, deadline, new CompletableFuture<>());
+            waiters.add(waiter);
             serve();
-            return result;
+            endIfExpired(waiter);
+            // A later task, because serve() and its callers complete waiters while they iterate over them.
+            waiter.result().whenComplete((done, error) -> context.execute(() -> waiters.remove(waiter)));
+            return waiter.result();
         });
     }
 
@@ -189,34 +183,30 @@ public final class DistributedRateLimiter {
             permits = 0;
         }
         while (permits > 0 && !waiters.isEmpty()) {
-            grant(waiters.remove());
+            Waiter first = waiters.iterator().next();
+            waiters.remove(first);
+            grant(first);
         }
-        endExpired();
         if (!waiters.isEmpty() && !requesting) {
             requestBatch();
         }
     }
 
-    /** Fails the calls that have timed out, and sets a timer for the next deadline. */
-    private void endExpired() {
-        timer.cancel();
-
-        boolean connected = updater.client().state() == ConnectionState.CONNECTED;
-        long now = clock.monotonicMicros();
-        waiters.removeIf(waiter -> {
-            boolean expired = waiter.endMicros(connected) <= now;
-            if (expired) {
-                waiter.result()
-                        .completeExceptionally(Failures.deadlineExceeded(
-                                Failures.context("acquire", updater.path(), updater.client()), updater.client()));
-            }
-            return expired;
-        });
-        waiters.stream()
-                .mapToLong(waiter -> waiter.endMicros(connected))
-                .min()
-                .ifPresent(
-                        next -> timer = context.scheduleNanos(TimeUnit.MICROSECONDS.toNanos(next - now), this::serve));
+    /** Fails a call that is still waiting for a batch if it has timed out, and otherwise sets a timer to check again. */
+    private void endIfExpired(Waiter waiter) {
+        if (!waiters.contains(waiter)) {
+            return;
+        }
+        BatonClient client = updater.client();
+        long leftMicros = waiter.endMicros(client.state() == ConnectionState.CONNECTED) - clock.monotonicMicros();
+        if (leftMicros > 0) {
+            context.onTimeout(waiter.result(), Duration.of(leftMicros, ChronoUnit.MICROS), () -> endIfExpired(waiter));
+        } else {
+            waiters.remove(waiter);
+            waiter.result()
+                    .completeExceptionally(
+                            Failures.deadlineExceeded(Failures.context("acquire", updater.path(), client), client));
+        }
     }
 
     private void grant(Waiter waiter) {
@@ -274,12 +264,18 @@ public final class DistributedRateLimiter {
     private void requestBatch() {
         requesting = true;
         long[] from = new long[1];
+        boolean[] unwanted = new boolean[1];
         long begun = clock.monotonicMicros();
         boolean learning = !clock.isKnown();
         long latest = waiters.stream().mapToLong(Waiter::deadlineMicros).max().orElse(begun);
         NodeUpdate.Change take = new NodeUpdate.Change() {
             @Override
             public byte @Nullable [] apply(NodeSnapshot snapshot) {
+                // If every call has been cancelled or has timed out, a batch would only hold up other clients.
+                unwanted[0] = waiters.isEmpty();
+                if (unwanted[0]) {
+                    return null;
+                }
                 return learning ? gcra.unchanged(snapshot) : advance(snapshot, latest, from);
             }
 
@@ -295,8 +291,8 @@ public final class DistributedRateLimiter {
         };
         updater.change("acquire", take, NodeUpdate.WriteIdentity.REPEATABLE, REQUEST_TIMEOUT)
                 .thenCompose(outcome -> learning ? CompletableFuture.completedFuture(outcome) : outlastTtl(outcome))
-                .whenComplete((outcome, error) -> context.execute(
-                        () -> batchReceived(outcome, error, new BatchRequest(learning, latest, begun, from[0]))));
+                .whenComplete((outcome, error) -> context.execute(() -> batchReceived(
+                        outcome, error, new BatchRequest(learning, unwanted[0], latest, begun, from[0]))));
     }
 
     /**
@@ -325,7 +321,8 @@ public final class DistributedRateLimiter {
     }
 
     /** The state of the limiter when it requested a batch. */
-    private record BatchRequest(boolean learning, long latestMicros, long begunMicros, long fromMicros) {}
+    private record BatchRequest(
+            boolean learning, boolean unwanted, long latestMicros, long begunMicros, long fromMicros) {}
 
     private byte @Nullable [] advance(NodeSnapshot snapshot, long latestMicros, long[] from) {
         Gcra.Step step = gcra.advance(snapshot, latestMicros);
@@ -354,7 +351,7 @@ public final class DistributedRateLimiter {
                     || outcome.before().czxid() == outcome.node().czxid()) {
                 addBatch(request.fromMicros());
             }
-        } else if (!request.learning()) {
+        } else if (!request.learning() && !request.unwanted()) {
             long wait = Math.max(0, request.fromMicros() - clock.monotonicMicros());
             waiters.removeIf(waiter -> {
                 boolean refused = waiter.deadlineMicros() <= request.latestMicros();

@@ -6,20 +6,18 @@ import dev.baton.client.NodeData;
 import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.Arguments;
-import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.HealthCheck;
+import dev.baton.recipes.internal.node.Batches;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.statemachine.NodeSnapshot;
 import dev.baton.wire.path.ZnodePath;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A service registry under a base path, compatible with Curator's service discovery. It is thread-safe and does not
@@ -193,7 +191,7 @@ public final class ServiceDiscovery {
         }));
     }
 
-    /** Reads all instances of a service from a server. This takes two round trips; a {@link ServiceView} needs none. */
+    /** Reads all instances of a service from a server. This takes one round trip, and another for every 100 instances; a {@link ServiceView} needs none. */
     public List<ServiceInstance> queryForInstances(String service) {
         return context.awaitRead("queryForInstances", base, () -> queryForInstancesAsync(service));
     }
@@ -202,58 +200,26 @@ public final class ServiceDiscovery {
     @CheckReturnValue
     public CompletableFuture<List<ServiceInstance>> queryForInstancesAsync(String service) {
         String path = path(service);
-        return context.call(() -> readInstances(path));
+        return context.call(view -> readInstances(view, path));
     }
 
-    private CompletableFuture<List<ServiceInstance>> readInstances(String path) {
-        CompletableFuture<List<ServiceInstance>> result = new CompletableFuture<>();
-        library.getChildrenAsync(path).whenComplete((children, error) -> {
-            if (error == null) {
-                read(path, children.names(), result);
-            } else if (error instanceof NoNodeException) {
-                result.complete(List.of());
-            } else {
-                result.completeExceptionally(error);
-            }
-        });
-        return result;
+    private static CompletableFuture<List<ServiceInstance>> readInstances(BatonClient client, String path) {
+        return client.getChildrenAsync(path)
+                .thenCompose(children ->
+                        Batches.readChildren(client, path, children.names(), (child, node) -> instance(node)))
+                .exceptionally(error -> {
+                    Failures.ignoring(NoNodeException.class, error);
+                    return List.of();
+                });
     }
 
-    private void read(String path, List<String> names, CompletableFuture<List<ServiceInstance>> result) {
-        List<CompletableFuture<NodeData>> reads = new ArrayList<>(names.size());
-        for (String name : names) {
-            reads.add(library.getDataAsync(ZnodePath.child(path, name)));
-        }
-        List<ServiceInstance> instances = new ArrayList<>(names.size());
-        CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
-        for (CompletableFuture<NodeData> read : reads) {
-            all = all.thenCombine(read.handle((node, error) -> instance(node, error)), (before, found) -> {
-                instances.addAll(found);
-                return null;
-            });
-        }
-        all.whenComplete((done, error) -> {
-            if (error == null) {
-                result.complete(instances);
-            } else {
-                result.completeExceptionally(CallbackFuture.unwrapped(error));
-            }
-        });
-    }
-
-    /** Returns an empty list if the znode was deleted after it was listed, or does not contain a valid instance. */
-    private static List<ServiceInstance> instance(@Nullable NodeData node, @Nullable Throwable error) {
-        if (error instanceof NoNodeException) {
-            return List.of();
-        }
-        if (node == null) {
-            throw new CompletionException(error);
-        }
+    /** Returns an empty result if the znode does not contain a valid instance. */
+    private static Optional<ServiceInstance> instance(NodeData node) {
         byte[] data = node.data();
         try {
-            return data == null ? List.of() : List.of(InstanceJson.read(data));
+            return data == null ? Optional.empty() : Optional.of(InstanceJson.read(data));
         } catch (IOException e) {
-            return List.of();
+            return Optional.empty();
         }
     }
 

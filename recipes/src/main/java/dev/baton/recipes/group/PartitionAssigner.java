@@ -18,9 +18,9 @@ import dev.baton.recipes.lock.LockOwner;
 import dev.baton.recipes.lock.Mutex;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -84,10 +84,14 @@ public final class PartitionAssigner implements AutoCloseable {
     private final PartitionMachine machine = new PartitionMachine(new Commands());
     private final Map<Integer, Claim> claims = new TreeMap<>();
     private boolean closed;
+    private boolean heldIsOutdated;
     private int failures;
 
     /** The number of claims that are still being released. */
     private int releasing;
+
+    /** The partitions that this member works on. {@link #held} is a copy. */
+    private final Set<Partition> working = new LinkedHashSet<>();
 
     private volatile SortedMap<String, String> assignment = Collections.emptySortedMap();
     private volatile List<Partition> held = List.of();
@@ -296,21 +300,19 @@ public final class PartitionAssigner implements AutoCloseable {
         @Override
         public void begin(String name, int ticket) {
             Partition partition = partitionOf(ticket);
-            List<Partition> more = new ArrayList<>(held);
-            more.add(partition);
-            held = List.copyOf(more);
+            working.add(partition);
             LOG.debug("starting work on a partition {}", partition);
             context.delayCloseUntil(Objects.requireNonNull(claims.get(ticket)).workEnded);
-            context.callback(() -> listener.onAssigned(partition));
+            notifyListener(() -> listener.onAssigned(partition));
         }
 
         @Override
         public void end(String name, int ticket, boolean lost) {
             Partition partition = partitionOf(ticket);
-            held = held.stream().filter(other -> other != partition).toList();
+            working.remove(partition);
             LOG.debug("stopping work on a partition lost={} {}", lost, partition);
             Claim claim = Objects.requireNonNull(claims.get(ticket));
-            context.callback(() -> endWork(partition, lost).whenComplete((done, error) -> {
+            notifyListener(() -> endWork(partition, lost).whenComplete((done, error) -> {
                 claim.workEnded.complete(null);
                 if (error != null) {
                     LOG.warn("a partition listener failed {}", partition, error);
@@ -318,6 +320,21 @@ public final class PartitionAssigner implements AutoCloseable {
                 post(() -> machine.ended(name, ticket));
             }));
         }
+    }
+
+    /**
+     * Updates {@link #held()} and then calls the listener. It does so in a later task, so that one copy serves all the
+     * partitions that a new assignment takes away.
+     */
+    private void notifyListener(Runnable call) {
+        heldIsOutdated = true;
+        context.execute(() -> {
+            if (heldIsOutdated) {
+                heldIsOutdated = false;
+                held = List.copyOf(working);
+            }
+            context.callback(call);
+        });
     }
 
     private Partition partitionOf(int ticket) {

@@ -68,11 +68,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
         this.layout = queue.layout;
         this.reader = queue.reader;
         this.mode = mode;
-        result.whenComplete((item, error) -> {
-            if (result.isCancelled()) {
-                reader.removeEnded();
-            }
-        });
+        result.whenComplete((item, error) -> reader.ended(this));
     }
 
     CompletableFuture<Optional<WorkItem<T>>> result() {
@@ -82,14 +78,6 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
     @Override
     public boolean hasEnded() {
         return result.isDone();
-    }
-
-    @Override
-    public boolean endsWithoutItem() {
-        if (mode == Mode.POLL) {
-            result.complete(Optional.empty());
-        }
-        return mode == Mode.POLL;
     }
 
     @Override
@@ -194,7 +182,8 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
                         tryAgain(CallbackFuture.unwrapped(error));
                     }
                 });
-            } else if (admission == Admission.BLOCKED && endsWithoutItem()) {
+            } else if (admission == Admission.BLOCKED && mode == Mode.POLL) {
+                result.complete(Optional.empty());
                 leave();
                 reader.putBack(name);
             } else {

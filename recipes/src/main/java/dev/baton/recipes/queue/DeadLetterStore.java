@@ -6,6 +6,7 @@ import dev.baton.client.Transaction;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.recipes.internal.node.Batches;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.node.MalformedValueException;

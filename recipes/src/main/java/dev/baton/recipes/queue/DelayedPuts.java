@@ -4,6 +4,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.CreateResult;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.recipes.internal.node.Batches;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -8,6 +8,7 @@ import dev.baton.client.Transaction;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.NodeExistsException;
 import dev.baton.client.internal.CallbackFuture;
+import dev.baton.recipes.internal.node.Batches;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.Requests;
 import dev.baton.wire.path.ZnodePath;

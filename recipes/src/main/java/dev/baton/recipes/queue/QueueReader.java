@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +73,7 @@ final class QueueReader {
     private QueueIndex index;
     private final Deque<Taker> takers = new ArrayDeque<>();
 
-    /** The takers that have timed out, each with the action that completes it if no item is free. */
+    /** The takers that do not wait, or no longer, each with the action that completes it if no item is free. */
     private final Map<Taker, Runnable> overdue = new LinkedHashMap<>();
 
     /** Whether each path that had an event since the current listing was requested exists now. */
@@ -102,7 +103,7 @@ final class QueueReader {
 
     private volatile boolean closed;
 
-    /** A call that wants an item. */
+    /** A call that wants an item. It calls {@link QueueReader#ended} when it ends. */
     interface Taker {
         /**
          * Tries to take an item. Afterwards the taker calls {@link QueueReader#removed}, {@link QueueReader#putBack} or
@@ -115,12 +116,6 @@ final class QueueReader {
 
         /** Returns whether the call has ended. */
         boolean hasEnded();
-
-        /**
-         * Completes the call with an empty result if it does not wait. The reader calls this when no item is currently
-         * due. Returns whether the call was completed.
-         */
-        boolean endsWithoutItem();
     }
 
     /**
@@ -150,24 +145,39 @@ final class QueueReader {
 
     /** Offers the next item to a taker, as soon as there is one. */
     void next(Taker taker) {
-        context.execute(() -> {
-            takers.add(taker);
-            serve();
-        });
+        context.execute(() -> enqueue(taker, takers::addLast));
     }
 
     /**
-     * Like {@code next}, but syncs first. The reply to the sync arrives after the events for all items put before this
-     * call.
+     * Offers an item to a taker that does not wait. It syncs first, because the reply arrives after the events for all
+     * items put before this call.
+     *
+     * @param giveUp completes the call without an item
      */
-    void nextAfterSync(Taker taker) {
+    void nextAfterSync(Taker taker, Runnable giveUp) {
         client.syncAsync(path).whenComplete((synced, error) -> {
             if (error != null) {
                 taker.fail(error);
             } else {
-                next(taker);
+                context.execute(() -> {
+                    markOverdue(taker, giveUp);
+                    enqueue(taker, takers::addLast);
+                });
             }
         });
+    }
+
+    private void enqueue(Taker taker, Consumer<Taker> add) {
+        if (!taker.hasEnded()) {
+            add.accept(taker);
+        }
+        serve();
+    }
+
+    private void markOverdue(Taker taker, Runnable giveUp) {
+        if (!taker.hasEnded()) {
+            overdue.put(taker, giveUp);
+        }
     }
 
     /** Returns the names of the next free items. May only be called from {@link Taker#offer}. */
@@ -213,7 +223,7 @@ final class QueueReader {
     void limitWait(Taker taker, CompletableFuture<?> result, Duration timeout, Runnable giveUp) {
         Runnable lastLook = () -> client.syncAsync(path)
                 .whenComplete((synced, error) -> context.execute(() -> {
-                    overdue.put(taker, giveUp);
+                    markOverdue(taker, giveUp);
                     serve();
                 }));
         Waits.onWaitTimeout(client, result, timeout, lastLook, giveUp);
@@ -235,8 +245,7 @@ final class QueueReader {
         context.execute(() -> {
             unreserve(name, true);
             dirty |= index.isFree(name);
-            takers.addFirst(taker);
-            serve();
+            enqueue(taker, takers::addFirst);
         });
     }
 
@@ -244,8 +253,7 @@ final class QueueReader {
     void offerAgain(String name, Taker taker) {
         context.execute(() -> {
             unreserve(name, false);
-            takers.addFirst(taker);
-            serve();
+            enqueue(taker, takers::addFirst);
         });
     }
 
@@ -262,8 +270,7 @@ final class QueueReader {
         context.execute(() -> {
             unreserve(name, false);
             dirty = true; // a listing backs off while requests fail, whereas another offer would spin
-            takers.addFirst(taker);
-            serve();
+            enqueue(taker, takers::addFirst);
         });
     }
 
@@ -317,11 +324,13 @@ final class QueueReader {
         });
     }
 
-    /** Removes the takers that have ended. */
-    void removeEnded() {
+    /** Forgets a taker that has ended. Offers do not search for such takers, because thousands may be waiting. */
+    void ended(Taker taker) {
         context.execute(() -> {
-            takers.removeIf(Taker::hasEnded);
-            adjustLine();
+            overdue.remove(taker);
+            if (takers.remove(taker)) {
+                adjustLine();
+            }
         });
     }
 
@@ -341,13 +350,11 @@ final class QueueReader {
     }
 
     private void offerItems() {
-        takers.removeIf(Taker::hasEnded);
-        overdue.keySet().removeIf(Taker::hasEnded);
         if (closed) {
             failAll(new IllegalStateException("the queue object for " + path + " is closed; create a new one"));
             return;
         }
-        if (takers.isEmpty() || listing || releasing > 0) {
+        if (!hasTaker() || listing || releasing > 0) {
             return;
         }
         listenToStates();
@@ -363,7 +370,7 @@ final class QueueReader {
         if (index.freeAt(0) == null) {
             index.restoreDeferred();
         }
-        while (!takers.isEmpty()) {
+        while (hasTaker()) {
             int position = line == null ? 0 : line.position();
             String name = position == WaitingLine.NOT_YET ? null : index.freeAt(position);
             if (name == null) {
@@ -378,19 +385,29 @@ final class QueueReader {
         // Let calls give up only if no item is free. A remaining free item is reserved for another client's turn, but
         // that client may have crashed, in which case the item will come to us.
         if (index.freeAt(0) == null) {
-            takers.removeIf(taker -> taker.endsWithoutItem() || endIfOverdue(taker));
+            endOverdue();
         }
         if (!takers.isEmpty()) {
             scheduleRechecks();
         }
     }
 
-    private boolean endIfOverdue(Taker taker) {
-        Runnable giveUp = overdue.remove(taker);
-        if (giveUp != null) {
-            giveUp.run();
+    /** Returns whether a taker is waiting, after dropping those at the front that have only just ended. */
+    private boolean hasTaker() {
+        while (!takers.isEmpty() && takers.element().hasEnded()) {
+            takers.remove();
         }
-        return giveUp != null;
+        return !takers.isEmpty();
+    }
+
+    private void endOverdue() {
+        overdue.entrySet().removeIf(call -> {
+            boolean waiting = takers.remove(call.getKey()); // otherwise it is trying to take an offered item
+            if (waiting) {
+                call.getValue().run();
+            }
+            return waiting;
+        });
     }
 
     private void scheduleRechecks() {

@@ -2,6 +2,7 @@ package dev.baton.recipes.queue;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeChildren;
+import dev.baton.client.RecipeContext;
 import dev.baton.recipes.internal.node.Requests;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Instant;
@@ -34,39 +35,49 @@ public record QueueStatus(String path, int depth, int claimed, int delayed, Opti
                 layout.findClaimPath(client).thenCompose(parent -> QueueLayout.names(client, parent));
         CompletableFuture<List<ItemNote>> notes = layout.listNotes();
         CompletableFuture<List<String>> dead = QueueLayout.names(client, layout.deadPath);
-        return CompletableFuture.allOf(synced, listing, claims, notes, dead).thenCompose(done -> {
-            Optional<NodeChildren> queue = listing.getNow(Optional.empty());
-            List<String> items = queue.map(NodeChildren::names).orElse(List.of()).stream()
-                    .filter(name -> name.startsWith(WorkQueue.PREFIX))
-                    .toList();
-            long incarnation = queue.map(found -> found.stat().czxid()).orElse(0L);
-            Set<String> notDue = new HashSet<>();
-            for (ItemNote note : notes.getNow(List.of())) {
-                if (note.incarnation() == incarnation && note.dueMillis() > nowMillis) {
-                    notDue.add(note.item());
-                }
-            }
-            List<String> due = new ArrayList<>(items);
-            due.removeIf(name -> notDue.contains(name) || QueueOrder.dueMillis(name) > nowMillis);
-            int delayed = items.size() - due.size();
-            Set<String> claimed = new HashSet<>(claims.getNow(List.of()));
-            return oldest(client, layout.path, due)
-                    .thenApply(oldest -> new QueueStatus(
-                            layout.path,
+        RecipeContext context = RecipeContext.of(client);
+        // Count and sort on a worker, because a long listing would delay pings.
+        return CompletableFuture.allOf(synced, listing, claims, notes, dead)
+                .thenCompose(done -> context.offload(() -> {
+                    Optional<NodeChildren> queue = listing.getNow(Optional.empty());
+                    List<String> items = queue.map(NodeChildren::names).orElse(List.of()).stream()
+                            .filter(name -> name.startsWith(WorkQueue.PREFIX))
+                            .toList();
+                    long incarnation = queue.map(found -> found.stat().czxid()).orElse(0L);
+                    Set<String> notDue = new HashSet<>();
+                    for (ItemNote note : notes.getNow(List.of())) {
+                        if (note.incarnation() == incarnation && note.dueMillis() > nowMillis) {
+                            notDue.add(note.item());
+                        }
+                    }
+                    List<String> due = new ArrayList<>(items);
+                    due.removeIf(name -> notDue.contains(name) || QueueOrder.dueMillis(name) > nowMillis);
+                    due.sort(
+                            Comparator.comparing(name -> name.substring(Math.max(0, name.length() - SEQUENCE_DIGITS))));
+                    Set<String> claimed = new HashSet<>(claims.getNow(List.of()));
+                    return new Items(
                             items.size(),
                             (int) items.stream().filter(claimed::contains).count(),
-                            delayed,
-                            oldest,
-                            dead.getNow(List.of()).size()));
-        });
+                            due);
+                }))
+                .thenCompose(items -> oldest(client, layout.path, items.due())
+                        .thenApply(oldest -> new QueueStatus(
+                                layout.path,
+                                items.count(),
+                                items.claimed(),
+                                items.count() - items.due().size(),
+                                oldest,
+                                dead.getNow(List.of()).size())));
     }
+
+    /** @param due the items that are not delayed, oldest first */
+    private record Items(int count, int claimed, List<String> due) {}
 
     /**
      * Finds the creation time of the oldest item that still exists. Consumers are constantly removing the oldest items,
      * so each miss skips twice as many as the previous one.
      */
     private static CompletableFuture<Optional<Instant>> oldest(BatonClient client, String path, List<String> items) {
-        items.sort(Comparator.comparing(name -> name.substring(Math.max(0, name.length() - SEQUENCE_DIGITS))));
         CompletableFuture<Optional<Instant>> oldest = CompletableFuture.completedFuture(Optional.empty());
         for (int i = 0; i < items.size(); i = 2 * i + 1) {
             String item = ZnodePath.child(path, items.get(i));

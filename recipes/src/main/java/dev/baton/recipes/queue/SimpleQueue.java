@@ -246,7 +246,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
 
     private CompletableFuture<Optional<byte[]>> start(Take take, Duration timeout) {
         if (timeout.isZero()) {
-            reader.nextAfterSync(take);
+            reader.nextAfterSync(take, () -> take.stop(null));
             context.onTimeout(
                     take.result,
                     client.operationTimeout(),
@@ -350,6 +350,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
         Take(boolean waits) {
             this.waits = waits;
             result.whenComplete((item, error) -> {
+                reader.ended(this);
                 if (deleting && result.isCancelled()) {
                     delayCloseUntilUndone();
                 }
@@ -377,7 +378,6 @@ public final class SimpleQueue<T> implements AutoCloseable {
                 return;
             }
             endWithoutItem(error);
-            reader.removeEnded();
         }
 
         private void endWithoutItem(@Nullable Throwable error) {
@@ -409,14 +409,6 @@ public final class SimpleQueue<T> implements AutoCloseable {
             if (late) {
                 endWithoutItem(lateError);
             }
-        }
-
-        @Override
-        public boolean endsWithoutItem() {
-            if (!waits) {
-                result.complete(Optional.empty());
-            }
-            return !waits;
         }
 
         @Override

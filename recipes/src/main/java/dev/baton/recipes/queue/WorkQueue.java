@@ -323,11 +323,11 @@ public final class WorkQueue<T> implements AutoCloseable {
     private CompletableFuture<Optional<WorkItem<T>>> claimNow() {
         leaseRenewer.start();
         ClaimAttempt<T> attempt = new ClaimAttempt<>(this, ClaimAttempt.Mode.POLL);
-        reader.nextAfterSync(attempt);
-        context.onTimeout(attempt.result(), client.operationTimeout(), () -> {
-            attempt.fail(Failures.deadlineExceeded(Failures.context("poll", path, client), client));
-            reader.removeEnded();
-        });
+        reader.nextAfterSync(attempt, () -> attempt.result().complete(Optional.empty()));
+        context.onTimeout(
+                attempt.result(),
+                client.operationTimeout(),
+                () -> attempt.fail(Failures.deadlineExceeded(Failures.context("poll", path, client), client)));
         return attempt.result();
     }
 
@@ -335,10 +335,8 @@ public final class WorkQueue<T> implements AutoCloseable {
         leaseRenewer.start();
         ClaimAttempt<T> attempt = new ClaimAttempt<>(this, mode);
         reader.next(attempt);
-        reader.limitWait(attempt, attempt.result(), timeout, () -> {
-            attempt.result().complete(Optional.empty());
-            reader.removeEnded();
-        });
+        reader.limitWait(
+                attempt, attempt.result(), timeout, () -> attempt.result().complete(Optional.empty()));
         return attempt.result();
     }
 

@@ -6,11 +6,11 @@ import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.data.Stat;
+import dev.baton.recipes.internal.node.Batches;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.recipes.internal.statemachine.QueuePosition;
 import dev.baton.wire.path.ZnodePath;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,9 +30,6 @@ public final class ParticipantInspector {
      */
     private static final String REVOCATION_SUFFIX = " asked=" + REVOKE;
 
-    /** A long queue is read in batches, which stay below the client's limit on requests in flight. */
-    private static final int READS_AT_A_TIME = 256;
-
     private ParticipantInspector() {}
 
     /**
@@ -41,7 +38,8 @@ public final class ParticipantInspector {
      */
     public static <T> CompletableFuture<List<T>> listAsync(
             BatonClient client, String parent, BiFunction<String, NodeData, T> participant) {
-        return namesInOrder(client, parent).thenCompose(names -> readAll(client, parent, names, participant));
+        return namesInOrder(client, parent)
+                .thenCompose(names -> Batches.readChildren(client, parent, names, participant.andThen(Optional::of)));
     }
 
     private static CompletableFuture<List<String>> namesInOrder(BatonClient client, String parent) {
@@ -56,35 +54,6 @@ public final class ParticipantInspector {
             return List.of();
         }
         throw cause instanceof RuntimeException known ? known : new CompletionException(cause);
-    }
-
-    private static <T> CompletableFuture<List<T>> readAll(
-            BatonClient client, String parent, List<String> names, BiFunction<String, NodeData, T> participant) {
-        List<T> found = new ArrayList<>();
-        CompletableFuture<Void> batches = CompletableFuture.completedFuture(null);
-        for (int from = 0; from < names.size(); from += READS_AT_A_TIME) {
-            List<String> batch = names.subList(from, Math.min(names.size(), from + READS_AT_A_TIME));
-            batches = batches.thenCompose(
-                    before -> readBatch(client, parent, batch, participant).thenAccept(found::addAll));
-        }
-        return batches.thenApply(done -> List.copyOf(found));
-    }
-
-    private static <T> CompletableFuture<List<T>> readBatch(
-            BatonClient client, String parent, List<String> names, BiFunction<String, NodeData, T> participant) {
-        List<CompletableFuture<Optional<T>>> reads = new ArrayList<>(names.size());
-        for (String name : names) {
-            String path = ZnodePath.child(parent, name);
-            reads.add(client.getDataAsync(path)
-                    .thenApply(node -> Optional.of(participant.apply(path, node)))
-                    .exceptionally(error -> {
-                        noneIfMissing(error);
-                        return Optional.empty();
-                    }));
-        }
-        return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done ->
-                        reads.stream().flatMap(read -> read.join().stream()).toList());
     }
 
     /**
