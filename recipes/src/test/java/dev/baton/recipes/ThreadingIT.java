@@ -8,8 +8,16 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.DataCodec;
 import dev.baton.client.RecipeContext;
+import dev.baton.client.RequestListener;
 import dev.baton.client.Transaction;
+import dev.baton.client.error.BatonException;
 import dev.baton.client.internal.SharedThreads;
+import dev.baton.recipes.atomic.DistributedCounter;
+import dev.baton.recipes.atomic.DistributedRateLimiter;
+import dev.baton.recipes.atomic.IdempotentExecutor;
+import dev.baton.recipes.barrier.DistributedCountDownLatch;
+import dev.baton.recipes.discovery.ServiceDiscovery;
+import dev.baton.recipes.discovery.ServiceInstance;
 import dev.baton.recipes.group.GroupView;
 import dev.baton.recipes.group.GroupViewOptions;
 import dev.baton.recipes.group.ProcessGroup;
@@ -17,21 +25,32 @@ import dev.baton.recipes.leader.EndReason;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.leader.LeaderListener;
 import dev.baton.recipes.leader.Leadership;
+import dev.baton.recipes.lock.CohortLock;
+import dev.baton.recipes.lock.FencedLock;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.MultiLock;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.node.NodeValue;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.recipes.queue.WorkQueue;
+import dev.baton.recipes.scheduler.DistributedScheduler;
+import dev.baton.recipes.scheduler.JobInspector;
+import dev.baton.recipes.scheduler.ScheduledJob;
+import dev.baton.testing.FaultProxy;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
+import java.lang.management.ManagementFactory;
+import java.nio.channels.AsynchronousCloseException;
+import java.nio.channels.spi.AbstractInterruptibleChannel;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
@@ -122,6 +141,255 @@ class ThreadingIT extends RecipeSuite {
 
         awaitChildren(on, path + "/lock", 0);
         awaitChildren(on, path + "/queue", 1);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false, slow = true)
+    void completingAFutureStopsTheWaitBehindIt(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        Mutex free = Mutex.on(client, path + "/a");
+        Mutex taken = Mutex.on(client, path + "/b");
+        closing(Mutex.on(client(on), taken.path()).acquire(LIMIT));
+        for (FencedLock lock : List.of(MultiLock.of(List.of(free, taken)), CohortLock.of(taken, 1))) {
+            var wait = lock.tryAcquireAsync(Duration.ofHours(1));
+            awaitChildren(on, taken.path(), 2);
+
+            wait.complete(Optional.empty());
+
+            awaitChildren(on, taken.path(), 1);
+            awaitChildren(on, free.path(), 0);
+        }
+
+        SimpleQueue<String> queue = closing(SimpleQueue.on(client, path + "/queue", DataCodec.utf8()));
+        queue.pollAsync(Duration.ofHours(1)).complete(Optional.empty());
+        queue.put("item");
+        client.sync("/");
+        assertThat(children(on, path + "/queue")).containsExactly("qn-0000000000");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false, slow = true)
+    void aRunRequestThatIsCancelledBeforeItsWriteIsNotStored(BackEnd on) throws Exception {
+        ScheduledJob job =
+                closing(DistributedScheduler.on(client(on), path, "a").schedule("job", Duration.ofDays(1), run -> {}));
+        await().atMost(LIMIT).until(() -> job.lastKnownStatus().isPresent());
+        job.closeAsync().get();
+        CompletableFuture<CompletableFuture<?>> request = new CompletableFuture<>();
+        BatonClient client = client(link(on), LONG_SESSION, new RequestListener() {
+            @Override
+            public void onEnd(String operation, String node, long nanos, BatonException error) {}
+
+            @Override
+            public Pending onStart(String operation, String node) {
+                if (operation.equals("setData")) {
+                    request.join().cancel(false);
+                }
+                return error -> {};
+            }
+        });
+
+        request.complete(JobInspector.on(client).runNowAsync(job.path()));
+
+        await().atMost(LIMIT).until(request.join()::isCancelled);
+        client.sync("/");
+        assertThat(job.runNow()).as("no earlier request is pending").isTrue();
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false, slow = true)
+    void aRateLimiterReservesNothingForACallThatWasCancelledWhileDisconnected(BackEnd on) throws Exception {
+        FaultProxy link = link(on);
+        link.refuse();
+        BatonClient client = client(link, LONG_SESSION);
+        var limiter = DistributedRateLimiter.on(client, path, DistributedRateLimiter.Rate.of(1, Duration.ofHours(1)));
+        limiter.acquireAsync(LIMIT).cancel(false);
+
+        link.heal();
+        awaitAnswer(client);
+        for (int i = 0; i < 20; i++) { // more round trips than a reservation takes
+            client.sync("/");
+        }
+
+        assertThat(client.exists(path)).isEmpty();
+        limiter.acquire(LIMIT);
+    }
+
+    /** An interrupt closes the channel that its thread is using, and waits for that. */
+    @ParameterizedTest
+    @OnBackEnds(simulated = false, slow = true)
+    void tasksAreNotInterruptedOnTheEventLoop(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        List<StuckChannel> channels =
+                Stream.generate(StuckChannel::new).limit(4).toList();
+        new Thread(() -> assertThatThrownBy(() -> Mutex.on(client, path + "/lock")
+                                .withLock(LIMIT, lock -> channels.get(0).read()))
+                        .isInstanceOf(LockLostException.class))
+                .start();
+        closing(LeaderLatch.on(client, path + "/leader"))
+                .runWhileLeader(leadership -> channels.get(1).read());
+        WorkQueue<String> queue = WorkQueue.on(client, path + "/queue", DataCodec.utf8());
+        queue.put("item");
+        queue.consume(item -> channels.get(2).read());
+        var once = IdempotentExecutor.on(client, path + "/once").runAsync("key", LIMIT, key -> {
+            channels.get(3).read();
+            return CompletableFuture.completedFuture(new byte[0]);
+        });
+        await().atMost(LIMIT).until(() -> channels.stream().allMatch(channel -> channel.reading));
+
+        once.cancel(false);
+        get(channels.get(3).closedOn);
+        client.close();
+
+        for (StuckChannel channel : channels) {
+            assertThat(get(channel.closedOn)).doesNotStartWith("baton-client-loop");
+        }
+    }
+
+    /** A channel whose read returns only when an interrupt has closed the channel. */
+    private static final class StuckChannel extends AbstractInterruptibleChannel {
+        final CompletableFuture<String> closedOn = new CompletableFuture<>();
+        volatile boolean reading;
+
+        String read() {
+            begin();
+            reading = true;
+            String closer = closedOn.join();
+            try {
+                end(true);
+            } catch (AsynchronousCloseException expected) {
+                // the test needs only the name of the closing thread
+            }
+            return closer;
+        }
+
+        @Override
+        protected void implCloseChannel() {
+            closedOn.complete(Thread.currentThread().getName());
+        }
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false, slow = true)
+    void aCohortDoesNotCallAnApplicationsLockOnTheEventLoop(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        Mutex mutex = Mutex.on(client, path);
+        List<String> threads = new CopyOnWriteArrayList<>();
+        FencedLock delegating = new FencedLock() {
+            @Override
+            public String path() {
+                return mutex.path();
+            }
+
+            @Override
+            public CompletableFuture<LockHandle> acquireAsync(Duration timeout) {
+                threads.add(Thread.currentThread().getName());
+                return mutex.acquireAsync(timeout);
+            }
+
+            @Override
+            public CompletableFuture<Optional<LockHandle>> tryAcquireAsync() {
+                return mutex.tryAcquireAsync();
+            }
+        };
+        CohortLock cohort = CohortLock.of(delegating, 8);
+        LockHandle first = cohort.acquire(LIMIT);
+        var second = cohort.acquireAsync(LIMIT);
+
+        client.delete(first.path());
+
+        closing(get(second));
+        assertThat(threads).hasSize(2).noneMatch(name -> name.startsWith("baton-client-loop"));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false, slow = true)
+    @Tag("extended")
+    void thousandsOfWaitingCallsLeaveTheEventLoopTimeForPings(BackEnd on) throws Exception {
+        SharedThreads.separate(); // measure only this client's work
+        BatonClient client = client(on);
+        WorkQueue<String> queue = closing(WorkQueue.on(client, path + "/queue", DataCodec.utf8()));
+        var limiter = DistributedRateLimiter.on(client, path + "/rate", DistributedRateLimiter.Rate.perSecond(1));
+        long before = loopCpuNanos(client);
+
+        List<CompletableFuture<?>> calls = new ArrayList<>();
+        for (int i = 0; i < 30_000; i++) {
+            calls.add(queue.takeAsync(LIMIT));
+            calls.add(limiter.acquireAsync(Duration.ofDays(1)));
+        }
+        loopCpuNanos(client); // waits until the calls have started
+        calls.forEach(call -> call.cancel(false));
+
+        // Work that is quadratic in the number of calls takes half a minute.
+        assertThat(Duration.ofNanos(loopCpuNanos(client) - before)).isLessThan(Duration.ofSeconds(8));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false, slow = true)
+    @Tag("extended")
+    void thousandsOfWatchesOnOneZnodeLeaveTheEventLoopTimeForPings(BackEnd on) throws Exception {
+        SharedThreads.separate();
+        BatonClient client = client(on);
+        DistributedCountDownLatch latch = DistributedCountDownLatch.on(client, path, 1);
+        List<CompletableFuture<Boolean>> waits =
+                Stream.generate(() -> latch.awaitAsync(LIMIT)).limit(2_000).toList();
+        for (int i = 0; i < 5; i++) { // until the waits have set their watches
+            client.sync("/");
+        }
+        long before = loopCpuNanos(client);
+
+        DistributedCountDownLatch.on(client(on), path, 1).countDown();
+
+        for (CompletableFuture<Boolean> wait : waits) {
+            assertThat(get(wait)).isTrue();
+        }
+        client.sync("/");
+        assertThat(Duration.ofNanos(loopCpuNanos(client) - before)).isLessThan(Duration.ofSeconds(3));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false, slow = true)
+    void aCancelledUpdateIsLeftOutOfTheWriteThatItShares(BackEnd on) throws Exception {
+        DistributedCounter counter = DistributedCounter.on(client(on), path);
+        CompletableFuture<Void> queued = new CompletableFuture<>();
+        CompletableFuture<CompletableFuture<?>> cancelled = new CompletableFuture<>();
+        // The calls that arrive during this one share the next write.
+        var first = counter.updateAndGetAsync(
+                value -> queued.thenApply(done -> value + 1).join());
+        cancelled.complete(counter.updateAndGetAsync(value -> value + 100));
+        var last = counter.updateAndGetAsync(value -> {
+            cancelled.join().cancel(false);
+            return value + 1;
+        });
+        queued.complete(null);
+
+        assertThat(get(first)).isEqualTo(1);
+        assertThat(get(last)).isEqualTo(2);
+        assertThat(counter.get()).isEqualTo(2);
+    }
+
+    private static long loopCpuNanos(BatonClient client) throws Exception {
+        return get(CompletableFuture.supplyAsync(
+                ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime, RecipeContext.of(client)::execute));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false, slow = true)
+    @Tag("extended")
+    void aQueryOfALargeServiceStaysBelowTheLimitOnRequestsInFlight(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        ServiceDiscovery discovery = ServiceDiscovery.on(client, path);
+        get(closing(discovery.register(ServiceInstance.of("shop", "first", "host", 80)))
+                .registered());
+        byte[] instance = client.getData(path + "/shop/first").data();
+        for (int batch = 0; batch < 10; batch++) {
+            Transaction others = client.transaction();
+            for (int i = 0; i < 1_000; i++) {
+                others = others.create(path + "/shop/" + batch + "-" + i, instance);
+            }
+            others.commit();
+        }
+
+        assertThat(discovery.queryForInstances("shop")).hasSize(10_001);
     }
 
     @ParameterizedTest

@@ -83,7 +83,7 @@ public final class Futures {
         return copy;
     }
 
-    /** Returns a future that mirrors a dependent stage of a call. Cancelling it cancels the call. */
+    /** Returns a future that mirrors a dependent stage of a call. Cancelling or completing it cancels the call. */
     public static <R> CompletableFuture<R> cancelling(
             CompletableFuture<?> call, CompletableFuture<R> stage, Consumer<R> undo) {
         CompletableFuture<R> result = new CompletableFuture<>();
@@ -94,11 +94,7 @@ public final class Futures {
                 undo.accept(value);
             }
         });
-        result.whenComplete((value, error) -> {
-            if (error != null) {
-                call.cancel(false);
-            }
-        });
+        result.whenComplete((value, error) -> call.cancel(false));
         return result;
     }
 

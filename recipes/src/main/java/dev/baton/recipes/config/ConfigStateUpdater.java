@@ -207,11 +207,11 @@ final class ConfigStateUpdater {
         // Instances keep a staged version when the znode is deleted, so restore the znode even if nothing else changes.
         boolean restore = snapshot.bytes().length == 0 && now.last() > 0;
         // The change calls the user's validator and update function.
-        context.offload(() -> attempt.change.apply(state))
+        context.offload(() -> attempt.change.apply(state), attempt.result)
                 .thenApply(next -> restore && next.state() == null ? new Next(state, next.version(), false) : next)
                 .thenAccept(next -> commit(attempt, number, snapshot, next))
                 .whenComplete((done, refused) -> {
-                    if (refused != null) {
+                    if (refused != null && !attempt.result.isDone()) {
                         endWithoutWrite(
                                 attempt, number, snapshot, () -> fail(attempt, CallbackFuture.unwrapped(refused)));
                     }

@@ -290,6 +290,9 @@ final class ElectionDriver implements ElectionMachine.Commands {
     }
 
     private void reportRefusal(Throwable cause) {
+        if (closed) {
+            return;
+        }
         failures.failed("cannot join the election as " + options.id() + "; retrying every second", cause);
         events.failed(cause);
     }

@@ -44,9 +44,10 @@ public final class CohortLock implements FencedLock {
 
     /**
      * Guards the machine and the fields below. They are not confined to the event loop, because fast local hand-overs
-     * are the point of this class, and a detour through the loop makes them a third slower.
+     * are the point of this class, and a detour through the loop makes them a third slower. If the application
+     * implements the shared lock, the steps run on a worker, because a caller may be a client's event loop.
      */
-    private final Executor steps = new CallerRunsQueue();
+    private final Executor steps;
 
     private @Nullable CompletableFuture<?> acquisition;
     private @Nullable LockHandle sharedHandle;
@@ -70,6 +71,7 @@ public final class CohortLock implements FencedLock {
     private CohortLock(FencedLock lock, int maxHandOvers, Duration handOverTime) {
         this.lock = lock;
         this.context = QueueLock.contextOf(lock);
+        this.steps = QueueLock.isBuiltIn(lock) ? new CallerRunsQueue() : context::execute;
         this.handOverNanos = RecipeContext.nanos(handOverTime);
         this.machine = new CohortMachine<>(maxHandOvers, new Commands());
     }

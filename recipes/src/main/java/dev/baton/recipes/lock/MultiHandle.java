@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The handle of a {@link MultiLock} or of several permits. It combines the handles of the parts, in acquisition order.
@@ -23,6 +24,12 @@ final class MultiHandle extends DerivedHandle {
 
     /** The states that the parts have reported; guarded by this. */
     private final List<LockState> reported;
+
+    /**
+     * {@code LOST} or {@code RELEASED}, whichever happened to a part first; otherwise null. The parts are released one
+     * by one, so one can still be lost after another has been released. Guarded by this.
+     */
+    private @Nullable LockState finalState;
 
     MultiHandle(List<LockHandle> parts, List<String> lockPaths) {
         super(parts.get(0));
@@ -41,13 +48,30 @@ final class MultiHandle extends DerivedHandle {
     private synchronized void partChanged(int index, LockState state) {
         LockState before = worstOf(reported);
         reported.set(index, state);
-        if (worstOf(reported) != before) {
-            publish(worstOf(reported));
+        LockState after = worstOf(reported);
+        if (isFinal(after)) {
+            end(after);
+        } else if (after != before) {
+            publish(after);
         }
     }
 
+    private static boolean isFinal(LockState state) {
+        return state == LockState.LOST || state == LockState.RELEASED;
+    }
+
+    /** Ends the handle unless it has already ended, and returns its final state. */
+    private synchronized LockState end(LockState state) {
+        if (finalState != null) {
+            return finalState;
+        }
+        finalState = state;
+        publish(state);
+        return state;
+    }
+
     private void partLost(LostReason reason) {
-        if (lost.complete(reason)) {
+        if (end(LockState.LOST) == LockState.LOST && lost.complete(reason)) {
             if (parts.stream().allMatch(NodeHandle.class::isInstance)) {
                 release();
             } else {
@@ -104,7 +128,8 @@ final class MultiHandle extends DerivedHandle {
 
     @Override
     public LockState state() {
-        return worstOf(parts.stream().map(LockHandle::state).toList());
+        LockState now = worstOf(parts.stream().map(LockHandle::state).toList());
+        return isFinal(now) ? end(now) : now;
     }
 
     private static LockState worstOf(List<LockState> ofParts) {

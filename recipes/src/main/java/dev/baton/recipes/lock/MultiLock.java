@@ -2,11 +2,14 @@ package dev.baton.recipes.lock;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.RecipeContext;
+import dev.baton.client.error.Applied;
+import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.LockState;
+import dev.baton.recipes.LostReason;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -193,7 +196,13 @@ public final class MultiLock implements FencedLock {
             }
             acquired.add(handle);
             CallbackFuture.sourceOf(handle.lost())
-                    .thenAccept(reason -> context.execute(() -> lost(handle.path(), reason.toString())));
+                    .thenAccept(reason -> context.execute(() -> {
+                        if (reason != LostReason.CLIENT_CLOSED) {
+                            lost(handle.path(), reason.toString());
+                        } else if (!result.isDone()) {
+                            fail(new ClientClosedException(new ErrorContext("lock", handle.path(), 0), Applied.NO));
+                        }
+                    }));
             next();
         }
 

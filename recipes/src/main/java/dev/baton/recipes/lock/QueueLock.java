@@ -139,15 +139,16 @@ sealed class QueueLock implements FencedLock permits Mutex {
      * implements is user code, so it must not be called on a client's event loop.
      */
     static RecipeContext contextOf(FencedLock lock) {
-        return isLibraryRequest(lock) ? partsOf(lock).get(0).monitor.context() : RecipeContext.withoutClient();
+        return isBuiltIn(lock) ? partsOf(lock).get(0).monitor.context() : RecipeContext.withoutClient();
     }
 
-    private static boolean isLibraryRequest(FencedLock lock) {
+    /** Returns whether a lock has no part that the application implements. */
+    static boolean isBuiltIn(FencedLock lock) {
         if (lock instanceof CohortLock cohort) {
-            return isLibraryRequest(cohort.shared());
+            return isBuiltIn(cohort.shared());
         }
         return lock instanceof MultiLock several
-                ? several.locks().stream().allMatch(QueueLock::isLibraryRequest)
+                ? several.locks().stream().allMatch(QueueLock::isBuiltIn)
                 : lock instanceof QueueLock;
     }
 
@@ -168,7 +169,7 @@ sealed class QueueLock implements FencedLock permits Mutex {
 
     /** Describes who holds a lock that a thread in a cohort is waiting for. */
     static CompletableFuture<String> describeHolder(FencedLock lock, Thread caller) {
-        return isLibraryRequest(lock)
+        return isBuiltIn(lock)
                 ? TimeoutReport.ofFirstBlocked(partsOf(lock), caller)
                 : CompletableFuture.completedFuture("this process is still waiting for " + lock);
     }

@@ -44,29 +44,32 @@ final class TimeoutReport {
             BatonClient client, String path, ContentionDriver waiter, @Nullable Object thread) {
         // A waiter that gives up forgets its name, and a cohort's waiter may not have received its name yet.
         String nameAtTimeout = waiter.ownName();
-        return describe(client, view -> list(view, path).thenCompose(listed -> {
-            String own = nameAtTimeout != null ? nameAtTimeout : waiter.ownName();
-            if (own == null) {
-                return CompletableFuture.completedFuture("the server did not create this client's znode in time");
-            }
-            List<String> queue = new ArrayList<>(listed);
-            queue.remove(own);
-            int ahead = QueuePosition.of(own, queue).aheadCount(name -> true);
-            if (ahead == 0) {
-                return CompletableFuture.completedFuture("the lock became free just as the timeout expired");
-            }
-            List<String> holders = lockHolders(queue);
-            if (countHeldBy(thread, client, path, holders) > 0) {
-                return CompletableFuture.completedFuture("held by the calling thread itself; the lock is not"
-                        + " reentrant, so release the first handle or use asJavaLock()");
-            }
-            Duration seen = waiter.seenHolding(queue.get(0), TimeoutReport::lockHolders, ahead == 1);
-            return holder(view, path, queue.get(0))
-                    .thenApply(holder -> "held by " + holder
-                            + (holders.size() > 1 ? " and " + (holders.size() - 1) + " more" : "")
-                            + (seen == null ? ", who acquired it during this wait" : forAtLeast(seen))
-                            + ", " + others(queue.size() - holders.size()) + REMEDY);
-        }));
+        return describe(
+                client,
+                view -> list(view, path).thenCompose(listed -> {
+                    String own = nameAtTimeout != null ? nameAtTimeout : waiter.ownName();
+                    if (own == null) {
+                        return CompletableFuture.completedFuture(
+                                "the server did not create this client's znode in time");
+                    }
+                    List<String> queue = new ArrayList<>(listed);
+                    queue.remove(own);
+                    int ahead = QueuePosition.of(own, queue).aheadCount(name -> true);
+                    if (ahead == 0) {
+                        return CompletableFuture.completedFuture("the lock became free just as the timeout expired");
+                    }
+                    List<String> holders = lockHolders(queue);
+                    if (countHeldBy(thread, client, path, holders) > 0) {
+                        return CompletableFuture.completedFuture("held by the calling thread itself; the lock is not"
+                                + " reentrant, so release the first handle or use asJavaLock()");
+                    }
+                    Duration seen = waiter.seenHolding(queue.get(0), TimeoutReport::lockHolders, ahead == 1);
+                    return holder(view, path, queue.get(0))
+                            .thenApply(holder -> "held by " + holder
+                                    + (holders.size() > 1 ? " and " + (holders.size() - 1) + " more" : "")
+                                    + (seen == null ? ", who acquired it during this wait" : forAtLeast(seen))
+                                    + ", " + others(queue.size() - holders.size()) + REMEDY);
+                }));
     }
 
     /**
@@ -107,25 +110,30 @@ final class TimeoutReport {
             @Nullable ContentionDriver waiter,
             @Nullable Object thread) {
         UnaryOperator<List<String>> holdersOf = permits -> permits.subList(0, Math.min(limit, permits.size()));
-        return describe(client, view -> list(view, leases).thenApply(holdersOf).thenCompose(holders -> {
-            if (holders.isEmpty()) {
-                return CompletableFuture.completedFuture("no permit is taken");
-            }
-            long own = countHeldBy(thread, client, leases, holders);
-            if (own == holders.size()) {
-                return CompletableFuture.completedFuture("every permit in use is held by the calling thread itself;"
-                        + " release a handle first, or raise the limit");
-            }
-            Duration seen = waiter == null ? null : waiter.seenHolding(holders.get(0), holdersOf, false);
-            return holder(view, leases, holders.get(0))
-                    .thenCombine(
-                            view.existsAsync(queue),
-                            (holder, waiters) -> "the oldest permit is held by " + holder
-                                    + (seen == null ? "" : forAtLeast(seen))
-                                    + (own == 0 ? "" : ", the calling thread itself holds " + own)
-                                    + ", " + others(waiters.map(Stat::numChildren).orElse(0))
-                                    + "; release permits sooner, or raise the timeout or the limit");
-        }));
+        return describe(
+                client,
+                view -> list(view, leases).thenApply(holdersOf).thenCompose(holders -> {
+                    if (holders.isEmpty()) {
+                        return CompletableFuture.completedFuture("no permit is taken");
+                    }
+                    long own = countHeldBy(thread, client, leases, holders);
+                    if (own == holders.size()) {
+                        return CompletableFuture.completedFuture(
+                                "every permit in use is held by the calling thread itself;"
+                                        + " release a handle first, or raise the limit");
+                    }
+                    Duration seen = waiter == null ? null : waiter.seenHolding(holders.get(0), holdersOf, false);
+                    return holder(view, leases, holders.get(0))
+                            .thenCombine(
+                                    view.existsAsync(queue),
+                                    (holder, waiters) -> "the oldest permit is held by " + holder
+                                            + (seen == null ? "" : forAtLeast(seen))
+                                            + (own == 0 ? "" : ", the calling thread itself holds " + own)
+                                            + ", "
+                                            + others(waiters.map(Stat::numChildren)
+                                                    .orElse(0))
+                                            + "; release permits sooner, or raise the timeout or the limit");
+                }));
     }
 
     /** Describes a member of this process that holds a {@link CohortLock}. */

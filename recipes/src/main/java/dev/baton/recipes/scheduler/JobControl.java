@@ -2,6 +2,7 @@ package dev.baton.recipes.scheduler;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.RecipeContext;
+import dev.baton.client.internal.Futures;
 import dev.baton.recipes.internal.node.Failures;
 import dev.baton.recipes.internal.node.NodeUpdate;
 import dev.baton.recipes.internal.node.NodeUpdate.WriteIdentity;
@@ -81,14 +82,8 @@ final class JobControl {
 
     private <T> CompletableFuture<T> update(
             String verb, NodeUpdate.Change change, WriteIdentity identity, Function<NodeUpdate.Result, T> answer) {
-        return context.call(() -> {
-            CompletableFuture<NodeUpdate.Result> update =
-                    NodeUpdate.runAsync(client, verb, node, change, identity, client.operationTimeout());
-            CompletableFuture<T> result = update.thenApply(answer);
-            // cancellation does not propagate by itself
-            result.whenComplete((value, error) -> update.cancel(false));
-            return result;
-        });
+        return context.call(view -> Futures.mapped(
+                NodeUpdate.runAsync(view, verb, node, change, identity, client.operationTimeout()), answer));
     }
 
     private JobState stateOf(String verb, NodeSnapshot snapshot) {

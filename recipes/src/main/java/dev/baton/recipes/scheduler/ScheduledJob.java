@@ -83,6 +83,7 @@ public final class ScheduledJob implements AutoCloseable {
     private Timer initialDelay = Timer.NONE;
     private @Nullable ListenerRegistration watch;
     private long readCount;
+    private long lastMillis;
     private boolean closing;
 
     // read by any thread
@@ -132,7 +133,8 @@ public final class ScheduledJob implements AutoCloseable {
     }
 
     void start() {
-        if (spec.nextAfter(clock.millis()) == Long.MAX_VALUE) {
+        lastMillis = clock.millis();
+        if (spec.nextAfter(lastMillis) == Long.MAX_VALUE) {
             LOG.warn("the schedule of a job has no future time, so the job will not run path={} spec={}", path, spec);
         }
         steps.execute(() -> {
@@ -155,6 +157,16 @@ public final class ScheduledJob implements AutoCloseable {
             }
             machine.tick();
         });
+    }
+
+    /** Reads the application's clock. An exception would stop the machine, possibly while it holds the job's lock. */
+    private long nowMillis() {
+        try {
+            lastMillis = clock.millis();
+        } catch (Throwable e) {
+            failures.failed("the clock of a job threw an exception; using its last time, so the job may run late", e);
+        }
+        return lastMillis;
     }
 
     private void observe(NodeSnapshot snapshot) {
@@ -432,12 +444,12 @@ public final class ScheduledJob implements AutoCloseable {
         private void seen(NodeSnapshot snapshot, @Nullable JobState read, boolean scheduleInUse) {
             version = snapshot.version();
             exists = snapshot.exists();
-            machine.seen(read, scheduleInUse, clock.millis());
+            machine.seen(read, scheduleInUse, nowMillis());
         }
 
         @Override
         public void tryLock() {
-            long requestedMillis = clock.millis();
+            long requestedMillis = nowMillis();
             mutex.tryAcquireAsync()
                     .whenComplete((taken, error) -> steps.execute(() -> {
                         if (error != null) {
@@ -445,7 +457,7 @@ public final class ScheduledJob implements AutoCloseable {
                         } else if (taken.isEmpty()) {
                             machine.busy();
                         } else {
-                            readServerTime(taken.get(), requestedMillis, clock.millis());
+                            readServerTime(taken.get(), requestedMillis, nowMillis());
                         }
                     }));
         }
@@ -519,7 +531,7 @@ public final class ScheduledJob implements AutoCloseable {
             LockHandle held = lock;
             if (held == null || cancelled) {
                 String why = held == null ? "the lock was lost" : "the job was closed before the task started";
-                steps.execute(() -> machine.ran(JobOutcome.FAILED, why, clock.millis()));
+                steps.execute(() -> machine.ran(JobOutcome.FAILED, why, nowMillis()));
                 return;
             }
             LOG.info(
@@ -534,7 +546,7 @@ public final class ScheduledJob implements AutoCloseable {
             worker = thread;
             if (!isStarted(thread)) {
                 worker = null;
-                steps.execute(() -> machine.ran(JobOutcome.FAILED, "no thread could be started", clock.millis()));
+                steps.execute(() -> machine.ran(JobOutcome.FAILED, "no thread could be started", nowMillis()));
                 return;
             }
             if (cancelled) {
@@ -613,7 +625,7 @@ public final class ScheduledJob implements AutoCloseable {
             String why = message;
             steps.execute(() -> {
                 worker = null;
-                machine.ran(how, why, clock.millis());
+                machine.ran(how, why, nowMillis());
             });
         }
     }

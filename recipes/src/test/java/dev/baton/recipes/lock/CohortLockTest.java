@@ -1,6 +1,7 @@
 package dev.baton.recipes.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.baton.recipes.internal.node.SilentServer;
 import java.io.IOException;
@@ -42,7 +43,8 @@ class CohortLockTest {
     void aMemberWithoutATimeoutEntersTheQueue() {
         CompletableFuture<LockHandle> patient =
                 CohortLock.of(noted, 1).acquireAsync(Duration.ofSeconds(Long.MAX_VALUE));
-        assertThat(asked).hasSize(1);
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(asked).hasSize(1));
         acquisition.completeExceptionally(new IllegalStateException("on purpose"));
         assertThat(patient).failsWithin(Duration.ofSeconds(60));
     }

@@ -3,17 +3,23 @@ package dev.baton.recipes.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
+import dev.baton.recipes.LockState;
+import dev.baton.recipes.LostReason;
 import dev.baton.recipes.internal.node.SilentServer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class MultiLockTest {
@@ -88,6 +94,40 @@ class MultiLockTest {
                 .isInstanceOf(ExecutionException.class)
                 .cause()
                 .hasMessage("on purpose");
+    }
+
+    @Test
+    void aPartThatIsLostDuringTheReleaseDoesNotMakeTheHandleLost() {
+        CompletableFuture<LostReason> loss = new CompletableFuture<>();
+        LockHandle releasedLast = part(loss, LockState.LOST);
+        LockHandle releasedFirst = part(new CompletableFuture<>(), LockState.RELEASED);
+        MultiHandle both = new MultiHandle(List.of(releasedLast, releasedFirst), List.of("/a", "/b"));
+
+        both.release();
+        loss.complete(LostReason.NODE_DELETED);
+
+        assertThat(both.lost).isNotDone();
+        assertThat(both.state()).isEqualTo(LockState.RELEASED);
+    }
+
+    /** Returns a handle that reports the given state when it is released. */
+    private static LockHandle part(CompletableFuture<LostReason> lost, LockState afterRelease) {
+        LockHandle part = mock(LockHandle.class);
+        List<Consumer<LockState>> listeners = new ArrayList<>();
+        when(part.lost()).thenReturn(lost);
+        when(part.state()).thenReturn(afterRelease);
+        when(part.revocationRequested()).thenReturn(new CompletableFuture<>());
+        when(part.addListener(any())).then(call -> {
+            listeners.add(call.getArgument(0));
+            return null;
+        });
+        doAnswer(call -> {
+                    listeners.forEach(listener -> listener.accept(afterRelease));
+                    return null;
+                })
+                .when(part)
+                .release();
+        return part;
     }
 
     /** The trace often belongs to the caller's thread, but any thread can acquire the second lock. */

@@ -21,6 +21,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -175,6 +177,25 @@ class SchedulerIT extends RecipeSuite {
 
         assertThat(get(due)).isBefore(Instant.now().plus(LIMIT));
         assertThat(log.warningsWith(path)).anyMatch(line -> line.contains("ahead of the server's"));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false, slow = true)
+    void aJobContinuesAfterItsClockHasThrown(BackEnd kind) throws Exception {
+        AtomicBoolean broken = new AtomicBoolean();
+        InstantSource clock = () -> {
+            if (broken.getAndSet(false)) {
+                throw new IllegalStateException("on purpose");
+            }
+            return Instant.now();
+        };
+        AtomicInteger runs = new AtomicInteger();
+
+        closing(DistributedScheduler.on(client(kind), path, "a")
+                .withClock(clock)
+                .schedule("job", Duration.ofSeconds(1), run -> broken.set(runs.incrementAndGet() == 1)));
+
+        await().atMost(LIMIT).until(() -> runs.get() > 1);
     }
 
     @ParameterizedTest

@@ -212,7 +212,11 @@ public final class BatchedNodeUpdater {
             // The worker thread stores each call's result in the batch, so the event loop must not touch those results
             // until the future completes.
             List<Pending> begun = begin(batch);
-            return context.<byte @Nullable []>offload(() -> applyAll(begun, present), over);
+            return context.<byte @Nullable []>offload(() -> applyAll(begun, present), over)
+                    // A caller may have given up while its function or a later one ran, so compute again without it.
+                    .thenCompose(data -> begun.stream().anyMatch(pending -> pending.result.isDone())
+                            ? applyAsync(present)
+                            : CompletableFuture.completedFuture(data));
         }
 
         @Override
@@ -274,8 +278,7 @@ public final class BatchedNodeUpdater {
                 pending.failure = e;
             }
             byte[] after = pending.after;
-            // The caller may have given up while its function ran.
-            if (after != null && !pending.result.isDone()) {
+            if (after != null) {
                 changed = true;
                 now = new NodeSnapshot(
                         true,
