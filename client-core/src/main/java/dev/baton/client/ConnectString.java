@@ -50,7 +50,7 @@ record ConnectString(List<Server> servers, String chroot) {
         }
         if (item.startsWith("[")) {
             int end = item.indexOf(']');
-            if (end < 2) {
+            if (end < 0 || !Arguments.isIpv6(item.substring(1, end))) {
                 throw wrong(whole, "'" + item + "' is not a bracketed IPv6 address");
             }
             String rest = item.substring(end + 1);
@@ -64,7 +64,7 @@ record ConnectString(List<Server> servers, String chroot) {
         }
         int colon = item.indexOf(':');
         if (colon < 0) {
-            return new Server(item, DEFAULT_PORT);
+            return new Server(host(item, whole), DEFAULT_PORT);
         }
         if (colon == 0) {
             throw wrong(whole, "the host is missing in '" + item + "'");
@@ -72,7 +72,14 @@ record ConnectString(List<Server> servers, String chroot) {
         if (item.indexOf(':', colon + 1) >= 0) {
             throw wrong(whole, "an IPv6 address needs brackets, as in [::1]:2181; got '" + item + "'");
         }
-        return new Server(item.substring(0, colon), port(item.substring(colon + 1), whole));
+        return new Server(host(item.substring(0, colon), whole), port(item.substring(colon + 1), whole));
+    }
+
+    private static String host(String text, String whole) {
+        if (!Arguments.isHost(text)) {
+            throw wrong(whole, "'" + text + "' is not a host name or an IP address");
+        }
+        return text;
     }
 
     private static int port(String text, String whole) {

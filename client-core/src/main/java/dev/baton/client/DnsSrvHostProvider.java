@@ -72,9 +72,9 @@ public final class DnsSrvHostProvider implements HostProvider {
             // "priority weight port target."
             String[] fields = records.get(i).toString().split(" ");
             String target = fields[TARGET_FIELD];
-            // A target of "." means that the service is not available.
-            if (!target.equals(".")) {
-                String host = target.endsWith(".") ? target.substring(0, target.length() - 1) : target;
+            String host = target.endsWith(".") ? target.substring(0, target.length() - 1) : target;
+            // A target of "." means that the service is not available. A malformed one must not hide the others.
+            if (Arguments.isHost(host)) {
                 found.add(new ServerAddress(host, Integer.parseInt(fields[PORT_FIELD])));
             }
         }

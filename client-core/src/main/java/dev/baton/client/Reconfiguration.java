@@ -24,7 +24,8 @@ public final class Reconfiguration {
         this.members = members == null ? null : List.copyOf(members);
         this.fromVersion = fromVersion;
         joining.forEach(server -> Arguments.notBlank("joining server", server));
-        leaving.forEach(number -> Arguments.notBlank("leaving server", number));
+        leaving.forEach(
+                number -> Arguments.matching("leaving server", number, "-?[0-9]+", "a number, the N in server.N"));
         if (members != null) {
             Arguments.notBlank("member", members);
         }

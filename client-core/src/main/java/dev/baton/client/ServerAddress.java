@@ -11,7 +11,7 @@ import dev.baton.client.internal.Arguments;
  */
 public record ServerAddress(String host, int port) {
     public ServerAddress {
-        Arguments.notBlank("host", host);
+        Arguments.host(host);
         Arguments.between("port", port, 1, 65_535);
     }
 

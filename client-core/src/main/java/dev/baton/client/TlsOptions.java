@@ -109,12 +109,15 @@ public final class TlsOptions {
 
     /** Sets the allowed protocol versions, for example {@code TLSv1.3}. If not set, the JDK's defaults apply. */
     public TlsOptions withProtocols(List<String> names) {
-        return with(v -> v.protocols = Arguments.notBlank("protocol", names));
+        return with(v -> v.protocols = Arguments.matching(
+                "protocol", names, "TLSv1(\\.[1-3])?|SSLv3|SSLv2Hello", "a standard name such as TLSv1.3 or TLSv1.2"));
     }
 
-    /** Sets the allowed cipher suites. If not set, the JDK's defaults apply. */
+    /** Sets the allowed cipher suites by their JDK names, not OpenSSL's. If not set, the JDK's defaults apply. */
     public TlsOptions withCiphers(List<String> names) {
-        return with(v -> v.ciphers = Arguments.notBlank("cipher suite", names));
+        // Check only the form, because the supported suites depend on the provider of the SSLContext.
+        return with(v -> v.ciphers = Arguments.matching(
+                "cipher suite", names, "(TLS|SSL)_\\w+", "a standard name such as TLS_AES_128_GCM_SHA256"));
     }
 
     TlsEngines engines() {

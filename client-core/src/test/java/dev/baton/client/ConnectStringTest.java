@@ -22,6 +22,13 @@ class ConnectStringTest {
         assertThat(parsed.chroot()).isEqualTo("/app/x");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"app_zk_1", "zk-0.zk.svc.", "z\u00fcrich", "::", "::ffff:10.0.0.1", "FE80::1%br-0.5"})
+    void acceptsUnusualHosts(String host) {
+        assertThat(ConnectString.parse(new ServerAddress(host, 1).toString()).servers())
+                .containsExactly(new ConnectString.Server(host, 1));
+    }
+
     @Test
     void aSlashAloneIsNoChroot() {
         assertThat(ConnectString.parse("a:1/").chroot()).isEmpty();
@@ -46,6 +53,11 @@ class ConnectStringTest {
                 "[::1       | is not a bracketed IPv6 address",
                 "[]:2181    | is not a bracketed IPv6 address",
                 "[::1]2181  | only ':port' may follow the bracket",
+                "zk1 zk2    | 'zk1 zk2' is not a host name",
+                "zk1;zk2    | 'zk1;zk2' is not a host name",
+                "zk1 :2181  | 'zk1 ' is not a host name",
+                "[foo]      | is not a bracketed IPv6 address",
+                "[zk1:2181] | is not a bracketed IPv6 address",
                 "a:1//x     | empty segment",
                 "a:1/x/     | ends with '/'",
                 "a:1/x,b:1/x | the chroot must come after the last server",

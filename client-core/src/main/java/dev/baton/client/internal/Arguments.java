@@ -3,8 +3,10 @@ package dev.baton.client.internal;
 import dev.baton.data.Acl;
 import dev.baton.wire.path.ZnodePath;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /**
  * Validates the arguments of the public API. Each method returns its argument, or throws an
@@ -12,6 +14,13 @@ import java.util.Objects;
  * {@link NullPointerException}.
  */
 public final class Arguments {
+    // These check only the characters. Resolvers accept more than RFC 1123 does, such as Docker's underscores.
+    private static final Pattern HOST_NAME = Pattern.compile("[\\p{L}\\p{M}\\p{N}_.-]+");
+    private static final Pattern IPV6 = Pattern.compile("\\p{XDigit}*:\\p{XDigit}*:[\\p{XDigit}:.]*(%[\\w.-]+)?");
+
+    private static final Instant EARLIEST = Instant.ofEpochMilli(Long.MIN_VALUE);
+    private static final Instant LATEST = Instant.ofEpochMilli(Long.MAX_VALUE);
+
     private Arguments() {}
 
     /** Accepts the path of any znode, including the root. */
@@ -65,6 +74,46 @@ public final class Arguments {
         }
         texts.forEach(text -> notBlank(what, text));
         return List.copyOf(texts);
+    }
+
+    /** Like {@link #notBlank(String, List)}, but each string must also match a regular expression. */
+    public static List<String> matching(String what, List<String> texts, String regex, String expected) {
+        texts.forEach(text -> matching(what, text, regex, expected));
+        return notBlank(what, texts);
+    }
+
+    /** Accepts a string that matches a regular expression, which {@code expected} describes in words. */
+    public static String matching(String what, String text, String regex, String expected) {
+        if (!Objects.requireNonNull(text, what).matches(regex)) {
+            throw invalid(what, text, "expected " + expected);
+        }
+        return text;
+    }
+
+    /** Accepts a host name or an IP address, without brackets. */
+    public static String host(String host) {
+        if (!isHost(Objects.requireNonNull(host, "host"))) {
+            throw invalid("host", host, "expected a host name or an IP address, without a scheme, port or path");
+        }
+        return host;
+    }
+
+    /** Returns whether {@link #host} accepts a string. */
+    public static boolean isHost(String text) {
+        return HOST_NAME.matcher(text).matches() || isIpv6(text);
+    }
+
+    /** Returns whether a string looks like an IPv6 address without brackets. It may have a zone, as in fe80::1%eth0. */
+    public static boolean isIpv6(String text) {
+        return IPV6.matcher(text).matches();
+    }
+
+    /** Accepts an instant that {@link Instant#toEpochMilli()} can convert. */
+    public static Instant inEpochMillis(String what, Instant value) {
+        if (Objects.requireNonNull(value, what).isBefore(EARLIEST) || value.isAfter(LATEST)) {
+            throw outOfRange(what, value, "be between " + EARLIEST + " and " + LATEST);
+        }
+        return value;
     }
 
     /** Accepts a positive timeout, however long. */

@@ -1,6 +1,7 @@
 package dev.baton.client.internal;
 
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 
 /** Formats durations for exception and log messages. */
 public final class Durations {
@@ -8,10 +9,13 @@ public final class Durations {
 
     /** Formats a duration in the largest unit that represents it exactly, such as 100ms or 24h. */
     public static String format(Duration value) {
+        if (value.equals(ChronoUnit.FOREVER.getDuration())) {
+            return "forever";
+        }
         long seconds = value.toSeconds();
         if (value.toNanosPart() != 0) {
             if (seconds > Integer.MAX_VALUE || seconds < Integer.MIN_VALUE) {
-                return value.toString(); // too long for nanoseconds
+                return "about " + value.toDays() + "d"; // too long for nanoseconds
             }
             return value.toNanosPart() % 1_000_000 == 0 ? value.toMillis() + "ms" : value.toNanos() + "ns";
         }
