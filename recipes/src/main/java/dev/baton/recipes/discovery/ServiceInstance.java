@@ -77,7 +77,10 @@ public final class ServiceInstance {
 
         /** Sets the host name or IP address. There is no default. */
         public Builder host(String newHost) {
-            address = Arguments.notBlank("host", newHost);
+            boolean bracketedIpv6 = Objects.requireNonNull(newHost, "host").startsWith("[")
+                    && newHost.endsWith("]")
+                    && Arguments.isIpv6(newHost.substring(1, newHost.length() - 1));
+            address = bracketedIpv6 ? newHost : Arguments.host(newHost);
             return this;
         }
 
@@ -215,7 +218,9 @@ public final class ServiceInstance {
      *
      * @param template text with variables in braces, for example <code>{scheme}://{address}:{port}/api</code>. The
      *     variables are {@code scheme}, {@code name}, {@code id}, {@code address}, {@code port}, {@code ssl-port},
-     *     {@code registration-time-utc} and {@code service-type}. Null for no template
+     *     {@code registration-time-utc} and {@code service-type}; <code>{[}</code> and <code>{]}</code> stand for
+     *     literal braces. Null for no template
+     * @throws IllegalArgumentException if the template is blank, or has an unclosed brace or an unknown variable
      */
     public ServiceInstance withUriTemplate(@Nullable String template) {
         return with(builder -> builder.uriSpec = template == null ? null : UriTemplate.parse(template));

@@ -41,6 +41,7 @@ public record ServiceSnapshot(List<ServiceInstance> instances, List<String> susp
      * @param size the maximum number of instances to return
      */
     public List<ServiceInstance> subset(String client, int size) {
+        Arguments.notBlank("client", client);
         List<ServiceInstance> up = up();
         Set<String> closest = RendezvousHash.closest(
                 client, up.stream().map(ServiceInstance::id).toList(), Arguments.atLeast("size", size, 1));

@@ -3,9 +3,11 @@ package dev.baton.recipes.discovery;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.baton.client.internal.Arguments;
 import dev.baton.recipes.internal.node.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -14,10 +16,15 @@ import org.jspecify.annotations.Nullable;
  * variables. In the text form, braces enclose the variables.
  */
 final class UriTemplate {
+    /** The variables that {@link #valueOf} knows. The last two are Curator's escapes for braces. */
+    private static final List<String> VARIABLES = List.of(
+            "scheme", "name", "id", "address", "port", "ssl-port", "registration-time-utc", "service-type", "[", "]");
+
     private UriTemplate() {}
 
-    /** Converts the text form of a template to JSON. */
+    /** Converts the text form of the application's template to JSON. Stored templates are not validated. */
     static String parse(String template) {
+        Arguments.notBlank("URI template", template);
         byte[] json = Json.object(out -> {
             out.writeArrayFieldStart("parts");
             int at = 0;
@@ -29,6 +36,10 @@ final class UriTemplate {
                 }
                 end = end < 0 ? template.length() : end;
                 String part = template.substring(variable ? at + 1 : at, end);
+                if (variable && !VARIABLES.contains(part.strip())) {
+                    throw new IllegalArgumentException("unknown variable '" + part + "' in the URI template '"
+                            + template + "': expected one of " + String.join(", ", VARIABLES));
+                }
                 writePart(out, variable ? part.strip() : part, variable);
                 at = variable ? end + 1 : end;
             }

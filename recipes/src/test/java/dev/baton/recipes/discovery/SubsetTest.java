@@ -1,6 +1,7 @@
 package dev.baton.recipes.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
@@ -100,5 +101,10 @@ class SubsetTest {
         ServiceSnapshot services = new ServiceSnapshot(all, List.of(), true);
         assertThat(subset(services, "client", 2)).containsExactlyInAnyOrder("b", "c");
         assertThatThrownBy(() -> services.subset("client", 0)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void theClientNeedsAName() {
+        assertThatNullPointerException().isThrownBy(() -> ServiceSnapshot.NONE.subset(null, 1));
     }
 }

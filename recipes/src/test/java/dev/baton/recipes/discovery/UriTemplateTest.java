@@ -46,4 +46,19 @@ class UriTemplateTest {
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> PLAIN.withUriTemplate("{scheme")).isInstanceOf(IllegalArgumentException.class);
     }
+
+    @Test
+    void anUnknownVariableIsRejected() {
+        assertThatThrownBy(() -> PLAIN.withUriTemplate("http://{host}:{port}/api"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContainingAll("'host'", "address", "ssl-port");
+    }
+
+    @Test
+    void curatorsEscapesForBracesAreAccepted() {
+        ServiceInstance instance = PLAIN.withUriTemplate("{[}{registration-time-utc}{]}");
+
+        assertThat(UriTemplate.expand(instance.uriSpec(), instance))
+                .isEqualTo("{" + PLAIN.registrationTimeMillis() + "}");
+    }
 }
