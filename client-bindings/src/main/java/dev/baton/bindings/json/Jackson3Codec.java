@@ -4,6 +4,7 @@ import dev.baton.client.DataCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.Objects;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JavaType;
@@ -15,7 +16,9 @@ import tools.jackson.databind.exc.UnrecognizedPropertyException;
 /**
  * A thread-safe JSON codec based on Jackson 3; for Jackson 2, use {@link JacksonCodec}. Both codecs throw the same
  * exceptions. The mapper's settings apply, and the defaults differ between the two versions: Jackson 3 ignores unknown
- * properties but rejects a missing number.
+ * properties but rejects a missing number. It writes an enum as its {@code toString()} rather than its name, writes an
+ * object without properties as <code>{}</code> rather than failing, and needs no extra modules for {@code java.time}
+ * and {@code Optional}.
  *
  * @param <T> the type of the value
  */
@@ -44,10 +47,12 @@ public final class Jackson3Codec<T> implements DataCodec<T> {
     /**
      * Serializes a value to JSON.
      *
+     * @throws NullPointerException if the value is null, which {@link #decode} would reject
      * @throws IllegalArgumentException if Jackson cannot serialize the value
      */
     @Override
     public byte[] encode(T value) {
+        Objects.requireNonNull(value, "value");
         try {
             return writer.writeValueAsBytes(value);
         } catch (JacksonException e) {

@@ -2,6 +2,7 @@ package dev.baton.bindings.json;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -12,10 +13,12 @@ import dev.baton.client.DataCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * A thread-safe JSON codec based on Jackson 2; for Jackson 3, use {@link Jackson3Codec}. Do not reconfigure the mapper
- * after creating the codec.
+ * after creating the codec. The mapper's settings apply, except that anything but whitespace after the value is always
+ * an error.
  *
  * @param <T> the type of the value
  */
@@ -28,7 +31,7 @@ public final class JacksonCodec<T> implements DataCodec<T> {
     private JacksonCodec(ObjectMapper mapper, JavaType type) {
         this.type = type;
         writer = mapper.writerFor(type);
-        reader = mapper.readerFor(type);
+        reader = mapper.readerFor(type).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     }
 
     /** Creates a codec for a class. */
@@ -44,10 +47,12 @@ public final class JacksonCodec<T> implements DataCodec<T> {
     /**
      * Serializes a value to JSON.
      *
+     * @throws NullPointerException if the value is null, which {@link #decode} would reject
      * @throws IllegalArgumentException if Jackson cannot serialize the value
      */
     @Override
     public byte[] encode(T value) {
+        Objects.requireNonNull(value, "value");
         try {
             return writer.writeValueAsBytes(value);
         } catch (JsonProcessingException e) {

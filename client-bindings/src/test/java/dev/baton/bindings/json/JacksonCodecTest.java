@@ -13,6 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -110,5 +111,18 @@ class JacksonCodecTest {
                         }
                     });
         }
+    }
+
+    @Test
+    void nullIsRejectedBecauseItCouldNotBeDecoded() {
+        assertThatThrownBy(() -> codec(Order.class).encode(null)).isInstanceOf(NullPointerException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {" junk", "{}"})
+    void trailingTokensAreRejected(String rest) {
+        byte[] json = ("{\"id\":\"a\",\"amount\":7}" + rest).getBytes(StandardCharsets.UTF_8);
+
+        assertThatThrownBy(() -> codec(Order.class).decode(json)).isInstanceOf(UncheckedIOException.class);
     }
 }
