@@ -1,5 +1,5 @@
 /** The Baton client. Exports its API to everyone, and its internal hooks only to Baton's own modules. */
-@SuppressWarnings("module") // the recipes and test kit modules are built later
+@SuppressWarnings("module") // the recipes, bindings and test kit modules are built later
 module dev.baton.client {
     requires transitive dev.baton.wire;
     requires com.github.benmanes.caffeine;
@@ -22,6 +22,7 @@ module dev.baton.client {
     exports dev.baton.client.error;
     exports dev.baton.client.event;
     exports dev.baton.client.internal to
+            dev.baton.bindings,
             dev.baton.recipes,
             dev.baton.testing;
     exports dev.baton.client.internal.mirror to

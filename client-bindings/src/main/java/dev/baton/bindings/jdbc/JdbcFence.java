@@ -1,6 +1,7 @@
 package dev.baton.bindings.jdbc;
 
 import dev.baton.client.error.ErrorContext;
+import dev.baton.client.internal.Arguments;
 import dev.baton.recipes.ExclusiveHold;
 import dev.baton.recipes.FencedLease;
 import dev.baton.recipes.LockLostException;
@@ -19,8 +20,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
@@ -91,16 +92,12 @@ public final class JdbcFence {
      * Returns a fence with a different query timeout, which limits the wait for other transactions. The database's own
      * lock timeout also applies; in H2, it is the only one that does.
      *
-     * @param timeout between one second and one day; fractions of a second are ignored
+     * @param timeout between one second and one day; rounded up to whole seconds, the unit of JDBC
      * @throws IllegalArgumentException if the timeout is out of range
      */
     public JdbcFence withTimeout(Duration timeout) {
-        if (timeout.toSeconds() < 1 || timeout.compareTo(Duration.ofDays(1)) > 0) {
-            throw new IllegalArgumentException(
-                    "timeout is " + timeout.toString().substring("PT".length()).toLowerCase(Locale.ROOT)
-                            + "; it must be between 1s and 24h");
-        }
-        return new JdbcFence(table, (int) timeout.toSeconds());
+        Arguments.between("timeout", timeout, Duration.ofSeconds(1), Duration.ofDays(1));
+        return new JdbcFence(table, (int) timeout.plusSeconds(1).minusNanos(1).toSeconds());
     }
 
     /** Returns the name of the table. */
@@ -134,6 +131,7 @@ public final class JdbcFence {
      * @see #raise(Connection, FencedLease)
      */
     public void raise(Connection connection, FencedLease lease, int nesting) throws SQLException {
+        Arguments.atLeast("nesting", nesting, 0);
         List<ExclusiveHold> holds = lease.exclusiveHolds();
         if (connection.getAutoCommit()) {
             throw new IllegalStateException("cannot fence " + lease + ": the connection is in auto-commit mode, so the"
@@ -176,6 +174,7 @@ public final class JdbcFence {
 
     /** Commits the rows that {@link #raise(Connection, FencedLease, int)} needs for a nested transaction. */
     public void prepareNested(DataSource database, FencedLease lease, int nesting) throws SQLException {
+        Arguments.atLeast("nesting", nesting, 0);
         for (ExclusiveHold hold : lease.exclusiveHolds()) {
             inTransaction(database, connection -> lockOrInsert(connection, hold, nesting));
         }
@@ -189,7 +188,8 @@ public final class JdbcFence {
      * <p>Any age is safe, even zero: the next holder of a deleted row just needs one more request to the ensemble.
      */
     public void removeUnused(DataSource database, Duration age) throws SQLException {
-        long cutoff = System.currentTimeMillis() - age.toMillis();
+        Arguments.notNegative("age", age);
+        long cutoff = System.currentTimeMillis() - TimeUnit.MILLISECONDS.convert(age); // saturates, unlike toMillis()
         List<Object[]> batch = new ArrayList<>();
         do {
             inTransaction(database, connection -> {

@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -32,8 +33,8 @@ public final class ConnectionMetrics implements MeterBinder {
      * @param name the value of the {@code client} tag
      */
     public ConnectionMetrics(BatonClient client, String name) {
-        this.client = client;
-        this.tags = Tags.of("client", name);
+        this.client = Objects.requireNonNull(client, "client");
+        this.tags = Tags.of("client", Objects.requireNonNull(name, "name"));
     }
 
     @Override

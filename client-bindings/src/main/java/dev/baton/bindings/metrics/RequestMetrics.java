@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Timer;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +37,8 @@ public final class RequestMetrics implements RequestListener {
      * @param client the value of the {@code client} tag
      */
     public RequestMetrics(MeterRegistry registry, String client) {
-        this.registry = registry;
-        this.client = client;
+        this.registry = Objects.requireNonNull(registry, "registry");
+        this.client = Objects.requireNonNull(client, "client");
     }
 
     @Override

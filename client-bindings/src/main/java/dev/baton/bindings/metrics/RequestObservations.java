@@ -4,6 +4,7 @@ import dev.baton.client.RequestListener;
 import dev.baton.client.error.BatonException;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,7 @@ public final class RequestObservations implements RequestListener {
      * @param withPath whether to add the path as a high-cardinality key
      */
     public RequestObservations(ObservationRegistry registry, boolean withPath) {
-        this.registry = registry;
+        this.registry = Objects.requireNonNull(registry, "registry");
         this.withPath = withPath;
     }
 

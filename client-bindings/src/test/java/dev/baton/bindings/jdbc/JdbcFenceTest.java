@@ -31,6 +31,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -265,8 +266,23 @@ class JdbcFenceTest {
         execute("INSERT INTO baton_fence SELECT x, 0, x, 1, 1 FROM SYSTEM_RANGE(1, 1100)");
 
         FENCE.removeUnused(database, Duration.ofHours(1));
+        FENCE.removeUnused(database, ChronoUnit.FOREVER.getDuration());
 
         assertThat(tokens()).containsOnlyKeys(root);
+    }
+
+    @Test
+    void negativeAgesAndNestingLevelsAreRejected() throws Exception {
+        FencedLease lease = acquire(Kind.MUTEX, connect(""));
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> FENCE.removeUnused(database, Duration.ofSeconds(-1)))
+                .withMessage("age is -1s; it must not be negative");
+        assertThatIllegalArgumentException().isThrownBy(() -> FENCE.prepareNested(database, lease, -1));
+        try (Connection connection = database.getConnection()) {
+            connection.setAutoCommit(false);
+            assertThatIllegalArgumentException().isThrownBy(() -> FENCE.raise(connection, lease, -1));
+        }
     }
 
     @Test

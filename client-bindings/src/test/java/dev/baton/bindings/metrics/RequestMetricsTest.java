@@ -1,6 +1,7 @@
 package dev.baton.bindings.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.baton.client.BatonClient;
@@ -130,5 +131,19 @@ class RequestMetricsTest {
             assertThat(client.exists("/")).isPresent();
             assertThat(client.exists("/none")).isEmpty();
         }
+    }
+
+    @Test
+    void constructorsRejectNull() {
+        MeterRegistry registry = new SimpleMeterRegistry();
+
+        assertThatNullPointerException().isThrownBy(() -> new RequestMetrics(null, "orders"));
+        assertThatNullPointerException().isThrownBy(() -> new RequestMetrics(registry, null));
+        assertThatNullPointerException().isThrownBy(() -> new RequestObservations(null, false));
+        assertThatNullPointerException().isThrownBy(() -> new ConnectionMetrics(null, "orders"));
+        assertThatNullPointerException().isThrownBy(() -> new LockMetrics(null, "orders"));
+        assertThatNullPointerException().isThrownBy(() -> new LockMetrics(registry, null));
+        assertThatNullPointerException().isThrownBy(() -> new LeaderMetrics(null, "orders"));
+        assertThatNullPointerException().isThrownBy(() -> new LeaderMetrics(registry, null));
     }
 }

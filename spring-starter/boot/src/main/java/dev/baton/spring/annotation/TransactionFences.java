@@ -128,7 +128,8 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
         CustomizableThreadFactory threads = new CustomizableThreadFactory("baton-fence-cleanup-");
         threads.setDaemon(true);
         ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(threads);
-        Duration retention = properties.retention();
+        // JdbcFence rejects a negative age, which would make every cleanup fail.
+        Duration retention = properties.retention().isNegative() ? Duration.ZERO : properties.retention();
         long period = Math.max(CLEANUP_MILLIS_MIN, Math.min(CLEANUP_MILLIS_MAX, retention.toMillis()));
         executor.scheduleWithFixedDelay(
                 () -> tables.values().forEach(table -> table.removeUnused(retention)),
