@@ -492,6 +492,9 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
     public boolean awaitConnected(Duration timeout) throws InterruptedException {
         refuseOnCallbackThread();
         Arguments.positive(timeout);
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
         CompletableFuture<Boolean> connected = new CompletableFuture<>();
         Consumer<ConnectionState> decide = state -> {
             if (state.isConnected() || state.isFinal()) {

@@ -2,12 +2,14 @@ package dev.baton.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.ClientOptions;
 import dev.baton.client.DataCodec;
 import dev.baton.client.RecipeContext;
+import dev.baton.client.cache.TreeCache;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.data.Acl;
@@ -23,6 +25,8 @@ import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueConsumer;
+import dev.baton.recipes.scheduler.DistributedScheduler;
+import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
@@ -33,6 +37,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /**
@@ -183,6 +188,70 @@ class InterruptsIT extends RecipeSuite {
 
         assertThat(Thread.interrupted()).isTrue();
         get(interrupted);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aConsumerClosesGracefullyDespiteTheInterruptFlag(BackEnd on) throws Exception {
+        WorkQueue<String> queue = closing(WorkQueue.on(client(on), path, DataCodec.utf8()));
+        queue.put("item");
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        CompletableFuture<Void> finish = new CompletableFuture<>();
+        WorkQueueConsumer consumer = queue.consume(item -> {
+            started.complete(null);
+            finish.get();
+        });
+        get(started);
+
+        assertWaitsDespiteInterrupt(() -> consumer.close(LIMIT), finish);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aJobClosesGracefullyDespiteTheInterruptFlag(BackEnd on) throws Exception {
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        CompletableFuture<Void> finish = new CompletableFuture<>();
+        ScheduledJob job =
+                closing(DistributedScheduler.on(client(on), path, "a").schedule("job", Duration.ofSeconds(1), run -> {
+                    started.complete(null);
+                    finish.join();
+                }));
+        get(started);
+
+        assertWaitsDespiteInterrupt(() -> job.close(LIMIT), finish);
+    }
+
+    /** Checks that closing blocks until the running work may finish, and that it keeps the interrupt flag. */
+    private void assertWaitsDespiteInterrupt(Runnable close, CompletableFuture<Void> finish) throws Exception {
+        CompletableFuture<String> outcome = new CompletableFuture<>();
+        Thread closer = new Thread(() -> {
+            Thread.currentThread().interrupt();
+            close.run();
+            outcome.complete("waited=" + finish.isDone() + ", interrupted=" + Thread.interrupted());
+        });
+        closer.start();
+        await().atMost(LIMIT).until(() -> outcome.isDone() || closer.getState() == Thread.State.TIMED_WAITING);
+
+        finish.complete(null);
+
+        assertThat(get(outcome)).isEqualTo("waited=true, interrupted=true");
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aWaitThrowsIfTheFlagIsSetEvenIfItsConditionHolds(BackEnd on) throws Exception {
+        BatonClient client = client(on);
+        TreeCache cache = closing(TreeCache.on(client, path));
+        assertThat(cache.awaitReady(LIMIT)).isTrue();
+
+        for (ThrowingCallable wait :
+                List.<ThrowingCallable>of(() -> client.awaitConnected(LIMIT), () -> cache.awaitReady(LIMIT))) {
+            Thread.currentThread().interrupt();
+            Throwable thrown = catchThrowable(wait);
+
+            assertThat(Thread.interrupted()).isFalse();
+            assertThat(thrown).isInstanceOf(InterruptedException.class);
+        }
     }
 
     @ParameterizedTest

@@ -232,7 +232,8 @@ public final class WorkQueueConsumer implements AutoCloseable {
      * as a crash.
      *
      * <p>If this method is called from a handler or on the client's callback thread, or if the calling thread is
-     * interrupted, it returns immediately and the shutdown continues in the background.
+     * interrupted while it waits, it returns immediately and the shutdown continues in the background. If the interrupt
+     * flag is already set, the method still waits and leaves the flag set.
      */
     public void close(Duration timeout) {
         Arguments.notNegative("timeout", timeout);
@@ -241,6 +242,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
             queue.context.schedule(timeout, () -> interruptHandlers(timeout));
             return;
         }
+        boolean interrupted = Thread.interrupted();
         try {
             if (!running.await(RecipeContext.nanos(timeout), TimeUnit.NANOSECONDS)) {
                 interruptHandlers(timeout);
@@ -248,6 +250,9 @@ public final class WorkQueueConsumer implements AutoCloseable {
         } catch (InterruptedException e) {
             // The caller is no longer waiting, but the handlers still get the full timeout.
             queue.context.schedule(timeout, () -> interruptHandlers(timeout));
+            interrupted = true;
+        }
+        if (interrupted) {
             Thread.currentThread().interrupt();
         }
     }

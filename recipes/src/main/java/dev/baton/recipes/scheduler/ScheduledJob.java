@@ -294,7 +294,8 @@ public final class ScheduledJob implements AutoCloseable {
      * it fails without starting its task.
      *
      * <p>If this method is called from the task or on the client's callback thread, or if the calling thread is
-     * interrupted, it returns immediately and the shutdown continues in the background.
+     * interrupted while it waits, it returns immediately and the shutdown continues in the background. If the interrupt
+     * flag is already set, the method still waits and leaves the flag set.
      */
     public void close(Duration timeout) {
         Arguments.notNegative("timeout", timeout);
@@ -302,11 +303,15 @@ public final class ScheduledJob implements AutoCloseable {
         if (Thread.currentThread().equals(worker) || context.isCallbackThread()) {
             return;
         }
+        boolean interrupted = Thread.interrupted();
         try {
             finished.get(RecipeContext.nanos(timeout), TimeUnit.NANOSECONDS);
         } catch (TimeoutException | ExecutionException e) {
             cancelRun(); // the timer set by stop() might fire only after we return
         } catch (InterruptedException e) {
+            interrupted = true;
+        }
+        if (interrupted) {
             Thread.currentThread().interrupt();
         }
     }

@@ -200,6 +200,9 @@ public final class TreeMirrorDriver implements AutoCloseable {
         if (context.isCallbackThread()) {
             throw new IllegalStateException("blocking call on the client's callback thread; use ready()");
         }
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
         start();
         try {
             ready.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);

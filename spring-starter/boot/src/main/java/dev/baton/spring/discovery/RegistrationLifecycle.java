@@ -103,6 +103,7 @@ final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifec
             return;
         }
         running = false;
+        boolean interrupted = Thread.interrupted(); // an earlier interrupt must not cut the shutdown short
         try {
             registry.drainAsync(registration, drainTime)
                     .get(drainTime.plus(END_TIMEOUT).toNanos(), TimeUnit.NANOSECONDS);
@@ -112,6 +113,9 @@ final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifec
                     registration,
                     e.toString());
         } catch (InterruptedException e) {
+            interrupted = true;
+        }
+        if (interrupted) {
             Thread.currentThread().interrupt();
         }
     }

@@ -97,11 +97,15 @@ public final class CoalescedTask implements AutoCloseable {
         if (waiting != null) {
             waiting.cancel(false);
         }
+        boolean interrupted = Thread.interrupted(); // an earlier interrupt must not cut the shutdown short
         try {
             if (!thread.awaitTermination(END_SECONDS, TimeUnit.SECONDS)) {
                 LOG.warn("a task is still running after {} s", END_SECONDS);
             }
         } catch (InterruptedException e) {
+            interrupted = true;
+        }
+        if (interrupted) {
             Thread.currentThread().interrupt();
         }
     }

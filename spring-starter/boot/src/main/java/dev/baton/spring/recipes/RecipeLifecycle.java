@@ -199,6 +199,7 @@ public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, A
         }
         Object last = pending.recipe();
         Duration left = stopTimeout.plus(extraWait).minusNanos(System.nanoTime() - pending.sinceNanos());
+        boolean interrupted = Thread.interrupted(); // an earlier interrupt must not cut the shutdown short
         try {
             pending.stopped().get(left.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
@@ -209,6 +210,9 @@ public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, A
         } catch (ExecutionException e) {
             LOG.warn("a recipe failed while stopping: {}", last, e.getCause());
         } catch (InterruptedException e) {
+            interrupted = true;
+        }
+        if (interrupted) {
             Thread.currentThread().interrupt();
         }
     }
