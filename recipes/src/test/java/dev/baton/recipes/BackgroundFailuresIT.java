@@ -246,9 +246,9 @@ class BackgroundFailuresIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void aJobThatCanNeverRunWarns(BackEnd kind) {
-        JobSpec february30 = JobSpec.of("job", "0 0 30 2 *", ZoneOffset.UTC);
+        JobSpec never = JobSpec.of("job", time -> null, ZoneOffset.UTC);
 
-        closing(DistributedScheduler.on(client(kind), path, "a").schedule(february30, run -> {}));
+        closing(DistributedScheduler.on(client(kind), path, "a").schedule(never, run -> {}));
 
         awaitWarning(path + "/job", "no future time");
     }

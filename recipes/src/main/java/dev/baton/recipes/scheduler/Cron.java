@@ -4,6 +4,8 @@ import dev.baton.client.internal.Arguments;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.Month;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,7 @@ final class Cron {
             List.of("JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC");
     private static final List<String> DAYS = List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT");
     private static final int YEARS_MAX = 60;
+    private static final int DAY_OF_MONTH_MAX = 31;
 
     private final long seconds;
     private final long minutes;
@@ -45,9 +48,15 @@ final class Cron {
         this.seconds = first == 0 ? 1 : field("second", fields[0], 0, 59, List.of());
         this.minutes = field("minute", fields[first], 0, 59, List.of());
         this.hours = field("hour", fields[first + 1], 0, 23, List.of());
-        this.daysOfMonth = field("day of month", fields[first + 2], 1, 31, List.of());
+        this.daysOfMonth = field("day of month", fields[first + 2], 1, DAY_OF_MONTH_MAX, List.of());
         this.months = field("month", fields[first + 3], 1, 12, MONTHS);
         this.daysOfWeek = field("day of week", fields[first + 4], 0, 7, DAYS);
+        // Every date falls on every day of the week in some year, so only these two fields can contradict each other.
+        if (Arrays.stream(Month.values())
+                .noneMatch(month -> has(months, month.getValue()) && first(daysOfMonth) <= month.maxLength())) {
+            throw new IllegalArgumentException("cron expression '" + text
+                    + "' never matches: the day of month must exist in at least one of the months");
+        }
     }
 
     private static long field(String name, String field, int min, int max, List<String> names) {
@@ -67,8 +76,10 @@ final class Cron {
             Arguments.between("the " + name + where, from, min, max);
             Arguments.between("the last " + name + where, to, week ? min : from, max);
             int last = from > to ? to + DAYS.size() : to;
-            // A larger step leaves only the first value, so */90 would silently run every 60 minutes.
-            Arguments.between("the " + name + " step" + where, step, 1, Math.max(1, last - from));
+            // A larger step leaves only the first value, so */90 would silently run every 60 minutes. A step of
+            // exactly one cycle, such as */12 for months, means what it says, except for days: months vary in length.
+            boolean cycle = from == min && to == max && !week && max != DAY_OF_MONTH_MAX;
+            Arguments.between("the " + name + " step" + where, step, 1, Math.max(1, last - from + (cycle ? 1 : 0)));
             for (int value = from; value <= last; value += step) {
                 set |= 1L << (week ? value % DAYS.size() : value);
             }
@@ -81,7 +92,7 @@ final class Cron {
         if (named >= 0) {
             return named + min;
         }
-        if (!text.matches("[0-9]{1,4}")) {
+        if (!text.matches("[0-9]{1,9}")) {
             throw new IllegalArgumentException("invalid " + name + " '" + text
                     + "' in a cron expression: expected a number" + (names.isEmpty() ? "" : " or one of " + names));
         }

@@ -50,7 +50,8 @@ public final class JobSpec {
      * @param name the job's name, which must be unique within the scheduler's path and a valid path segment
      * @param cron five fields ({@code minute hour day-of-month month day-of-week}), or six with seconds first
      * @param zone the time zone of the expression
-     * @throws IllegalArgumentException if the expression is invalid; the message names the offending field
+     * @throws IllegalArgumentException if the expression is invalid or never matches, like February 30; the message
+     *     names the offending field
      */
     public static JobSpec of(String name, String cron, ZoneId zone) {
         Objects.requireNonNull(zone, "zone");

@@ -47,7 +47,10 @@ class CronTest {
         "'5/20 * * * *',          2026-03-01T10:45,    2026-03-01T11:05",
         "'0 0 31 JAN,APR *',      2026-02-01T00:00,    2027-01-31T00:00",
         "'0 0 13 * FRI',          2026-03-14T00:00,    2026-11-13T00:00",
-        "'0 0 30 2 *',            2026-03-01T00:00,    never",
+        "'0 0 29 2 MON',          2026-03-01T00:00,    2044-02-29T00:00",
+        "'0 0 1 */12 *',          2026-03-01T00:00,    2027-01-01T00:00",
+        "'0 */24 * * *',          2026-03-01T00:00,    2026-03-02T00:00",
+        "'*/60 * * * *',          2026-03-01T00:00,    2026-03-01T01:00",
     })
     void findsTheNextTime(String cron, String after, String expected) {
         assertThat(next(cron, after, UTC)).isEqualTo(expected);
@@ -142,10 +145,12 @@ class CronTest {
                 "*/0 * * * *",
                 "*/90 * * * * *",
                 "*/90 * * * *",
-                "*/60 * * * *",
-                "0 */24 * * *",
+                "*/61 * * * *",
+                "0 */25 * * *",
                 "0 0 */31 * *",
-                "0 0 1 */12 *",
+                "0 0 1 */13 *",
+                "0 0 30 2 *",
+                "0 0 31 APR,JUN *",
                 "0 0 * * */8",
                 "0 9-17/12 * * *",
                 "50/20 * * * *",
@@ -156,5 +161,15 @@ class CronTest {
             })
     void rejectsInvalidExpressions(String cron) {
         assertThatThrownBy(() -> JobSpec.of("job", cron, UTC)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void aHugeNumberIsReportedWithTheRange() {
+        assertThatThrownBy(() -> JobSpec.of("job", "99999 * * * *", UTC)).hasMessageContaining("between 0 and 59");
+    }
+
+    @Test
+    void aFunctionWithoutANextTimeNeverRuns() {
+        assertThat(JobSpec.of("job", time -> null, UTC).nextAfter(0)).isEqualTo(Long.MAX_VALUE);
     }
 }
