@@ -1,6 +1,9 @@
 package dev.baton.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import dev.baton.client.AuthInfo;
 import dev.baton.client.BatonClient;
@@ -13,6 +16,7 @@ import dev.baton.client.DnsSrvHostProvider;
 import dev.baton.client.ReadBatch;
 import dev.baton.client.Reconfiguration;
 import dev.baton.client.SaslOptions;
+import dev.baton.client.ServerAddress;
 import dev.baton.client.TlsOptions;
 import dev.baton.client.cache.NearCache;
 import dev.baton.client.cache.TreeCache;
@@ -57,6 +61,7 @@ import dev.baton.recipes.node.NodeValue;
 import dev.baton.recipes.node.PersistentNode;
 import dev.baton.recipes.queue.QueueOrder;
 import dev.baton.recipes.queue.SimpleQueue;
+import dev.baton.recipes.queue.WorkItem;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueOptions;
 import dev.baton.recipes.scheduler.DistributedScheduler;
@@ -72,6 +77,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -81,9 +87,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Calls each public method of the client and the recipes with one invalid argument at a time. The call itself must
@@ -104,7 +115,6 @@ class InvalidArgumentsTest {
             "trace",
             "newZone",
             "newPayload",
-            "template",
             "chroot",
             "LockOwner.of",
             "LoadBalancingPolicy.sticky",
@@ -154,6 +164,80 @@ class InvalidArgumentsTest {
             }
         }
         assertThat(wrong).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"host:8080", "http://host", "a b", "host/x", "[foo]", "a,b"})
+    void aHostMustBeANameOrAnAddress(String host) {
+        assertRejected(() -> ServiceInstance.of("orders", host, 80), "expected a host name");
+        assertRejected(() -> new ServerAddress(host, 2181), "expected a host name");
+    }
+
+    @Test
+    void anInstanceMayHaveABracketedAddress() {
+        assertThat(ServiceInstance.of("orders", "[::1]", 80).uri()).hasToString("http://[::1]:80");
+    }
+
+    static Stream<Arguments> meaninglessValues() {
+        return Stream.of(
+                rejected("TLSv1.3", () -> TlsOptions.DEFAULT.withProtocols(List.of("TLS1.3"))),
+                rejected("TLS_", () -> TlsOptions.DEFAULT.withCiphers(List.of("ECDHE-RSA-AES128-GCM-SHA256"))),
+                rejected("server.N", () -> Reconfiguration.ofLeaving("abc")),
+                rejected("must not decrease", () -> RolloutPlan.percentages(LIMIT, 100, 10, 0)),
+                rejected("must not be blank", () -> new Audience(Set.of(" "), 5)),
+                rejected("is forever;", () -> JobSpec.of("job", ChronoUnit.FOREVER.getDuration())));
+    }
+
+    private static Arguments rejected(String message, ThrowingCallable call) {
+        return Arguments.of(message, call);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource
+    void meaninglessValues(String message, ThrowingCallable call) {
+        assertRejected(call, message);
+    }
+
+    @Test
+    void aDueTimeMustFitInEpochMilliseconds(BatonClient client) throws Exception {
+        QueueOrder<String> order = QueueOrder.delay(item -> item.equals("never") ? Instant.MAX : Instant.EPOCH);
+        try (WorkQueue<String> queue = WorkQueue.on(client, "/due", DataCodec.utf8(), order)) {
+            queue.put("now");
+            WorkItem<String> item = queue.take(LIMIT);
+
+            assertRejected(() -> queue.put("never"), "must be between");
+            assertRejected(() -> item.postpone("later", Instant.MAX), "must be between");
+        }
+    }
+
+    @Test
+    void aConsumerNeedsAnOpenQueueAndABoundedConcurrency(BatonClient client) {
+        WorkQueue<String> queue = WorkQueue.on(client, "/closed", DataCodec.utf8());
+        queue.close();
+
+        assertThatIllegalStateException().isThrownBy(() -> queue.consume(item -> {}));
+        assertRejected(() -> queue.consume(Integer.MAX_VALUE, item -> {}), "must be between 1 and");
+    }
+
+    @Test
+    void aNullTraceContextIsNoContext(BatonClient client) throws Exception {
+        try (WorkQueue<String> queue = WorkQueue.on(
+                client, "/untraced", DataCodec.utf8(), WorkQueueOptions.DEFAULT.withTraceContext(() -> null))) {
+            queue.put("item");
+
+            assertThat(queue.take(LIMIT).traceContext()).isEmpty();
+        }
+    }
+
+    @Test
+    void aTaskThatReturnsNullIsNamed(BatonClient client) {
+        assertThatNullPointerException()
+                .isThrownBy(() -> IdempotentExecutor.on(client, "/null").run("key", LIMIT, token -> null))
+                .withMessageContaining("the task returned null");
+    }
+
+    private static void assertRejected(ThrowingCallable call, String message) {
+        assertThatIllegalArgumentException().isThrownBy(call).withMessageContaining(message);
     }
 
     private static List<Object> receivers(BatonClient client) throws InterruptedException {

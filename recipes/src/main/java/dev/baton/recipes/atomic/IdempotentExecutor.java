@@ -203,7 +203,9 @@ public final class IdempotentExecutor {
 
     /** Runs a task on a worker thread. Once nobody is waiting for the result, the task is skipped or interrupted. */
     private CompletableFuture<byte[]> execute(Task task, long token, CompletableFuture<?> answer) {
-        return context.offload(() -> task.run(token), answer)
+        return context.offload(
+                        () -> Objects.requireNonNull(task.run(token), "the task returned null instead of a future"),
+                        answer)
                 // The task's future can complete on any thread.
                 .thenCompose(result -> result.whenCompleteAsync((value, error) -> {}, context::execute));
     }

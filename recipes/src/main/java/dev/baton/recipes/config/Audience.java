@@ -23,6 +23,7 @@ public record Audience(Set<String> labels, int percent) {
 
     public Audience {
         labels = Collections.unmodifiableSet(new TreeSet<>(labels));
+        labels.forEach(label -> Arguments.notBlank("label", label));
         Arguments.between("percent", percent, 0, 100);
     }
 

@@ -80,7 +80,7 @@ final class ConfigStateJson {
                 case "staged" -> {
                     StagedExtras audience = new StagedExtras();
                     ConfigVersion version = VersionJson.readMembers(in, audience);
-                    staged = new StagedVersion(version, new Audience(audience.labels, audience.percent));
+                    staged = new StagedVersion(version, audience.toAudience());
                 }
                 default -> in.skipChildren();
             }
@@ -90,6 +90,13 @@ final class ConfigStateJson {
     private static final class StagedExtras implements VersionJson.Others {
         int percent;
         Set<String> labels = Set.of();
+
+        /** Ignores blank labels. If there are no others, it selects nobody, because no labels would mean everybody. */
+        Audience toAudience() {
+            Set<String> valid = new TreeSet<>(labels);
+            valid.removeIf(String::isBlank);
+            return new Audience(valid, valid.isEmpty() && !labels.isEmpty() ? 0 : percent);
+        }
 
         @Override
         public void read(String member, JsonParser in) throws IOException {

@@ -64,6 +64,12 @@ public final class RolloutPlan {
 
     /** Returns a plan that shows a version to increasing percentages of the instances. */
     public static RolloutPlan percentages(Duration stepTimeout, int... percentages) {
+        for (int i = 1; i < percentages.length; i++) {
+            if (percentages[i] < percentages[i - 1]) {
+                throw new IllegalArgumentException(
+                        "percentages are " + Arrays.toString(percentages) + "; they must not decrease");
+            }
+        }
         return of(
                 stepTimeout,
                 Arrays.stream(percentages).mapToObj(Audience::percent).toArray(Audience[]::new));

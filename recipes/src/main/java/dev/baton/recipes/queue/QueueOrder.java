@@ -1,5 +1,6 @@
 package dev.baton.recipes.queue;
 
+import dev.baton.client.internal.Arguments;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Locale;
@@ -57,7 +58,9 @@ public final class QueueOrder<T> {
      */
     public static <T> QueueOrder<T> delay(Function<T, Instant> dueTime) {
         Objects.requireNonNull(dueTime, "dueTime");
-        return new QueueOrder<>(Kind.DELAY, item -> dueTime.apply(item).toEpochMilli());
+        return new QueueOrder<>(
+                Kind.DELAY,
+                item -> Arguments.inEpochMillis("due time", dueTime.apply(item)).toEpochMilli());
     }
 
     boolean hasDueTimes() {

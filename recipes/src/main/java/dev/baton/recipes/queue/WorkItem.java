@@ -10,6 +10,7 @@ import dev.baton.client.error.Applied;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ConnectionState;
+import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
 import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.client.internal.Futures;
@@ -309,6 +310,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     /** Asynchronous version of {@link #postpone}. */
     @CheckReturnValue
     public CompletableFuture<Void> postponeAsync(T newValue, Instant notBefore) {
+        Arguments.inEpochMillis("notBefore", notBefore);
         if (!queue.order.hasDueTimes()) {
             throw new IllegalStateException(
                     "cannot postpone an item in a queue with the order " + queue.order + "; use QueueOrder.delay");

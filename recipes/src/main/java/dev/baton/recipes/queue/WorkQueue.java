@@ -60,6 +60,7 @@ import java.util.concurrent.CompletableFuture;
 public final class WorkQueue<T> implements AutoCloseable {
     static final String PREFIX = "queue-";
     static final CreateOptions CLAIM = CreateOptions.of(CreateMode.EPHEMERAL);
+    private static final int CONCURRENCY_MAX = 10_000;
 
     // also used by this queue's claims and items
     final RecipeContext context;
@@ -76,6 +77,9 @@ public final class WorkQueue<T> implements AutoCloseable {
     final DelayedPuts delayedPuts;
     final DeadLetterStore<T> deadLetters;
     final FailureLog warnings;
+
+    /** Set immediately by {@link #close()}, whereas the reader closes later, on the event loop. */
+    private volatile boolean closed;
 
     private WorkQueue(BatonClient client, String path, DataCodec<T> codec, WorkQueueOptions<? super T> options) {
         this.context = RecipeContext.of(client);
@@ -147,11 +151,15 @@ public final class WorkQueue<T> implements AutoCloseable {
      * first finish their current items and then wait for it. Each of these two waits is limited to ten seconds, except
      * on the item's last attempt.
      *
-     * @param concurrency the number of items to process concurrently, each on its own daemon thread
+     * @param concurrency the number of items to process concurrently, each on its own daemon thread; at most 10,000
+     * @throws IllegalStateException if this queue object is closed
      */
     public WorkQueueConsumer consume(int concurrency, ItemHandler<T, ?> handler) {
         Objects.requireNonNull(handler, "handler");
-        Arguments.atLeast("concurrency", concurrency, 1);
+        Arguments.between("concurrency", concurrency, 1, CONCURRENCY_MAX);
+        if (closed) {
+            throw new IllegalStateException("the queue object for " + path + " is closed; create a new one");
+        }
         return WorkQueueConsumer.start(this, client, path, concurrency, handler);
     }
 
@@ -451,6 +459,7 @@ public final class WorkQueue<T> implements AutoCloseable {
      */
     @Override
     public void close() {
+        closed = true;
         context.execute(leaseRenewer::close);
         reader.close();
     }

@@ -37,7 +37,7 @@ public final class WorkQueueOptions<T> {
         private Duration initialBackoff = Duration.ofSeconds(1);
         private Duration maxBackoff = Duration.ofMinutes(1);
         private int maxDeadLetters = 1_000;
-        private Supplier<String> traceContext = () -> "";
+        private Supplier<? extends @Nullable String> traceContext = () -> "";
         private LongSupplier clockMillis = () -> System.currentTimeMillis();
 
         Values(QueueOrder<T> order) {
@@ -135,10 +135,10 @@ public final class WorkQueueOptions<T> {
      * Sets the source of the trace context for new items; see {@link WorkItem#traceContext()}. The context is stored
      * after the item's data, where Curator consumers ignore it.
      *
-     * @param current called by {@code put} on the caller's thread; a string that is empty or longer than 512 bytes is
-     *     not stored
+     * @param current called by {@code put} on the caller's thread; nothing is stored if it returns null, an empty
+     *     string, or more than 512 bytes
      */
-    public WorkQueueOptions<T> withTraceContext(Supplier<String> current) {
+    public WorkQueueOptions<T> withTraceContext(Supplier<? extends @Nullable String> current) {
         Objects.requireNonNull(current, "current");
         return with(v -> v.traceContext = current);
     }
@@ -159,7 +159,8 @@ public final class WorkQueueOptions<T> {
     }
 
     String traceContext() {
-        return values.traceContext.get();
+        String current = values.traceContext.get();
+        return current == null ? "" : current;
     }
 
     /** Replaces the clock for due times, for tests. */

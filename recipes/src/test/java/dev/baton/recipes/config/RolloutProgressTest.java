@@ -3,6 +3,8 @@ package dev.baton.recipes.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.recipes.config.RolloutRecorder.Act;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -145,5 +147,16 @@ class RolloutProgressTest {
             promoted += acts.contains(Act.PROMOTE) ? 1 : 0;
         }
         assertThat(promoted).isBetween(SEEDS / 10, SEEDS - 1);
+    }
+
+    @Test
+    void aStoredAudienceWithOnlyBlankLabelsIsReadAndSelectsNobody() throws IOException {
+        var staged = new StagedVersion(ConfigVersion.NONE, Audience.labelled("canary"));
+        byte[] json = ConfigStateJson.write(new ConfigState(ConfigVersion.NONE, 1, staged));
+        String blank = new String(json, StandardCharsets.UTF_8).replace("canary", " ");
+
+        ConfigState read = ConfigStateJson.read(blank.getBytes(StandardCharsets.UTF_8));
+
+        assertThat(read.staged().audience()).isEqualTo(Audience.percent(0));
     }
 }
