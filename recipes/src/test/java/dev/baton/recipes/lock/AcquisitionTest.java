@@ -44,9 +44,21 @@ class AcquisitionTest {
     }
 
     @Test
-    void aLockThatArrivesAfterTheResultIsReleased() {
+    void completingTheResultCancelsTheAcquisition() {
         result.complete(Optional.empty());
-        acquisition.complete(handle);
+        assertThat(acquisition).isCancelled();
+    }
+
+    @Test
+    void aLockThatArrivesAfterTheResultIsReleased() {
+        CompletableFuture<LockHandle> tooLateToCancel = new CompletableFuture<>() {
+            @Override
+            public boolean cancel(boolean interrupt) {
+                return false;
+            }
+        };
+        LockFailures.emptyAfterTimeout(tooLateToCancel).complete(Optional.empty());
+        tooLateToCancel.complete(handle);
         verify(handle).release();
     }
 }
