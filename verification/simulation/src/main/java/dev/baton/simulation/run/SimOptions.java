@@ -327,7 +327,7 @@ public record SimOptions(
      * session, with its ephemeral znodes, therefore expires only in an epoch that outlasts the timeout. Here an epoch
      * may be as short as a hundred transactions, which many clients would use up every time before the timeout elapses.
      *
-     * @param decidedPerNano rate of committed transactions so far, including outages
+     * @param decidedPerNano rate of committed transactions
      */
     long slowness(double decidedPerNano) {
         double wanted = decidedPerNano * EPOCH_SESSIONS * sessionMillis * SimContext.MILLI;

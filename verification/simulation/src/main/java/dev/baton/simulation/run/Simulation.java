@@ -391,11 +391,8 @@ public final class Simulation implements SimCluster {
         if (!calm) {
             calmDown();
         }
-        int turns = LEADER_TICKS_MAX + (int) (TURNS_MAX * workload.paceNanos() / options.tickNanos());
-        await(
-                "the progress that recipes promise to waiters",
-                turns,
-                () -> workloads.stream().allMatch(RecipeWorkload::isCalm));
+        awaitProgressOfRecipes();
+        int turns = ticksForTurns();
         workload.close();
         await("an end of all that recipes do", turns, () -> clients.stream().allMatch(SimClient::isSettled));
         await(
@@ -406,6 +403,25 @@ public final class Simulation implements SimCluster {
         await("nodes of recipes to go", turns, this::nothingIsKept);
         workloads.forEach(RecipeWorkload::finish);
         await("equal members", LEADER_TICKS_MAX, this::allEqual);
+    }
+
+    private void awaitProgressOfRecipes() {
+        BooleanSupplier progress = () -> workloads.stream().allMatch(RecipeWorkload::isCalm);
+        long startNanos = context.now();
+        long decidedBefore = historyChecker.decidedCount();
+        if (holdsWithin(ticksForTurns(), progress)) {
+            return;
+        }
+        // calmDown() underestimates the load of a run with long outages. If the epochs were still too short for an
+        // abandoned session to expire, waiters were rightly stuck behind its znodes, so slow down further.
+        double rate = (double) (historyChecker.decidedCount() - decidedBefore) / (context.now() - startNanos);
+        long slowness = options.slowness(rate);
+        workload.slowDown(slowness);
+        await("the progress that recipes promise to waiters", slowness > 1 ? ticksForTurns() : 0, progress);
+    }
+
+    private int ticksForTurns() {
+        return LEADER_TICKS_MAX + (int) (TURNS_MAX * workload.paceNanos() / options.tickNanos());
     }
 
     /** Stops the disturbances of the recipe programs, and slows the workload down so that epochs outlast sessions. */
