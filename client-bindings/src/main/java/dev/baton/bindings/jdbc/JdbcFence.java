@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
@@ -57,6 +58,10 @@ public final class JdbcFence {
     private static final int ATTEMPTS = 5;
     private static final String DUPLICATE_KEY = "23505";
     private static final String ROW = " WHERE id = ? AND nesting = ?";
+    private static final int MYSQL_LOCK_TIMEOUT = 1205;
+
+    /** How PostgreSQL fails a concurrent {@code CREATE TABLE IF NOT EXISTS}: duplicate key, table or type. */
+    private static final Set<String> CONCURRENT_CREATION = Set.of(DUPLICATE_KEY, "42P07", "42710");
 
     /** The token of a new row, which says nothing about earlier holders. Real tokens are positive. */
     private static final long UNKNOWN = 0;
@@ -109,7 +114,8 @@ public final class JdbcFence {
      * Fences the connection's transaction, which must not have read anything yet. Waits for open transactions under the
      * same recipe, and then stores the lease's fencing token. Roll the transaction back if this method throws.
      *
-     * @throws LockLostException if the lease belongs to a former holder
+     * @throws LockLostException if the lease belongs to a former holder, or is not {@linkplain FencedLease#isHeld()
+     *     held}
      * @throws TokensRestartedException if the table contains a token that this ensemble did not issue
      * @throws dev.baton.client.error.BatonException if the lease has to be confirmed and the ensemble does not respond,
      *     or the thread is interrupted while waiting for it
@@ -140,16 +146,15 @@ public final class JdbcFence {
         for (ExclusiveHold hold : holds) {
             // Only the outermost transaction may insert its row. takeOver sees only committed rows, so it would not
             // wait for a nested transaction that had inserted its own.
-            if (nesting == 0) {
-                lockOrInsert(connection, hold, 0);
-            } else {
-                lockIfPresent(connection, hold, nesting);
-            }
-            if (!store(connection, lease, hold, nesting)) {
+            long stored = nesting == 0 ? lockOrInsert(connection, hold, 0) : lockIfPresent(connection, hold, nesting);
+            if (stored == NO_ROW) {
                 throw new SQLTransientException("the row of " + hold.path() + " in " + table
                         + " was removed while a nested transaction began; retry the transaction");
             }
+            store(connection, lease, hold, nesting, stored);
         }
+        // The table does not reveal every successor: the members of a cohort share a token, and readers store none.
+        lease.requireHeld();
     }
 
     /**
@@ -160,16 +165,18 @@ public final class JdbcFence {
     public void takeOver(DataSource database, FencedLease lease) throws SQLException {
         for (ExclusiveHold hold : lease.exclusiveHolds()) {
             inTransaction(database, connection -> {
-                lockOrInsert(connection, hold, 0);
-                store(connection, lease, hold, 0);
+                store(connection, lease, hold, 0, lockOrInsert(connection, hold, 0));
                 // Lock the rows of nested transactions too. A former holder's nested transaction can still be running
                 // if the database has aborted its outer transaction.
                 for (int nesting : nestedRows(connection, hold)) {
-                    lockIfPresent(connection, hold, nesting);
-                    store(connection, lease, hold, nesting);
+                    long stored = lockIfPresent(connection, hold, nesting);
+                    if (stored != NO_ROW) {
+                        store(connection, lease, hold, nesting, stored);
+                    }
                 }
             });
         }
+        lease.requireHeld();
     }
 
     /** Commits the rows that {@link #raise(Connection, FencedLease, int)} needs for a nested transaction. */
@@ -227,39 +234,48 @@ public final class JdbcFence {
         });
     }
 
-    private void lockOrInsert(Connection connection, ExclusiveHold hold, int nesting) throws SQLException {
-        String onConflict = FenceDialect.of(connection).onConflict;
-        String insert = "INSERT INTO " + table + " (id, nesting, recipe_path, token, used_at) VALUES (?, ?, ?, ?, ?)";
+    /** Locks a row, inserting it if necessary, and returns its token. */
+    private long lockOrInsert(Connection connection, ExclusiveHold hold, int nesting) throws SQLException {
+        FenceDialect dialect = FenceDialect.of(connection);
+        String insert = "INSERT INTO " + table + " (id, nesting, recipe_path, token, used_at) VALUES (?, ?, ?, ?, ?)"
+                + dialect.onConflict;
+        Object[] row = {idOf(hold), nesting, shortPath(hold), UNKNOWN, System.currentTimeMillis()};
+        if (dialect == FenceDialect.POSTGRESQL) {
+            // At the SERIALIZABLE level, a SELECT would take a predicate lock that also covers the rows of other keys.
+            return queryToken(connection, insert + " RETURNING token", row);
+        }
+        if (dialect == FenceDialect.MYSQL) {
+            execute(connection, insert, row);
+            return storedToken(connection, hold, nesting);
+        }
         for (int attempt = 1; ; attempt++) {
-            if (onConflict.isEmpty() && lockIfPresent(connection, hold, nesting)) {
-                return;
+            long stored = lockIfPresent(connection, hold, nesting);
+            if (stored != NO_ROW) {
+                return stored;
             }
             try {
-                long now = System.currentTimeMillis();
-                execute(connection, insert + onConflict, idOf(hold), nesting, shortPath(hold), UNKNOWN, now);
-                return;
+                execute(connection, insert, row);
+                return UNKNOWN;
             } catch (SQLException e) {
                 // Another transaction has inserted the row first. In H2, that does not abort this transaction.
-                if (!onConflict.isEmpty() || !DUPLICATE_KEY.equals(e.getSQLState()) || attempt == ATTEMPTS) {
+                if (!DUPLICATE_KEY.equals(e.getSQLState()) || attempt == ATTEMPTS) {
                     throw e;
                 }
             }
         }
     }
 
-    private boolean lockIfPresent(Connection connection, ExclusiveHold hold, int nesting) throws SQLException {
+    /** Locks a row and returns its token, or {@link #NO_ROW}. */
+    private long lockIfPresent(Connection connection, ExclusiveHold hold, int nesting) throws SQLException {
         String update = "UPDATE " + table + " SET used_at = ?" + ROW;
-        return execute(connection, update, System.currentTimeMillis(), idOf(hold), nesting) > 0;
+        execute(connection, update, System.currentTimeMillis(), idOf(hold), nesting);
+        return storedToken(connection, hold, nesting);
     }
 
-    /** Stores the token in a row that this transaction has locked. Returns false if the row does not exist. */
-    private boolean store(Connection connection, FencedLease lease, ExclusiveHold hold, int nesting)
+    /** Stores the hold's token in a row that this transaction has locked, and in which it found {@code stored}. */
+    private void store(Connection connection, FencedLease lease, ExclusiveHold hold, int nesting, long stored)
             throws SQLException {
         long token = hold.fencingToken();
-        long stored = storedToken(connection, hold, nesting);
-        if (stored == NO_ROW) {
-            return false;
-        }
         if (stored > token) {
             // A larger stored token means that this holder is stale, unless the ensemble confirms the hold, in which
             // case the tokens have restarted. If the lease has expired, there is no need to ask.
@@ -280,7 +296,6 @@ public final class JdbcFence {
         if (stored < token) {
             execute(connection, "UPDATE " + table + " SET token = ?" + ROW, token, idOf(hold), nesting);
         }
-        return true;
     }
 
     private static LockLostException stale(ExclusiveHold hold, String why) {
@@ -290,8 +305,11 @@ public final class JdbcFence {
 
     private long storedToken(Connection connection, ExclusiveHold hold, int nesting) throws SQLException {
         // A plain SELECT would pin InnoDB's snapshot now, before the transaction has waited for its other rows.
-        String select = "SELECT token FROM " + table + ROW + " FOR UPDATE";
-        try (PreparedStatement statement = prepare(connection, select, idOf(hold), nesting);
+        return queryToken(connection, "SELECT token FROM " + table + ROW + " FOR UPDATE", idOf(hold), nesting);
+    }
+
+    private long queryToken(Connection connection, String sql, Object... parameters) throws SQLException {
+        try (PreparedStatement statement = prepare(connection, sql, parameters);
                 ResultSet row = statement.executeQuery()) {
             return row.next() ? row.getLong(1) : NO_ROW;
         }
@@ -384,13 +402,12 @@ public final class JdbcFence {
         }
     }
 
-    /**
-     * Recognizes deadlocks and serialization failures (class 40), and the duplicate key with which PostgreSQL fails one
-     * of two concurrent {@code CREATE TABLE IF NOT EXISTS}.
-     */
+    /** Recognizes deadlocks and serialization failures (SQLSTATE class 40), and a race to create the table. */
     private static boolean isConflict(Throwable failure) {
-        String state = failure instanceof SQLException e ? e.getSQLState() : null;
-        return state != null && (state.startsWith("40") || state.equals(DUPLICATE_KEY));
+        // MySQL's driver also puts a lock timeout in class 40. Retrying it would multiply the wait for a paused holder.
+        String state =
+                failure instanceof SQLException e && e.getErrorCode() != MYSQL_LOCK_TIMEOUT ? e.getSQLState() : null;
+        return state != null && (state.startsWith("40") || CONCURRENT_CREATION.contains(state));
     }
 
     private static String resource(String name) {

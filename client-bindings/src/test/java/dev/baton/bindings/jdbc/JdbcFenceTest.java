@@ -221,6 +221,25 @@ class JdbcFenceTest {
     }
 
     @Test
+    void rejectsAFormerHolderWhoseSuccessorsStoreNoNewerToken() throws Exception {
+        BatonClient client = connect("");
+        CohortLock cohort = CohortLock.of(Mutex.on(client, root + "/cohort"), 3);
+        LockHandle member = cohort.acquire(PATIENCE);
+        CompletableFuture<LockHandle> next = cohort.acquireAsync(PATIENCE);
+        raise(member);
+        member.release();
+        raise(next.join());
+
+        DistributedReadWriteLock shared = DistributedReadWriteLock.on(client, root + "/shared");
+        LockHandle writer = shared.writeLock().acquire(PATIENCE);
+        raise(writer);
+        assertThat(shared.downgrade(writer).isHeld()).isTrue();
+
+        assertThat(List.of(member, writer))
+                .allSatisfy(former -> assertThatThrownBy(() -> raise(former)).isInstanceOf(LockLostException.class));
+    }
+
+    @Test
     void rejectsAConnectionInAutoCommitMode() throws Exception {
         FencedLease lock = acquire(Kind.MUTEX, connect(""));
         try (Connection connection = database.getConnection()) {
