@@ -120,6 +120,16 @@
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
+      <artifactId>spring-orm</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.persistence</groupId>
+      <artifactId>jakarta.persistence-api</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
       <artifactId>spring-test</artifactId>
       <optional>true</optional>
     </dependency>
@@ -188,11 +198,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-orm</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.hibernate.orm</groupId>
       <artifactId>hibernate-core</artifactId>
       <scope>test</scope>
@@ -205,6 +210,11 @@
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.mysql</groupId>
+      <artifactId>mysql-connector-j</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -302,6 +312,8 @@
                     <include>org.springframework:spring-test</include>
                     <include>org.springframework:spring-tx</include>
                     <include>org.springframework:spring-jdbc</include>
+                    <include>org.springframework:spring-orm</include>
+                    <include>jakarta.persistence:jakarta.persistence-api</include>
                     <include>net.javacrumbs.shedlock:shedlock-core</include>
                     <include>org.springframework.integration:spring-integration-core</include>
                     <include>com.github.ben-manes.caffeine:caffeine</include>

@@ -37,6 +37,8 @@ class StarterArchitectureTest {
             Map.entry("org.springframework.integration..", List.of("lock", "annotation")),
             Map.entry("org.springframework.transaction..", List.of("lock", "annotation", "queue")),
             Map.entry("org.springframework.jdbc..", List.of("annotation")),
+            Map.entry("org.springframework.orm..", List.of("annotation")),
+            Map.entry("jakarta.persistence..", List.of("annotation")),
             Map.entry("org.springframework.boot.actuate..", List.of("actuator")),
             Map.entry("net.javacrumbs.shedlock..", List.of("shedlock")),
             Map.entry("org.springframework.test..", List.of("lock", "test")),

@@ -5,28 +5,40 @@ import dev.baton.recipes.FencedLease;
 import dev.baton.spring.annotation.BatonFenceProperties.SchemaInitialization;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
-import java.util.Set;
+import java.util.Map;
+import java.util.Objects;
 import java.util.WeakHashMap;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The fence table in one database. Thread-safe. */
+/** The fence table of one data source. Thread-safe. */
 final class FenceTable {
     private static final Logger LOG = LoggerFactory.getLogger(FenceTable.class);
 
     final DataSource source;
     final JdbcFence fence;
     private final SchemaInitialization initialization;
-    private final Set<FencedLease> takenOver =
-            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    private final Collection<FenceTable> all;
+
+    /** The database in which each lease has taken over; see {@link #locate}. */
+    private final Map<FencedLease, Object> takenOver = Collections.synchronizedMap(new WeakHashMap<>());
+
     private volatile boolean initialized;
 
-    FenceTable(DataSource source, JdbcFence fence, SchemaInitialization initialization) {
+    /**
+     * Creates an instance without connecting to the database.
+     *
+     * @param all a live view of the tables of all data sources, including this one
+     */
+    FenceTable(DataSource source, JdbcFence fence, SchemaInitialization initialization, Collection<FenceTable> all) {
+        this.all = all;
         this.source = source;
         this.fence = fence;
         this.initialization = initialization;
@@ -86,20 +98,40 @@ final class FenceTable {
         }
     }
 
-    /** Fences off previous holders, once per lease. */
-    void takeOver(FencedLease lease) throws SQLException {
-        if (!takenOver.contains(lease)) {
-            initialize();
-            fence.takeOver(source, lease);
-            takenOver.add(lease);
+    /**
+     * Fences off previous holders, once per lease and database.
+     *
+     * @param connections provides connections of this table's data source
+     */
+    void takeOver(FencedLease lease, DataSource connections) throws SQLException {
+        if (takenOver.containsKey(lease)) {
+            return;
+        }
+        initialize();
+        // Located for each lease, because a routing data source leads to different databases over time.
+        Object database = all.size() == 1 ? source : locate(connections);
+        // A second takeover through another pool would wait for this lease's own open transaction.
+        if (all.stream().noneMatch(table -> database.equals(table.takenOver.get(lease)))) {
+            fence.takeOver(connections, lease);
+        }
+        takenOver.put(lease, database);
+    }
+
+    /** Returns a value that is equal for two connection pools only if they lead to the same table. */
+    private static Object locate(DataSource connections) throws SQLException {
+        try (Connection connection = connections.getConnection()) {
+            DatabaseMetaData server = connection.getMetaData();
+            Object location = Arrays.asList(
+                    server.getURL(), server.getUserName(), connection.getCatalog(), connection.getSchema());
+            if (!connection.getAutoCommit()) {
+                connection.rollback(); // drivers run queries for some of these values
+            }
+            return location;
         }
     }
 
-    void removeUnused(Duration retention) {
-        try {
-            fence.removeUnused(source, retention);
-        } catch (SQLException | RuntimeException e) {
-            LOG.warn("cannot remove unused rows from the fence table {}; will retry", fence.table(), e);
-        }
+    /** Returns whether a lease that has taken over through both data sources uses the same rows in them. */
+    boolean sharesRowsWith(FenceTable other, FencedLease lease) {
+        return Objects.equals(takenOver.get(lease), other.takenOver.get(lease));
     }
 }

@@ -32,7 +32,7 @@ final class OpenTransactions {
     /** Returns how many open transactions have locked this lease's row in the given table. */
     static int count(FenceTable table, FencedLease lease) {
         return (int) current().stream()
-                .filter(one -> one.table().equals(table) && one.leases().contains(lease))
+                .filter(one -> one.leases().contains(lease) && one.table().sharesRowsWith(table, lease))
                 .count();
     }
 

@@ -6,17 +6,25 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /** Fences each new transaction with all leases that the current thread holds. */
 final class TransactionFence implements TransactionExecutionListener {
+    private static final boolean HAS_JPA = Stream.of(
+                    "jakarta.persistence.EntityManager", "org.springframework.orm.jpa.JpaTransactionManager")
+            .allMatch(type -> ClassUtils.isPresent(type, TransactionFence.class.getClassLoader()));
+
     private final AbstractPlatformTransactionManager manager;
     private final FenceTable table;
 
@@ -35,12 +43,22 @@ final class TransactionFence implements TransactionExecutionListener {
             return; // a savepoint is covered by the enclosing transaction
         }
         forEachLease(leases(), lease -> {
-            table.takeOver(lease);
+            DataSource connections = connections();
+            table.takeOver(lease, connections);
             int nesting = OpenTransactions.count(table, lease);
             if (nesting > 0 && !transaction.isReadOnly()) {
-                table.fence.prepareNested(table.source, lease, nesting);
+                table.fence.prepareNested(connections, lease, nesting);
             }
         });
+    }
+
+    /**
+     * Returns the data source for the fence's own transactions. With open-in-view, a request keeps its connection
+     * between transactions, and the pool would deadlock if many requests waited for a second one.
+     */
+    private DataSource connections() throws SQLException {
+        Connection held = HAS_JPA ? OpenEntityManager.idleConnection(manager) : null;
+        return held == null ? table.source : new SingleConnectionDataSource(held, /* suppressClose= */ true);
     }
 
     @Override

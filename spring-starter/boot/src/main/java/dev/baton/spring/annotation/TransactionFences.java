@@ -3,7 +3,7 @@ package dev.baton.spring.annotation;
 import dev.baton.bindings.jdbc.JdbcFence;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import java.lang.reflect.Method;
-import java.time.Duration;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +19,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.core.env.Environment;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionManager;
@@ -29,6 +30,7 @@ import org.springframework.util.ReflectionUtils;
 final class TransactionFences implements BeanPostProcessor, SmartInitializingSingleton, SmartLifecycle {
     static final String ENABLED = "baton.fence.enabled";
     private static final String MANAGERS = "baton.fence.transaction-managers";
+    private static final String OPEN_IN_VIEW = "spring.jpa.open-in-view";
     private static final Logger LOG = LoggerFactory.getLogger(TransactionFences.class);
     private static final long CLEANUP_MILLIS_MIN = 100;
     private static final long CLEANUP_MILLIS_MAX = 60_000;
@@ -49,6 +51,10 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
                 () -> JdbcFence.DEFAULT.withTable(properties.tableName()));
         this.fence = BatonConfigurationException.checked(
                 "baton.fence.timeout", properties.timeout(), () -> inTable.withTimeout(properties.timeout()));
+        if (properties.retention().isNegative()) {
+            throw new BatonConfigurationException(
+                    "baton.fence.retention", null, "must not be negative", "Set a duration such as 1h.");
+        }
     }
 
     private boolean isSelected(String name) {
@@ -62,7 +68,7 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
             DataSource source = dataSourceOf(manager);
             if (source != null) {
                 FenceTable table = tables.computeIfAbsent(
-                        source, key -> new FenceTable(key, fence, properties.initializeSchema()));
+                        source, key -> new FenceTable(key, fence, properties.initializeSchema(), tables.values()));
                 manager.addListener(new TransactionFence(manager, table));
                 fenced.add(name);
             }
@@ -106,7 +112,22 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
                     "there is no JDBC or JPA transaction manager to fence",
                     "Configure a DataSource, or remove the property.");
         }
+        rejectImplicitOpenInView();
         tables.values().forEach(FenceTable::initializeAtStartup);
+    }
+
+    /** Spring Boot turns open-in-view on by default, and the fence cannot detect the stale entities that it causes. */
+    private void rejectImplicitOpenInView() {
+        if (beans.containsBean("openEntityManagerInViewInterceptor")
+                && !beans.getBean(Environment.class).containsProperty(OPEN_IN_VIEW)) {
+            throw new BatonConfigurationException(
+                    OPEN_IN_VIEW,
+                    null,
+                    "it is enabled by default, so a locked method reuses the entities that its web request has loaded"
+                            + " earlier, and can overwrite another holder's update despite the fence",
+                    "Set " + OPEN_IN_VIEW + "=false. If you need it, set it to true, and call EntityManager.refresh on"
+                            + " the entities that a locked method uses.");
+        }
     }
 
     private void reportUnfenced(String name, TransactionManager manager) {
@@ -128,15 +149,23 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
         CustomizableThreadFactory threads = new CustomizableThreadFactory("baton-fence-cleanup-");
         threads.setDaemon(true);
         ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(threads);
-        // JdbcFence rejects a negative age, which would make every cleanup fail.
-        Duration retention = properties.retention().isNegative() ? Duration.ZERO : properties.retention();
-        long period = Math.max(CLEANUP_MILLIS_MIN, Math.min(CLEANUP_MILLIS_MAX, retention.toMillis()));
-        executor.scheduleWithFixedDelay(
-                () -> tables.values().forEach(table -> table.removeUnused(retention)),
-                period,
-                period,
-                TimeUnit.MILLISECONDS);
         cleaner = executor;
+        long period = Math.max(
+                CLEANUP_MILLIS_MIN,
+                Math.min(CLEANUP_MILLIS_MAX, properties.retention().toMillis()));
+        // No initial delay, because a batch application may never run for a whole period.
+        executor.scheduleWithFixedDelay(
+                () -> tables.keySet().forEach(this::removeUnused), 0, period, TimeUnit.MILLISECONDS);
+    }
+
+    private void removeUnused(DataSource source) {
+        try {
+            fence.removeUnused(source, properties.retention());
+        } catch (SQLException | RuntimeException e) {
+            if (isRunning()) { // otherwise the shutdown has closed the pool
+                LOG.warn("cannot remove unused rows from the fence table {}; will retry", fence.table(), e);
+            }
+        }
     }
 
     @Override

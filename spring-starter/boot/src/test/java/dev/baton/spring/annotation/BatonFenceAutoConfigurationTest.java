@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
+import dev.baton.bindings.jdbc.JdbcFence;
+import dev.baton.client.BatonClient;
+import dev.baton.recipes.FencedLease;
+import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.TestServer;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -28,6 +33,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
@@ -98,6 +104,58 @@ class BatonFenceAutoConfigurationTest {
                             .until(() -> database.queryForList("select id from fences")
                                     .isEmpty());
                 });
+    }
+
+    /** A batch application may exit before the first periodic cleanup. */
+    @Test
+    void removesUnusedRowsAtStartup() throws SQLException {
+        JdbcFence.DEFAULT.createTable(inMemory);
+        JdbcTemplate database = new JdbcTemplate(inMemory);
+        database.update("insert into baton_fence values ('id', 0, '/locks/old', 1, 1)");
+        with(inMemory)
+                .run(context -> await().atMost(Duration.ofSeconds(30))
+                        .until(() -> database.queryForList("select id from baton_fence")
+                                .isEmpty()));
+    }
+
+    @Test
+    void rejectsANegativeRetention() {
+        failsWith(with(inMemory).withPropertyValues("baton.fence.retention=-1"), "baton.fence.retention");
+    }
+
+    @Test
+    void openInViewMustBeAnExplicitChoice() {
+        ApplicationContextRunner openInView = with(inMemory)
+                .withBean(
+                        "openEntityManagerInViewInterceptor",
+                        OpenEntityManagerInViewInterceptor.class,
+                        OpenEntityManagerInViewInterceptor::new,
+                        bean -> bean.setLazyInit(true));
+        failsWith(openInView, "spring.jpa.open-in-view");
+        openInView
+                .withPropertyValues("spring.jpa.open-in-view=true")
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void aHolderTakesOverInEachDatabaseBeforeItReadsThere(@TempDir Path dir) {
+        DataSource other = new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+        try (TestServer server = TestServer.start(dir);
+                BatonClient client = BatonClient.connect(server.connectString())) {
+            with(inMemory)
+                    .withBean("other", JdbcTransactionManager.class, () -> new JdbcTransactionManager(other))
+                    .run(context -> {
+                        FencedLease lock = Mutex.on(client, "/lock").acquire(PATIENCE);
+                        for (JdbcTransactionManager manager : context.getBeansOfType(JdbcTransactionManager.class)
+                                .values()) {
+                            TransactionTemplate readOnly = new TransactionTemplate(manager);
+                            readOnly.setReadOnly(true);
+                            Work work = new Work(new JdbcTemplate(manager.getDataSource()));
+                            assertThat(CurrentLease.call(lock, null, () -> readOnly.execute(status -> work.locked())))
+                                    .isEqualTo(List.of("/lock"));
+                        }
+                    });
+        }
     }
 
     @Test

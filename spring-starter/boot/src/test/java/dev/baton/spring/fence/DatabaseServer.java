@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.server.PortReservation;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -46,7 +47,17 @@ final class DatabaseServer implements AutoCloseable {
                 .flatMap(directories -> directories)
                 .map(directory -> Path.of(directory, program))
                 .filter(Files::isExecutable)
+                .map(DatabaseServer::realPath)
+                .filter(path -> path.endsWith(program)) // MariaDB installs a link named mysqld
                 .findFirst();
+    }
+
+    private static Path realPath(Path path) {
+        try {
+            return path.toRealPath();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     static DatabaseServer startPostgres(Path initdb, Path dir) throws IOException, InterruptedException {
@@ -63,7 +74,7 @@ final class DatabaseServer implements AutoCloseable {
             Process server = run(
                     log,
                     unprivileged(
-                            initdb.toRealPath().resolveSibling("postgres"),
+                            initdb.resolveSibling("postgres"),
                             "-D" + dir.resolve("data"),
                             "--port=" + port,
                             "--listen_addresses=127.0.0.1",
@@ -81,20 +92,42 @@ final class DatabaseServer implements AutoCloseable {
             int port = reservation.port();
             Process server = run(
                     log,
-                    List.of(
-                            mariadbd.toString(),
-                            "--no-defaults",
-                            "--user=" + System.getProperty("user.name"),
-                            "--datadir=" + dir.resolve("data"),
-                            "--socket=" + dir.resolve("socket"),
+                    mySqlCommand(
+                            mariadbd,
+                            dir,
                             "--port=" + port,
-                            "--bind-address=127.0.0.1",
                             "--skip-grant-tables",
                             "--innodb-stats-persistent=0",
-                            "--innodb-log-file-size=8M",
-                            "--innodb-flush-log-at-trx-commit=0"));
+                            "--innodb-log-file-size=8M"));
             return new DatabaseServer(server, "jdbc:mariadb://127.0.0.1:" + port + "/shop?user=test", log);
         }
+    }
+
+    static DatabaseServer startMySql(Path mysqld, Path dir) throws IOException, InterruptedException {
+        Path log = dir.resolve("log");
+        if (run(log, mySqlCommand(mysqld, dir, "--initialize-insecure")).waitFor() != 0) {
+            throw new IllegalStateException("cannot initialize MySQL: " + Files.readString(log));
+        }
+        try (PortReservation reservation = PortReservation.open()) {
+            int port = reservation.port();
+            Process server =
+                    run(log, mySqlCommand(mysqld, dir, "--port=" + port, "--loose-mysqlx=0", "--skip-log-bin"));
+            String url = "jdbc:mysql://127.0.0.1:" + port + "/shop?user=root&createDatabaseIfNotExist=true";
+            return new DatabaseServer(server, url, log);
+        }
+    }
+
+    private static List<String> mySqlCommand(Path program, Path dir, String... options) {
+        List<String> command = new ArrayList<>(List.of(
+                program.toString(),
+                "--no-defaults",
+                "--user=" + System.getProperty("user.name"),
+                "--datadir=" + dir.resolve("data"),
+                "--socket=" + dir.resolve("socket"),
+                "--bind-address=127.0.0.1",
+                "--innodb-flush-log-at-trx-commit=0"));
+        command.addAll(List.of(options));
+        return command;
     }
 
     /** PostgreSQL refuses to run as root. */

@@ -12,6 +12,7 @@ import dev.baton.recipes.LockLostException;
 import dev.baton.spring.annotation.CurrentLease;
 import dev.baton.testing.ClientPause;
 import dev.baton.testing.EmbeddedBaton;
+import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -42,6 +43,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
@@ -387,7 +389,48 @@ abstract class FenceSuite {
         });
         assertThat(quantity()).isEqualTo(2);
         assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
-        assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isZero();
+        until(() -> pool.getHikariPoolMXBean().getActiveConnections() == 0); // the cleanup may be using one
+    }
+
+    @Test
+    void aTransactionDoesNotWaitForAnOuterOneOnAnotherDataSourceOfTheSameDatabase() {
+        first.stock()
+                .locked(() -> first.transactions("jdbc")
+                        .executeWithoutResult(
+                                outer -> first.transactions("audit").executeWithoutResult(inner -> write(1))));
+        assertThat(quantity()).isEqualTo(1);
+    }
+
+    /** Otherwise requests that each keep one connection and wait for another would exhaust the pool. */
+    @Test
+    void aRequestWithAnOpenEntityManagerNeedsNoSecondConnection() {
+        EntityManager open = entities.createEntityManager();
+        TransactionSynchronizationManager.bindResource(entities, new EntityManagerHolder(open));
+        PausableDataSource.CONNECTIONS.set(0);
+        try (open) {
+            open.createNativeQuery("select count(*) from stock").getSingleResult();
+            first.stock().sellWithJpa(() -> {});
+        } finally {
+            TransactionSynchronizationManager.unbindResource(entities);
+        }
+        assertThat(PausableDataSource.CONNECTIONS.get()).isEqualTo(1);
+        assertThat(quantity()).isEqualTo(INITIAL_STOCK - 1);
+    }
+
+    @Test
+    void serializableTransactionsUnderDifferentKeysDoNotConflict() {
+        TransactionTemplate transactions = first.transactions("jdbc");
+        transactions.setIsolationLevel(TransactionDefinition.ISOLATION_SERIALIZABLE);
+        first.stock()
+                .withItem(
+                        "tea",
+                        () -> transactions.execute(tea -> {
+                            inAnotherThread(() -> second.stock()
+                                    .withItem("coffee", () -> transactions.execute(coffee -> quantity())));
+                            write(1);
+                            return null;
+                        }));
+        assertThat(quantity()).isEqualTo(1);
     }
 
     @Test

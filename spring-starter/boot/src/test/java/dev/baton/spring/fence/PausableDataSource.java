@@ -12,12 +12,16 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 final class PausableDataSource extends DelegatingDataSource {
     static final ThreadLocal<Runnable> AT_EACH_POINT = ThreadLocal.withInitial(() -> () -> {});
 
+    /** How many connections the calling thread has requested. */
+    static final ThreadLocal<Integer> CONNECTIONS = ThreadLocal.withInitial(() -> 0);
+
     PausableDataSource(DataSource target) {
         super(target);
     }
 
     @Override
     public Connection getConnection() throws SQLException {
+        CONNECTIONS.set(CONNECTIONS.get() + 1);
         return (Connection) wrap(Connection.class, super.getConnection());
     }
 

@@ -8,8 +8,16 @@ import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.function.ThrowingConsumer;
 
 /** Adds the timeouts that the documentation recommends for database servers. */
 @Tag("extended")
@@ -44,5 +52,42 @@ abstract class ServerFenceSuite extends FenceSuite {
                             return null;
                         })))
                 .hasCauseInstanceOf(SQLException.class);
+    }
+
+    @Test
+    void instancesThatStartTogetherCanAllCreateTheTable() throws Exception {
+        for (int round = 0; round < 40; round++) {
+            JdbcFence fence = JdbcFence.DEFAULT.withTable("fence_" + round);
+            concurrently(4, thread -> fence.createTable(database.getDataSource()));
+        }
+    }
+
+    @Test
+    void theCleanUpFailsNoTransaction() throws Exception {
+        TransactionTemplate transactions = first.transactions("jdbc");
+        concurrently(6, thread -> {
+            for (int i = 0; i < 300; i++) {
+                if (thread < 2) {
+                    JdbcFence.DEFAULT.removeUnused(database.getDataSource(), Duration.ZERO);
+                } else {
+                    first.stock()
+                            .withItem("item" + (thread * i) % 20, () -> transactions.execute(status -> quantity()));
+                }
+            }
+        });
+    }
+
+    private static void concurrently(int threads, ThrowingConsumer<Integer> work) throws Exception {
+        ExecutorService executor = Executors.newFixedThreadPool(threads);
+        try {
+            List<Callable<Object>> tasks = IntStream.range(0, threads)
+                    .mapToObj(thread -> Executors.callable(() -> work.accept(thread)))
+                    .toList();
+            for (Future<Object> result : executor.invokeAll(tasks)) {
+                result.get();
+            }
+        } finally {
+            executor.shutdown();
+        }
     }
 }

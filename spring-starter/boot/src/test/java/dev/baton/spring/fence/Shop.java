@@ -18,6 +18,7 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -36,6 +37,12 @@ class Shop {
     @Bean
     JdbcTransactionManager jdbc(DataSource source) {
         return new JdbcTransactionManager(source);
+    }
+
+    /** Stands for a second connection pool on the same database. */
+    @Bean
+    JdbcTransactionManager audit(DataSource source) {
+        return new JdbcTransactionManager(new DelegatingDataSource(source));
     }
 
     @Bean
