@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -76,7 +78,8 @@ public final class SettingsCommand {
                     String reason,
             @Option(names = "--author", paramLabel = "NAME", description = AUTHOR_HELP) @Nullable String author)
             throws IOException, InterruptedException {
-        Map<String, String> changes = new TreeMap<>(file == null ? Map.of() : SettingsFile.read(file));
+        Map<String, String> fromFile = file == null ? Map.of() : SettingsFile.read(file);
+        Map<String, String> changes = new TreeMap<>(fromFile);
         changes.putAll(Objects.requireNonNullElse(values, Map.of()));
         if (changes.isEmpty() && (removed == null || replace)) {
             throw new CommandException(ExitCode.USAGE, "There are no values to publish. Add KEY=VALUE or --file.");
@@ -84,28 +87,52 @@ public final class SettingsCommand {
         ConfigUpdate update = replace
                 ? ConfigUpdate.replaceAll(changes, authorOr(author), reason)
                 : ConfigUpdate.of(changes, authorOr(author), reason);
-        if (removed != null) {
-            update = update.withRemoved(removed.stream().distinct().toArray(String[]::new));
-        }
         refusePlainSubtree(path);
-        return printPublished(path, ConfigStore.on(baton.client(), path).publish(update));
+        ConfigStore store = ConfigStore.on(baton.client(), path);
+        Set<String> obsolete = new TreeSet<>(Objects.requireNonNullElse(removed, List.of()));
+        // A list in the file replaces the published list as a whole, even if it is shorter.
+        Set<String> replaced =
+                fromFile.keySet().stream().map(SettingsCommand::withoutIndex).collect(Collectors.toSet());
+        store.current().values().keySet().stream()
+                .filter(key -> replaced.contains(withoutIndex(key)) && !changes.containsKey(key))
+                .forEach(obsolete::add);
+        return printPublished(path, store.publish(update.withRemoved(obsolete.toArray(String[]::new))));
+    }
+
+    private static String withoutIndex(String key) {
+        return key.replaceFirst("\\[\\d+].*", "");
     }
 
     /**
      * Fails if the path holds ordinary znodes instead of a store. Applications that import them as properties would
-     * lose them all if the path became a store.
+     * lose them all if the path became a store, and those that import a document would ignore the version.
      */
     private void refusePlainSubtree(String path) throws InterruptedException {
-        BatonClient client = baton.client();
-        List<String> children = client.exists(path).isEmpty()
-                ? List.of()
-                : client.getChildren(path).names();
-        if (!children.contains("versions") && !CHILDREN_OF_A_STORE.containsAll(children)) {
+        String prefix = path.equals("/") ? path : path + "/";
+        List<String> versions = childrenOf(prefix + "versions");
+        boolean published = versions.stream().anyMatch(name -> name.matches("\\d{10}"));
+        // Subscribers and interrupted publications create the znodes of a store, but leave them without data.
+        boolean unused = versions.isEmpty()
+                && CHILDREN_OF_A_STORE.containsAll(childrenOf(path))
+                && !hasData(path)
+                && !hasData(prefix + "acks");
+        if (!published && !unused) {
             throw new CommandException(
                     ExitCode.FAILED,
                     path + " contains ordinary znodes, not published versions. Choose a"
                             + " new path, or change its znodes with 'baton set'.");
         }
+    }
+
+    private List<String> childrenOf(String path) throws InterruptedException {
+        BatonClient client = baton.client();
+        return client.exists(path).isEmpty()
+                ? List.of()
+                : client.getChildren(path).names();
+    }
+
+    private boolean hasData(String path) throws InterruptedException {
+        return baton.client().exists(path).filter(stat -> stat.dataLength() > 0).isPresent();
     }
 
     @Command(

@@ -31,7 +31,8 @@ final class SettingsFile {
                 }
             }
         } else if (name.endsWith(".properties")) {
-            String text = Files.readString(file);
+            // some Windows editors write a byte order mark, which would become part of the first key
+            String text = Files.readString(file).replaceFirst("^\uFEFF", "");
             if (text.lines().anyMatch(line -> line.strip().matches("[#!]---"))) {
                 throw unsupported(file, "several documents");
             }

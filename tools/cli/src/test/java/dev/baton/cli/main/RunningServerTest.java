@@ -236,6 +236,44 @@ class RunningServerTest {
     }
 
     @Test
+    void settingsDoNotTakeOverPlainZnodesWithTheNamesOfAStore() throws Exception {
+        create("/producer", "");
+        create("/producer/acks", "all");
+        create("/clients", "");
+        create("/clients/versions", "");
+        create("/clients/versions/api", "2");
+
+        run(ExitCode.FAILED, "settings publish /producer a=1 --reason test");
+        run(ExitCode.FAILED, "settings publish /clients a=1 --reason test");
+    }
+
+    @Test
+    void settingsAreNotPublishedBelowADocument() throws Exception {
+        create("/shop.yaml", "a: 0");
+
+        run(ExitCode.FAILED, "settings publish /shop.yaml a=1 --reason test");
+    }
+
+    @Test
+    void settingsIgnoreAByteOrderMark() throws Exception {
+        Files.writeString(dir.resolve("marked.properties"), "\uFEFFa=1\n");
+
+        run(0, "settings publish /marked --file DIR/marked.properties --reason test");
+
+        assertThat(ConfigStore.on(client, "/marked").current().values()).isEqualTo(Map.of("a", "1"));
+    }
+
+    @Test
+    void settingsReplaceAListAsAWhole() throws Exception {
+        Files.writeString(dir.resolve("admins.yaml"), "admins: [ann]\n");
+        run(0, "settings publish /lists admins[0]=ann admins[1]=bob hosts[0]=a --reason test");
+
+        run(0, "settings publish /lists --file DIR/admins.yaml --reason test");
+
+        assertThat(ConfigStore.on(client, "/lists").current().values()).containsOnlyKeys("admins[0]", "hosts[0]");
+    }
+
+    @Test
     void setAcceptsBase64WithLineBreaks() throws InterruptedException {
         create("/wrapped", "");
         run(0, "set -b /wrapped aGVs\r\nbG8=\n");
