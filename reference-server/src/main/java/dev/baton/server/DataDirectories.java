@@ -6,10 +6,18 @@ import dev.baton.server.file.StoredHistory;
 import dev.baton.server.tree.DataTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongUnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Prepares the data directories of short-lived servers, for tests and development. A server that starts on an empty
@@ -17,15 +25,20 @@ import java.util.concurrent.atomic.AtomicLong;
  * clients. Thread-safe.
  */
 public final class DataDirectories {
-    private static final AtomicLong LAST_EPOCH = new AtomicLong();
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirectories.class);
+
+    /** A stored epoch that is further ahead of the clock comes from a damaged file or a wrong clock. */
+    private static final long LEAD_MAX = 1_000_000;
+
+    private static long lastEpoch; // guarded by the class
 
     private DataDirectories() {}
 
     /**
      * Writes an empty data tree whose fencing tokens begin in a new epoch. The epoch is higher than those of all
-     * earlier calls in this process. It also increases by one per second of wall-clock time, so it is higher than those
-     * of earlier processes, unless they used more than one epoch per second. Each call uses one epoch, and so does each
-     * election.
+     * earlier calls, including those of this user's other processes, which share a small file in {@code java.io.tmpdir}.
+     * It also increases by one per second of wall-clock time, so it is higher than those on other machines, unless they
+     * used more than one epoch per second. Each call uses one epoch, and so does each election.
      *
      * @param dataDirs the directory of a standalone server, or those of all members of an ensemble
      * @throws dev.baton.server.storage.StorageException if a directory already contains data
@@ -33,7 +46,7 @@ public final class DataDirectories {
      */
     public static void initialize(List<Path> dataDirs) {
         NewHistory byClock = NewHistory.after(0, Instant.now());
-        long epoch = LAST_EPOCH.updateAndGet(last -> Math.max(byClock.epoch(), last + 1));
+        long epoch = updateLastEpoch(last -> Math.max(byClock.epoch(), last + 1));
         NewHistory history = new NewHistory(epoch, byClock.ensembleId());
         for (Path dir : dataDirs) {
             try {
@@ -45,8 +58,34 @@ public final class DataDirectories {
         }
     }
 
-    /** Ensures that later calls to {@link #initialize} in this process choose a higher epoch than the given one. */
+    /** Ensures that later calls to {@link #initialize} choose a higher epoch than the given one. */
     public static void noteEpoch(long epoch) {
-        LAST_EPOCH.accumulateAndGet(epoch, Math::max);
+        updateLastEpoch(last -> Math.max(last, epoch));
+    }
+
+    /** Tests start many servers a second, so the clock alone would give the next forked JVM a lower epoch. */
+    @SuppressWarnings("try") // the lock is only held
+    private static synchronized long updateLastEpoch(LongUnaryOperator update) {
+        String user = System.getProperty("user.name", "").replaceAll("\\W", "_");
+        Path file = Path.of(System.getProperty("java.io.tmpdir"), "baton-test-epoch-" + user);
+        lastEpoch = update.applyAsLong(lastEpoch);
+        try (FileChannel channel = FileChannel.open(
+                        file,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE,
+                        LinkOption.NOFOLLOW_LINKS);
+                FileLock lock = channel.lock()) {
+            ByteBuffer buffer = ByteBuffer.allocate(Long.BYTES);
+            long stored = channel.read(buffer, 0) == Long.BYTES ? buffer.getLong(0) : 0;
+            if (stored <= NewHistory.after(0, Instant.now()).epoch() + LEAD_MAX) {
+                lastEpoch = Math.max(lastEpoch, update.applyAsLong(stored));
+            }
+            channel.write(buffer.clear().putLong(0, lastEpoch), 0);
+        } catch (IOException | OverlappingFileLockException e) {
+            LOG.warn(
+                    "servers in other processes may issue smaller fencing tokens file={} cause={}", file, e.toString());
+        }
+        return lastEpoch;
     }
 }

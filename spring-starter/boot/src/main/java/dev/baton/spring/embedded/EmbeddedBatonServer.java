@@ -38,7 +38,7 @@ public final class EmbeddedBatonServer implements AutoCloseable {
                     .withDataDir(dir)
                     .with(OptionTable.CLIENT_PORT_ADDRESS, "127.0.0.1")
                     .withClientPort(properties.port());
-            if (ownDir) {
+            if (ownDir || Files.notExists(dir)) {
                 // The developer's database outlives this directory and still holds the fencing tokens of the previous
                 // run, so the new tokens must be higher.
                 DataDirectories.initialize(List.of(dir));

@@ -73,6 +73,18 @@ class BatonEmbeddedAutoConfigurationTest {
     }
 
     @Test
+    void fencingTokensGrowWithANewDataDirectory(@TempDir Path dir) {
+        List<Long> tokens = new ArrayList<>();
+        for (String name : List.of("first", "second")) {
+            enabled.withPropertyValues("baton.embedded.data-dir=" + dir.resolve(name))
+                    .run(context -> tokens.add(context.getBean(BatonClient.class)
+                            .setData("/", null)
+                            .mzxid()));
+        }
+        assertThat(tokens.get(1)).isGreaterThan(tokens.get(0));
+    }
+
+    @Test
     void isDisabledWithTheClient() {
         enabled.withPropertyValues("baton.enabled=false")
                 .run(context -> assertThat(context).doesNotHaveBean(EmbeddedBatonServer.class));
