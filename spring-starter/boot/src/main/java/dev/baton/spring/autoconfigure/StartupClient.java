@@ -41,6 +41,11 @@ public final class StartupClient {
         }
     }
 
+    /** Returns whether the server of a test overrides the connection properties. */
+    public boolean usesTestServer() {
+        return !(details instanceof PropertiesBatonConnectionDetails);
+    }
+
     /** Returns the addresses of the servers. */
     public String connectString() {
         return details.getConnectString();

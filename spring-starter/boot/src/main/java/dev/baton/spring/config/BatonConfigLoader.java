@@ -9,13 +9,26 @@ import org.springframework.boot.context.config.ConfigDataLoaderContext;
 final class BatonConfigLoader implements ConfigDataLoader<BatonConfigResource> {
     @Override
     public ConfigData load(ConfigDataLoaderContext context, BatonConfigResource resource) {
+        BatonPropertySource source = resource.read();
+        if (source.values().isEmpty() && isSpringCloudRefresh()) {
+            // The source may be empty because of an error, and would replace the values in use. Spring Cloud keeps the
+            // sources that are left out here, and ConfigFollower applies real deletions.
+            return ConfigData.EMPTY;
+        }
         // These options give each source the same precedence as with Spring Cloud Zookeeper. In particular, a
         // profile-specific source overrides the local files of that profile.
         ConfigData.Options options =
                 ConfigData.Options.of(ConfigData.Option.IGNORE_IMPORTS, ConfigData.Option.IGNORE_PROFILES);
         return new ConfigData(
-                List.of(resource.read()),
+                List.of(source),
                 ConfigData.PropertySourceOptions.always(
                         resource.isProfileSpecific() ? options.with(ConfigData.Option.PROFILE_SPECIFIC) : options));
+    }
+
+    /** The refresh endpoint runs the import again in a new environment, which looks the same as the one at startup. */
+    private static boolean isSpringCloudRefresh() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(
+                        frame -> frame.getClassName().startsWith("org.springframework.cloud.context.refresh.")));
     }
 }

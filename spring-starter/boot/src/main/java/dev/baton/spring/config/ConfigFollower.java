@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +44,7 @@ final class ConfigFollower implements SmartLifecycle {
         this.client = client;
         this.environment = environment;
         this.properties = properties;
-        this.copies = new LastKnownProperties(properties.lastKnownDir());
+        this.copies = new LastKnownProperties(properties.lastKnownDir(), LogFactory.getLog(ConfigFollower.class));
     }
 
     @Override
@@ -97,7 +98,8 @@ final class ConfigFollower implements SmartLifecycle {
         List<BatonPropertySource> before = environment.current();
         for (BatonPropertySource source : before) {
             FollowedSource one = followed.get(source.from());
-            Reading reading = one == null ? FollowedSource.UNKNOWN : one.latest();
+            Reading reading =
+                    one == null ? FollowedSource.UNKNOWN : one.latest().after(source.values());
             if (reading instanceof Reading.Found found) {
                 latest.put(source.from(), found.values());
                 problems.remove(source.from());

@@ -1,7 +1,10 @@
 package dev.baton.spring.config;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeSet;
 
 /**
  * One source of properties in the ensemble.
@@ -13,7 +16,7 @@ import java.util.Locale;
  */
 record ConfigSource(Kind kind, String path, List<String> profiles, String connectString) {
     enum Kind {
-        /** One of the subtrees of {@code baton:}, with one property per znode. It need not exist. */
+        /** One of the subtrees of {@code baton:}. Unlike a {@link #SUBTREE}, it need not exist. */
         CONTEXT,
         /** A subtree that the import names: one property per znode, or the versions of a {@code ConfigStore}. */
         SUBTREE,
@@ -35,7 +38,11 @@ record ConfigSource(Kind kind, String path, List<String> profiles, String connec
     /** Returns the name of the file with the last known properties. Different paths have different files. */
     String fileName() {
         String escaped = path.substring(1).replace("%", "%25").replace("_", "%5F");
-        return escaped.replace('/', '_') + "." + label() + ".properties";
+        // The copy of a document contains only the parts that these profiles select.
+        String selection = isDocument()
+                ? "@" + URLEncoder.encode(String.join(" ", new TreeSet<>(profiles)), StandardCharsets.UTF_8)
+                : "";
+        return escaped.replace('/', '_') + selection + "." + label() + ".properties";
     }
 
     private String label() {

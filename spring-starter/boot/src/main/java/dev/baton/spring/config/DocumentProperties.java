@@ -1,8 +1,11 @@
 package dev.baton.spring.config;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,7 +38,19 @@ final class DocumentProperties {
     private DocumentProperties() {}
 
     /** Merges the parts of a document that apply to the application's profiles. Later parts take precedence. */
-    static Reading read(ConfigSource source, String text) {
+    static Reading read(ConfigSource source, byte[] data) {
+        String text;
+        try {
+            text = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(data))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            return new Reading.Rejected("the document is not UTF-8", "Convert the data of the znode to UTF-8.");
+        }
+        if (text.isBlank()) {
+            return new Reading.Missing(); // never filled, or erased by a script whose input was missing
+        }
         Map<String, String> values = new TreeMap<>();
         try {
             for (PropertySource<?> part : load(source, text)) {
@@ -75,7 +90,7 @@ final class DocumentProperties {
         Map<String, String> values = new TreeMap<>();
         List<String> conditions = new ArrayList<>();
         for (String key : part.getPropertyNames()) {
-            ConfigurationPropertyName name = ConfigurationPropertyName.adapt(key, '.');
+            ConfigurationPropertyName name = nameOf(key);
             String value = Objects.toString(part.getProperty(key), "");
             if (isAtOrBelow(name, ON_PROFILE)) {
                 conditions.addAll(List.of(StringUtils.tokenizeToStringArray(value, ",")));
@@ -88,12 +103,21 @@ final class DocumentProperties {
         if (conditions.isEmpty()
                 || Profiles.of(conditions.toArray(String[]::new)).matches(profiles::contains)) {
             // as between local files, a list replaces an earlier list as a whole
-            Set<String> replaced = values.keySet().stream()
-                    .map(DocumentProperties::withoutIndex)
+            Set<ConfigurationPropertyName> replaced = values.keySet().stream()
+                    .map(key -> nameOf(withoutIndex(key)))
                     .collect(Collectors.toSet());
-            merged.keySet().removeIf(key -> replaced.contains(withoutIndex(key)));
+            Map<ConfigurationPropertyName, String> byName = new HashMap<>();
+            values.forEach((key, value) -> byName.put(nameOf(key), value));
+            merged.keySet()
+                    .removeIf(key -> replaced.contains(nameOf(withoutIndex(key))) && !byName.containsKey(nameOf(key)));
+            // poolSize overrides pool-size, but both keys stay, because a placeholder may use either spelling
+            merged.replaceAll((key, value) -> byName.getOrDefault(nameOf(key), value));
             merged.putAll(values);
         }
+    }
+
+    private static ConfigurationPropertyName nameOf(String key) {
+        return ConfigurationPropertyName.adapt(key, '.');
     }
 
     private static String withoutIndex(String key) {

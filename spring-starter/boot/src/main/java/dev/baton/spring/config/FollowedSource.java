@@ -42,14 +42,14 @@ interface FollowedSource extends AutoCloseable {
             ConfigSource source,
             ConfigInstance instance,
             Supplier<CompletableFuture<Void>> refresh) {
-        return source.kind() == ConfigSource.Kind.SUBTREE
-                ? new Subtree(client, source, instance, refresh)
-                : new Znodes(client, source, refresh);
+        return source.isDocument()
+                ? new Znodes(client, source, refresh)
+                : new Subtree(client, source, instance, refresh);
     }
 
     /** Finds out whether a path belongs to a {@link ConfigStore}. */
     static CompletableFuture<Boolean> isStore(BatonClient client, String path) {
-        return client.getChildrenAsync(path)
+        return client.getChildrenAsync(ZnodeProperties.versionsOf(path))
                 .thenApply(children -> ZnodeProperties.isStore(children.names()))
                 .exceptionallyCompose(error -> error.getCause() instanceof NoNodeException
                         ? CompletableFuture.completedFuture(false)
@@ -156,7 +156,8 @@ interface FollowedSource extends AutoCloseable {
         }
 
         boolean isStore() {
-            return cache.unreadable().isEmpty() && ZnodeProperties.isStore(cache.children(source.path()));
+            return cache.unreadable().isEmpty()
+                    && ZnodeProperties.isStore(cache.children(ZnodeProperties.versionsOf(source.path())));
         }
 
         /** A cache that is not live may be incomplete. The listener triggers a refresh when it is live again. */
@@ -169,9 +170,13 @@ interface FollowedSource extends AutoCloseable {
             Reading reading = ZnodeProperties.read(source, cache);
             // If the client saw the znodes being deleted, an operator has removed the properties, so report them as
             // empty. A wiped ensemble sends no delete events, so its sources are still reported as missing.
-            return reading instanceof Reading.Missing && deleted && !source.isDocument()
-                    ? new Reading.Found(Map.of())
-                    : reading;
+            if (!deleted || source.isDocument()) {
+                return reading;
+            }
+            if (reading instanceof Reading.Found found) {
+                return new Reading.Found(found.values());
+            }
+            return reading instanceof Reading.Missing ? new Reading.Found(Map.of()) : reading;
         }
 
         @Override

@@ -1,47 +1,55 @@
 package dev.baton.spring.config;
 
 import java.io.IOException;
-import java.io.Reader;
+import java.io.StringReader;
 import java.io.Writer;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
+import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Keeps a local copy of each source's properties, so that the application can start without a server. */
 final class LastKnownProperties {
-    private static final Logger LOG = LoggerFactory.getLogger(LastKnownProperties.class);
-
     private final @Nullable Path dir;
+    private final Log log;
 
     /**
      * Creates the store.
      *
      * @param dir the directory, or null for no copies
+     * @param log a deferred log at startup, when Spring Boot still discards the messages of ordinary loggers
      */
-    LastKnownProperties(@Nullable Path dir) {
+    LastKnownProperties(@Nullable Path dir, Log log) {
         this.dir = dir;
+        this.log = log;
     }
 
-    Optional<Map<String, String>> load(ConfigSource source) {
-        if (dir == null) {
+    /**
+     * Returns the copy, or empty if there is none.
+     *
+     * @throws IOException if there is a copy, but it is damaged or unreadable
+     */
+    Optional<Map<String, String>> load(ConfigSource source) throws IOException {
+        if (dir == null || !Files.exists(dir.resolve(source.fileName()))) {
             return Optional.empty();
         }
+        Path file = dir.resolve(source.fileName());
         Properties properties = new Properties();
-        try (Reader in = Files.newBufferedReader(dir.resolve(source.fileName()))) {
-            properties.load(in);
-        } catch (NoSuchFileException e) {
-            return Optional.empty();
+        try {
+            String text = Files.readString(file);
+            // A crash can leave a file empty or filled with zeros. Even a copy without properties has a comment.
+            if (text.isEmpty() || text.endsWith("\0")) {
+                throw new IOException("the file is incomplete");
+            }
+            properties.load(new StringReader(text));
         } catch (IOException | IllegalArgumentException e) {
-            LOG.warn("cannot read the last known copy of the configuration path={} dir={}", source.path(), dir, e);
-            return Optional.empty();
+            throw new IOException("the last known copy " + file + " cannot be read (" + e + ")", e);
         }
         Map<String, String> values = new TreeMap<>();
         properties.stringPropertyNames().forEach(key -> values.put(key, properties.getProperty(key)));
@@ -58,7 +66,7 @@ final class LastKnownProperties {
         try {
             Files.createDirectories(dir);
             Path unfinished = Files.createTempFile(dir, source.fileName(), ".tmp"); // readable only by the owner
-            try (Writer out = Files.newBufferedWriter(unfinished)) {
+            try (Writer out = Files.newBufferedWriter(unfinished, StandardOpenOption.DSYNC)) {
                 properties.store(out, source.propertySourceName());
             }
             Files.move(
@@ -67,7 +75,7 @@ final class LastKnownProperties {
                     StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            LOG.warn("cannot write the last known copy of the configuration path={} dir={}", source.path(), dir, e);
+            log.warn("cannot write the last known copy of " + source.path() + " to " + dir + ": " + e);
         }
     }
 }

@@ -8,8 +8,16 @@ import java.util.concurrent.CompletionException;
 
 /** The outcome of reading one source. Only {@link Found} has properties; no other outcome means "empty". */
 sealed interface Reading {
-    /** The servers have sent these properties. */
-    record Found(Map<String, String> values) implements Reading {}
+    /**
+     * The servers have sent these properties.
+     *
+     * @param neverFilled whether none of the znodes has ever had data
+     */
+    record Found(Map<String, String> values, boolean neverFilled) implements Reading {
+        Found(Map<String, String> values) {
+            this(values, false);
+        }
+    }
 
     /** Nothing is stored at the path, for example because the ensemble was wiped. */
     record Missing() implements Reading {}
@@ -19,6 +27,15 @@ sealed interface Reading {
 
     /** The servers have not answered. */
     record Unavailable(String problem) implements Reading {}
+
+    /**
+     * Interprets this reading in the light of the source's previous values. Znodes that never had data are normally empty
+     * properties. If they have replaced real values, they are more likely the prepared paths of a new ensemble.
+     */
+    default Reading after(Map<String, String> previous) {
+        boolean hadValues = previous.values().stream().anyMatch(value -> !value.isEmpty());
+        return hadValues && this instanceof Found found && found.neverFilled() ? new Missing() : this;
+    }
 
     static Reading of(ConfigVersion version) {
         return version.equals(ConfigVersion.NONE) ? new Missing() : new Found(version.values());
@@ -33,7 +50,7 @@ sealed interface Reading {
         if (cause instanceof ConfigRefusedException) {
             return new Rejected(
                     "it looks like a ConfigStore, but cannot be read: " + cause.getMessage(),
-                    "Repair the znode, or rename the znodes 'current' and 'versions' if they are plain properties.");
+                    "Repair the znode, or rename the znode 'versions' if it contains plain properties.");
         }
         return new Unavailable(cause.toString());
     }

@@ -6,6 +6,7 @@ import dev.baton.client.event.ConnectionState;
 import dev.baton.recipes.config.ConfigStore;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.autoconfigure.StartupClient;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -49,10 +50,11 @@ final class StartupReader {
         this.startup = new StartupClient(binder);
         BatonConfigProperties properties = properties(binder);
         this.timeout = properties.readTimeout();
-        this.copies = new LastKnownProperties(properties.lastKnownDir());
+        this.copies = new LastKnownProperties(properties.lastKnownDir(), log);
         this.enabled = properties.enabled()
                 && binder.bind("baton.enabled", Boolean.class).orElse(true);
-        this.embedded = binder.bind("baton.embedded.enabled", Boolean.class).orElse(false);
+        this.embedded = !startup.usesTestServer()
+                && binder.bind("baton.embedded.enabled", Boolean.class).orElse(false);
     }
 
     static BatonConfigProperties properties(Binder binder) {
@@ -70,6 +72,10 @@ final class StartupReader {
             return new BatonPropertySource(source, Map.of(), true);
         }
         if (!enabled || embedded) {
+            if (enabled && source.equals(sources.get(0))) {
+                log.warn("the embedded server is not running yet, so " + location
+                        + " is applied only after the beans have been created");
+            }
             // An embedded server starts later, with the beans. ConfigFollower then waits for the properties.
             return new BatonPropertySource(source, Map.of(), !enabled);
         }
@@ -82,6 +88,9 @@ final class StartupReader {
                         + sources.stream().map(ConfigSource::path).toList()
                         + ". Check baton.config.root, spring.application.name and the chroot of "
                         + startup.connectString());
+            } else if (isEmpty(all) && all.values().stream().anyMatch(Reading.Found.class::isInstance)) {
+                log.warn("the servers have no properties at "
+                        + sources.stream().map(ConfigSource::path).toList());
             }
         }
         return new BatonPropertySource(source, valuesOf(source, all), true);
@@ -95,15 +104,21 @@ final class StartupReader {
     }
 
     private Map<String, String> valuesOf(ConfigSource source, Map<ConfigSource, Reading> all) {
-        Reading reading = Objects.requireNonNull(all.get(source));
+        Optional<Map<String, String>> copy = Optional.empty();
+        String damage = "";
+        try {
+            copy = copies.load(source);
+        } catch (IOException e) {
+            damage = ", and " + e.getMessage();
+        }
+        Reading reading = Objects.requireNonNull(all.get(source)).after(copy.orElse(Map.of()));
         if (reading instanceof Reading.Found found) {
             // a completely empty configuration is probably an accident, so keep the previous copy
-            if (!isEmpty(all) || copies.load(source).isEmpty()) {
+            if (!isEmpty(all) || copy.isEmpty()) {
                 copies.save(source, found.values());
             }
             return found.values();
         }
-        Optional<Map<String, String>> copy = copies.load(source);
         String problem;
         String action = "Make the configuration available, or correct baton.connect-string, which is "
                 + startup.connectString() + ". If the application can start without this configuration, begin the"
@@ -116,6 +131,7 @@ final class StartupReader {
         } else if (reading instanceof Reading.Unavailable unavailable) {
             problem = unavailable.problem();
         } else if (source.kind() == ConfigSource.Kind.CONTEXT
+                && damage.isEmpty()
                 && copy.orElse(Map.of()).isEmpty()) {
             // It is normal for a default path such as /config/application not to exist. Save an empty copy, so that a
             // later startup without a server knows that this source had no properties.
@@ -135,10 +151,10 @@ final class StartupReader {
             return copy.get();
         }
         if (location.isOptional()) {
-            log.warn("starting without the configuration at " + source.path() + ": " + problem);
+            log.warn("starting without the configuration at " + source.path() + ": " + problem + damage);
             return Map.of();
         }
-        throw failure(source, problem, action);
+        throw failure(source, problem + damage, damage.isEmpty() ? action : "Restore or delete the copy. " + action);
     }
 
     private BatonConfigurationException failure(ConfigSource source, String problem, String action) {
@@ -183,7 +199,7 @@ final class StartupReader {
     }
 
     private static CompletableFuture<Reading> read(BatonClient client, ConfigSource source) {
-        if (source.kind() != ConfigSource.Kind.SUBTREE) {
+        if (source.isDocument()) {
             return readZnodes(client, source);
         }
         return FollowedSource.isStore(client, source.path())

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -29,12 +28,8 @@ final class ZnodeProperties {
             return new Reading.Missing();
         }
         byte[] data = Objects.requireNonNullElse(root.data(), new byte[0]);
-        // Treat a znode that was created but never filled as missing. Scripts that prepare the paths of a new ensemble
-        // leave such znodes behind.
         if (source.isDocument()) {
-            return data.length == 0 && root.stat().version() == 0
-                    ? new Reading.Missing()
-                    : DocumentProperties.read(source, new String(data, StandardCharsets.UTF_8));
+            return DocumentProperties.read(source, data);
         }
         if (nodes.size() == 1 && data.length > 0 && source.kind() == ConfigSource.Kind.SUBTREE) {
             return new Reading.Rejected(
@@ -42,15 +37,31 @@ final class ZnodeProperties {
                     "If it contains a document, specify the format: baton:" + source.path() + "[.yaml] or baton:"
                             + source.path() + "[.properties].");
         }
-        return nodes.size() == 1 && root.stat().cversion() == 0
-                ? new Reading.Missing()
-                : new Reading.Found(read(source.path(), nodes));
+        Map<String, String> values = read(source.path(), nodes);
+        boolean neverFilled = nodes.values().stream()
+                .map(CachedNode::stat)
+                .allMatch(
+                        stat -> stat.dataLength() == 0 && stat.version() == 0 && stat.cversion() == stat.numChildren());
+        // Scripts that prepare the paths of a new ensemble leave znodes behind that never had children.
+        boolean missing = values.isEmpty() ? root.stat().cversion() == 0 : isStoreWithoutVersions(values);
+        return missing ? new Reading.Missing() : new Reading.Found(values, neverFilled);
     }
 
-    /** Returns whether these are the children of a {@code ConfigStore}, which creates them one after the other. */
-    static boolean isStore(List<String> children) {
-        boolean published = children.contains("versions") && children.contains("current");
-        return published || (!children.isEmpty() && Set.of("versions", "acks").containsAll(children));
+    /** Returns the znode under which a {@code ConfigStore} at this path keeps its versions. */
+    static String versionsOf(String path) {
+        return path + "/versions";
+    }
+
+    /** Returns whether these children of {@link #versionsOf} were published by a {@code ConfigStore}. */
+    static boolean isStore(List<String> versions) {
+        return versions.stream().anyMatch(name -> name.matches("\\d{10}"));
+    }
+
+    /** The names alone do not identify the znodes of a store: {@code acks} is also a Kafka property. */
+    private static boolean isStoreWithoutVersions(Map<String, String> values) {
+        return values.entrySet().stream()
+                .allMatch(entry -> entry.getKey().matches("current|versions|acks(\\..+)?")
+                        && (entry.getValue().isEmpty() || entry.getValue().startsWith("{")));
     }
 
     /**

@@ -20,6 +20,7 @@ import dev.baton.spring.TestServer;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -38,14 +39,20 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.boot.logging.DeferredLog;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Checks each kind of import, and that no error turns it into defaults. Each test has its own paths. */
@@ -120,6 +127,12 @@ class ConfigSourcesTest {
 
     private static String db(ConfigurableApplicationContext application) {
         return application.getEnvironment().getProperty("shop.db", "default");
+    }
+
+    private String dbAtStartup(String location, String... lines) throws IOException {
+        try (ConfigurableApplicationContext application = run(location, lines)) {
+            return db(application);
+        }
     }
 
     private static void awaitDb(ConfigurableApplicationContext application, String expected) {
@@ -359,5 +372,173 @@ class ConfigSourcesTest {
         assertThatThrownBy(() -> run("baton:" + path + (hint == null ? "" : hint)))
                 .isInstanceOf(BatonConfigurationException.class)
                 .hasMessageContaining(message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ISO-8859-1", "UTF-16"})
+    void aDocumentInAnotherEncodingStopsTheStart(Charset charset) {
+        String path = "/" + charset + ".properties";
+        client.create(path, "shop.db=Köln".getBytes(charset));
+
+        assertThatThrownBy(() -> run("baton:" + path).close()).hasMessageContaining("is not UTF-8");
+    }
+
+    @Test
+    void aLaterPartOfADocumentOverridesAnotherSpellingOfAKey() throws Exception {
+        put("/docs/spelling.yaml", "shop.pool-size: 1\n---\nshop.poolSize: 50");
+
+        try (ConfigurableApplicationContext application = run("baton:/docs/spelling.yaml")) {
+            assertThat(application.getEnvironment().getProperty("shop.pool-size"))
+                    .isEqualTo("50");
+        }
+    }
+
+    /** A script such as {@code baton set PATH "$(cat mistyped.yaml)"} erases a document. */
+    @Test
+    void anErasedDocumentCountsAsMissing() throws Exception {
+        put("/docs/erased.yaml", "shop.db: prod-db");
+        run("baton:/docs/erased.yaml").close();
+
+        put("/docs/erased.yaml", "");
+        assertThat(dbAtStartup("baton:/docs/erased.yaml")).isEqualTo("prod-db");
+
+        put("/docs/erased.yaml", "# intentionally empty");
+        assertThat(dbAtStartup("baton:/docs/erased.yaml")).isEqualTo("default");
+    }
+
+    @Test
+    void anEmptiedSubtreeCausesAWarningAndKeepsTheCopy(CapturedOutput output) throws Exception {
+        put("/emptied/shop.db", "prod-db");
+        run("baton:/emptied").close();
+        client.delete("/emptied/shop.db");
+
+        run("baton:/emptied").close();
+
+        assertThat(output).contains("the servers have no properties at [/emptied]");
+        assertThat(copies()).contains("prod-db");
+    }
+
+    @Test
+    void emptyPathsInANewEnsembleReplaceNeitherThePropertiesNorTheCopy(CapturedOutput output) throws Exception {
+        put("/config/prepared/shop/db", "prod-db");
+        run("baton:", "baton.config.name=prepared").close();
+        put("/rebuilt/config/prepared/shop", "");
+
+        try (ConfigurableApplicationContext application = run(
+                "baton:",
+                "baton.config.name=prepared",
+                "baton.connect-string=" + server.connectString() + "/rebuilt")) {
+            await().atMost(PATIENCE)
+                    .until(() -> db(application).equals("default")
+                            || output.toString().contains("keeping the current properties from /config/prepared"));
+            assertThat(db(application)).isEqualTo("prod-db");
+        }
+        assertThat(copies()).contains("prod-db");
+    }
+
+    @Test
+    void aSubtreeCanConsistOfEmptyProperties() throws Exception {
+        put("/config/blank/shop/db", "");
+
+        assertThat(dbAtStartup("baton:", "baton.config.name=blank")).isEmpty();
+        assertThat(dbAtStartup("baton:", "baton.config.name=blank"))
+                .as("with a copy")
+                .isEmpty();
+    }
+
+    @Test
+    void theCopyOfADocumentIsNotUsedWithOtherProfiles() throws Exception {
+        String location = "baton:/docs/profiles.yaml";
+        put("/docs/profiles.yaml", "shop.db: test-db\n---\nspring.config.activate.on-profile: prod\nshop.db: prod-db");
+        run(location, "spring.profiles.active=prod").close();
+        run(location).close();
+        client.delete("/docs/profiles.yaml");
+
+        assertThat(dbAtStartup(location, "spring.profiles.active=prod")).isEqualTo("prod-db");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\0\0\0\0", "#baton\nshop.db=\\u12"})
+    void aDamagedCopyIsNotMistakenForAnEmptyOne(String content) throws Exception {
+        Path copy = Files.createDirectory(dir.resolve("copies")).resolve("config_damaged.znodes.properties");
+        Files.writeString(copy, content);
+
+        assertThatThrownBy(() -> run("baton:", "baton.config.name=damaged").close())
+                .isInstanceOf(BatonConfigurationException.class)
+                .hasMessageContaining(copy.toString());
+        assertThat(copy).hasContent(content);
+    }
+
+    /** Spring Boot discards everything else that is logged during the import. */
+    @Test
+    void anUnwritableCopyIsReportedToTheDeferredLog(CapturedOutput output) throws Exception {
+        put("/unwritable/shop.db", "prod-db");
+        Binder binder = new Binder(new MapConfigurationPropertySource(Map.of(
+                "baton.connect-string", server.connectString(),
+                "baton.config.read-timeout", "30s",
+                "baton.config.last-known-dir", Files.createFile(dir.resolve("file")))));
+        ConfigSource source = new ConfigSource(ConfigSource.Kind.SUBTREE, "/unwritable", List.of(), "");
+        DeferredLog log = new DeferredLog();
+
+        new StartupReader(binder, ConfigDataLocation.of("baton:/unwritable"), List.of(source), log).read(source);
+
+        assertThat(output).doesNotContain("cannot write the last known copy");
+        log.replayTo(getClass());
+        assertThat(output).contains("cannot write the last known copy");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/producer, acks", "/clients, versions/api"})
+    void aPlainSubtreeCanUseTheNamesOfAStore(String path, String znode) throws Exception {
+        put(path + "/" + znode, "1");
+
+        try (ConfigurableApplicationContext application = run("baton:" + path)) {
+            assertThat(application.getEnvironment().getProperty(znode.replace('/', '.')))
+                    .isEqualTo("1");
+            put(path + "/shop.db", "prod-db");
+            awaitDb(application, "prod-db");
+        }
+    }
+
+    @Test
+    void aStoreWithSubscribersButNoVersionStopsTheStart() throws Exception {
+        put("/unpublished/acks/instance", "{}");
+
+        assertThatThrownBy(() -> run("baton:/unpublished").close()).hasMessageContaining("no version is published");
+    }
+
+    @Test
+    void versionsCanBePublishedAtADefaultPath() throws Exception {
+        ConfigStore store = ConfigStore.on(client, "/config/published");
+        store.publish(ConfigUpdate.of(Map.of("shop.db", "first"), "ann", "test"));
+
+        try (ConfigurableApplicationContext application = run("baton:", "baton.config.name=published")) {
+            assertThat(db(application)).isEqualTo("first");
+            store.publish(ConfigUpdate.of(Map.of("shop.db", "second"), "ann", "test"));
+            awaitDb(application, "second");
+        }
+    }
+
+    /** The refresh endpoint of Spring Cloud runs the import again. */
+    @Test
+    void aManualRefreshKeepsThePropertiesThatItCannotRead() throws Exception {
+        put("/refreshed/shop.db", "prod-db");
+
+        try (ConfigurableApplicationContext application = run(
+                "optional:baton:/refreshed",
+                "baton.config.last-known-dir=",
+                "spring.main.sources=" + RefreshAutoConfiguration.class.getName())) {
+            client.setAcl("/refreshed", SECRET);
+
+            assertThat(application.getBean(ContextRefresher.class).refresh()).doesNotContain("shop.db");
+            assertThat(db(application)).isEqualTo("prod-db");
+        }
+    }
+
+    @Test
+    void anImportFromTheEmbeddedServerWarnsThatItArrivesLate(CapturedOutput output) throws Exception {
+        run("baton:", "baton.embedded.enabled=true").close();
+
+        assertThat(output).contains("only after the beans have been created");
     }
 }
