@@ -14,10 +14,10 @@ final class BatonTestCustomizer implements ContextCustomizer {
     private final Class<?> testClass;
     private final Object servers;
 
-    /** @param testClass the class with the annotation */
-    BatonTestCustomizer(Class<?> testClass) {
+    /** @param servers a value that is equal for classes that have the same servers */
+    BatonTestCustomizer(Class<?> testClass, Object servers) {
         this.testClass = testClass;
-        this.servers = AnnotatedClass.serversOf(testClass);
+        this.servers = servers;
     }
 
     @Override

@@ -13,7 +13,7 @@ final class BatonTestCustomizerFactory implements ContextCustomizerFactory {
             Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
         Class<?> owner = AnnotatedClass.of(testClass);
         // Spring can load the context for a constructor, before any listener runs.
-        BatonTestListener.connect(owner);
-        return owner == null ? null : new BatonTestCustomizer(owner);
+        BatonTestListener.connect(testClass);
+        return owner == null ? null : new BatonTestCustomizer(testClass, AnnotatedClass.serversOf(owner));
     }
 }

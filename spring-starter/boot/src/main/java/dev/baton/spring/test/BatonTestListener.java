@@ -2,7 +2,6 @@ package dev.baton.spring.test;
 
 import dev.baton.spring.autoconfigure.StartupClient;
 import dev.baton.testing.RunningServers;
-import org.jspecify.annotations.Nullable;
 import org.springframework.core.Ordered;
 import org.springframework.test.annotation.DirtiesContext.HierarchyMode;
 import org.springframework.test.context.TestContext;
@@ -22,20 +21,21 @@ final class BatonTestListener implements TestExecutionListener, Ordered {
     /** Parallel tests may run on a different thread than the one that set up their class. */
     @Override
     public void prepareTestInstance(TestContext test) {
-        connect(AnnotatedClass.of(test.getTestClass()));
+        connect(test.getTestClass());
     }
 
-    /** Selects the server for applications started on this thread; null means that the properties apply. */
-    static void connect(@Nullable Class<?> owner) {
-        StartupClient.useOnThisThread(owner == null ? null : new TestConnectionDetails(owner));
+    /** Selects the server for applications started on this thread. Without the annotation, the properties apply. */
+    static void connect(Class<?> testClass) {
+        StartupClient.useOnThisThread(
+                AnnotatedClass.of(testClass) == null ? null : new TestConnectionDetails(testClass));
     }
 
     @Override
     public void afterTestClass(TestContext test) {
-        connect(null);
-        Class<?> owner = AnnotatedClass.of(test.getTestClass());
-        if (owner != null) {
-            RunningServers.beforeStop(owner, () -> test.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE));
+        StartupClient.useOnThisThread(null);
+        if (AnnotatedClass.of(test.getTestClass()) != null) {
+            RunningServers.beforeStop(
+                    test.getTestClass(), () -> test.markApplicationContextDirty(HierarchyMode.EXHAUSTIVE));
         }
     }
 }

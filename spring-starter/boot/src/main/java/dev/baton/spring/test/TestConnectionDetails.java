@@ -6,7 +6,7 @@ import dev.baton.testing.RunningServers;
 /**
  * The server of a test class with {@code @BatonTest}.
  *
- * @param testClass the class with the annotation
+ * @param testClass the running class, rather than the annotated one, which may be an abstract base class
  */
 record TestConnectionDetails(Class<?> testClass) implements BatonConnectionDetails {
     @Override

@@ -10,13 +10,18 @@ import dev.baton.spring.config.BatonConfigAutoConfiguration;
 import dev.baton.testing.BatonTest;
 import dev.baton.testing.ConnectString;
 import dev.baton.testing.EmbeddedBaton;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.test.annotation.DirtiesContext;
 
 /** The application of the test uses the server of the test, in any order of the annotations. */
 class BatonTestWithSpringTest {
@@ -66,6 +71,52 @@ class BatonTestWithSpringTest {
         void aConstructorReceivesTheClientOfTheApplication(@ConnectString String servers) {
             ofApplication.sync("/");
             assertThat(ofApplication.diagnostics().toString()).contains(servers);
+        }
+    }
+
+    @SpringBootTest(classes = Application.class)
+    @BatonTest
+    abstract static class Contract {
+        @Nested
+        class Inherited {
+            @Test
+            void usesTheServerOfTheSubclass(@ConnectString String servers, @Autowired BatonConnectionDetails details) {
+                assertThat(details.getConnectString()).isEqualTo(servers);
+            }
+        }
+    }
+
+    @Nested
+    class FirstImplementation extends Contract {}
+
+    @Nested
+    class SecondImplementation extends Contract {}
+
+    static class Database {
+        @Value("${shop.db:default}")
+        String url;
+    }
+
+    /** An application.yaml that enables the embedded server for development also applies to the tests. */
+    @Nested
+    @BatonTest
+    @SpringBootTest(
+            classes = {Application.class, Database.class},
+            properties = {
+                "spring.config.import=baton:/shop.yaml",
+                "baton.config.read-timeout=60s",
+                "baton.embedded.enabled=true"
+            })
+    @DirtiesContext(classMode = DirtiesContext.ClassMode.AFTER_EACH_TEST_METHOD)
+    class EmbeddedServerEnabled {
+        @BeforeAll
+        static void publish(BatonClient client) {
+            client.create("/shop.yaml", "shop.db: test-db".getBytes(StandardCharsets.UTF_8));
+        }
+
+        @RepeatedTest(2)
+        void eachContextImportsFromTheServerOfTheTest(@Autowired Database database) {
+            assertThat(database.url).isEqualTo("test-db");
         }
     }
 
