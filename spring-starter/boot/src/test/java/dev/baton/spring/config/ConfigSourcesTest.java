@@ -419,6 +419,29 @@ class ConfigSourcesTest {
     }
 
     @Test
+    void deletingAllPropertiesOfARunningApplicationKeepsTheCopy() throws Exception {
+        put("/cleared/shop.db", "first-db");
+
+        try (ConfigurableApplicationContext application = run("baton:/cleared")) {
+            put("/cleared/shop.db", "followed-db");
+            awaitDb(application, "followed-db");
+            client.delete("/cleared/shop.db");
+            awaitDb(application, "default");
+        }
+        assertThat(copies()).contains("followed-db");
+    }
+
+    @Test
+    void anOptionalImportWithoutACopyWarnsOfAMissingPermission(CapturedOutput output) throws Exception {
+        put("/optional/shop.db", "prod-db");
+        client.setAcl("/optional", SECRET);
+
+        run("optional:baton:/optional").close();
+
+        assertThat(output).contains("starting without the configuration at /optional: the client has no permission");
+    }
+
+    @Test
     void emptyPathsInANewEnsembleReplaceNeitherThePropertiesNorTheCopy(CapturedOutput output) throws Exception {
         put("/config/prepared/shop/db", "prod-db");
         run("baton:", "baton.config.name=prepared").close();
