@@ -28,6 +28,8 @@ class GrowingTokensTest {
             takeToken(ensemble);
             holdElections(ensemble);
             takeTokenFromNewServer(); // while the ensemble still runs
+        }
+        try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1)) {
             holdElections(ensemble);
         }
         takeTokenFromNewServer();
@@ -84,18 +86,13 @@ class GrowingTokensTest {
         }
     }
 
-    /** Holds elections until the ensemble is ahead of all tokens so far, and takes a token. */
+    /** Holds elections, each of which begins a new epoch, and takes a token. */
     private void holdElections(EmbeddedEnsemble ensemble) {
-        long highest = tokens.get(tokens.size() - 1);
-        long token;
-        do {
-            for (int i = 0; i < 3; i++) {
-                ensemble.member(1).restart();
-                ensemble.awaitServing();
-            }
-            token = tokenOf(ensemble);
-        } while (token < highest);
-        tokens.add(token);
+        for (int i = 0; i < 3; i++) {
+            ensemble.member(1).restart();
+            ensemble.awaitServing();
+        }
+        takeToken(ensemble);
     }
 
     private void takeTokenFromNewServer() {
