@@ -28,6 +28,14 @@ class ShadedTestKitTest {
                 .allSatisfy(netty -> assertThat(netty.artifactVersion()).startsWith("4.1."));
     }
 
+    /** The version files do not reveal classes that were bundled without relocation. */
+    @Test
+    void theNettyOfTheServerIsRelocated() {
+        assertThat(getClass().getResource("/io/netty/channel/IoHandler.class"))
+                .as("a class that is new in Netty 4.2")
+                .isNull();
+    }
+
     @Test
     void theApplicationSurvivesAFault(@Autowired BatonClient client, TestEnsemble servers) throws InterruptedException {
         client.create("/orders", null);
