@@ -1,5 +1,6 @@
 package dev.baton.server;
 
+import dev.baton.server.config.ProcessDefaults;
 import dev.baton.server.file.FileOpener;
 import dev.baton.server.file.NewHistory;
 import dev.baton.server.file.StoredHistory;
@@ -66,8 +67,7 @@ public final class DataDirectories {
     /** Tests start many servers a second, so the clock alone would give the next forked JVM a lower epoch. */
     @SuppressWarnings("try") // the lock is only held
     private static synchronized long updateLastEpoch(LongUnaryOperator update) {
-        String user = System.getProperty("user.name", "").replaceAll("\\W", "_");
-        Path file = Path.of(System.getProperty("java.io.tmpdir"), "baton-test-epoch-" + user);
+        Path file = ProcessDefaults.testEpochFile();
         lastEpoch = update.applyAsLong(lastEpoch);
         try (FileChannel channel = FileChannel.open(
                         file,

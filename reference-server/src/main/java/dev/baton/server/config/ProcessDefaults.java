@@ -1,5 +1,6 @@
 package dev.baton.server.config;
 
+import java.nio.file.Path;
 import java.security.Security;
 import org.jspecify.annotations.Nullable;
 
@@ -30,5 +31,11 @@ public final class ProcessDefaults {
         if (untouched && System.getProperty(system) == null) {
             Security.setProperty(security, NO_CACHE);
         }
+    }
+
+    /** Returns the file in which this user's test and development servers record their highest epoch. */
+    public static Path testEpochFile() {
+        String user = System.getProperty("user.name", "").replaceAll("\\W", "_");
+        return Path.of(System.getProperty("java.io.tmpdir"), "baton-test-epoch-" + user);
     }
 }
