@@ -3,12 +3,18 @@ package dev.baton.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.client.BatonClient;
+import dev.baton.server.DataDirectories;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
 class GrowingTokensTest {
@@ -22,6 +28,8 @@ class GrowingTokensTest {
             takeToken(ensemble);
             holdElections(ensemble);
             takeTokenFromNewServer(); // while the ensemble still runs
+        }
+        try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1)) {
             holdElections(ensemble);
         }
         takeTokenFromNewServer();
@@ -36,18 +44,55 @@ class GrowingTokensTest {
         assertThat(tokens.get(0) >> Integer.SIZE).isGreaterThanOrEqualTo(before.toSeconds());
     }
 
-    /** Holds elections until the ensemble is ahead of all tokens so far, and takes a token. */
-    private void holdElections(EmbeddedEnsemble ensemble) {
-        long highest = tokens.get(tokens.size() - 1);
-        long token;
-        do {
-            for (int i = 0; i < 3; i++) {
-                ensemble.member(1).restart();
-                ensemble.awaitServing();
+    @Test
+    @Tag("extended")
+    void tokensGrowFromOneJvmToTheNextEvenIfTheyAreAheadOfTheClock(@TempDir Path dir) throws Exception {
+        Path token = dir.resolve("token");
+        for (String epochs : List.of("1000", "0")) {
+            Process fork = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-Djava.io.tmpdir=" + dir,
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            Fork.class.getName(),
+                            epochs,
+                            token.toString())
+                    .redirectErrorStream(true)
+                    .redirectOutput(dir.resolve("log").toFile())
+                    .start();
+            try {
+                assertThat(fork.waitFor())
+                        .as("%s", Files.readString(dir.resolve("log")))
+                        .isZero();
+            } finally {
+                fork.destroyForcibly();
             }
-            token = tokenOf(ensemble);
-        } while (token < highest);
-        tokens.add(token);
+            tokens.add(Long.valueOf(Files.readString(token)));
+        }
+
+        assertThat(tokens).isSorted().doesNotHaveDuplicates();
+    }
+
+    /** Uses up a number of epochs, as a fast test suite does, and writes the token of its last server to a file. */
+    static final class Fork {
+        public static void main(String[] args) throws IOException {
+            for (int i = 0; i < Integer.parseInt(args[0]); i++) {
+                DataDirectories.initialize(List.of());
+            }
+            try (EmbeddedBaton server = EmbeddedBaton.start()) {
+                Files.writeString(Path.of(args[1]), String.valueOf(tokenOf(server)));
+            }
+        }
+    }
+
+    /** Holds elections, each of which begins a new epoch, and takes a token. */
+    private void holdElections(EmbeddedEnsemble ensemble) {
+        for (int i = 0; i < 3; i++) {
+            ensemble.member(1).restart();
+            ensemble.awaitServing();
+        }
+        takeToken(ensemble);
     }
 
     private void takeTokenFromNewServer() {
