@@ -30,8 +30,8 @@ class Execution(val lease: FencedLease, val end: CompletableDeferred<Unit> = Com
 open class Reports {
     open val started = Channel<Execution>(Channel.UNLIMITED)
 
-    // February 30 never comes, so the job runs only on request.
-    @ClusterScheduled(name = "reports", cron = "0 0 0 30 2 *")
+    // The first scheduled run is ten years away, so the job runs only on request.
+    @ClusterScheduled(name = "reports", fixedDelayString = "3650d")
     open suspend fun write() = execute()
 
     @LeaderOnly("reports")

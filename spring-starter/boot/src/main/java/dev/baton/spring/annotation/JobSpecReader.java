@@ -3,6 +3,7 @@ package dev.baton.spring.annotation;
 import dev.baton.recipes.scheduler.JobSpec;
 import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Objects;
@@ -48,7 +49,11 @@ record JobSpecReader(ClusterScheduled annotation, StringValueResolver resolver) 
             spec = JobSpec.ofFixedDelay(name(), delay);
         } else {
             boolean hasNoSeconds = StringUtils.tokenizeToStringArray(cron, " ").length == 5;
-            spec = JobSpec.of(name(), CronExpression.parse(hasNoSeconds ? "0 " + cron : cron)::next, cron, zone());
+            CronExpression times = CronExpression.parse(hasNoSeconds ? "0 " + cron : cron);
+            if (times.next(LocalDateTime.now(zone())) == null) {
+                throw new IllegalArgumentException("the cron expression " + cron + " never matches");
+            }
+            spec = JobSpec.of(name(), times::next, cron, zone());
         }
         spec = spec.withMisfire(annotation.misfire());
         return Optional.of(initial == null || initial.isNegative() ? spec : spec.withInitialDelay(initial));

@@ -114,7 +114,7 @@ class BatonEndpointAutoConfigurationTest {
     }
 
     static class Report {
-        @ClusterScheduled(name = "report", cron = "0 0 0 30 2 *")
+        @ClusterScheduled(name = "report", fixedDelayString = "3650d")
         public void report() {}
     }
 

@@ -47,7 +47,7 @@ import reactor.core.publisher.Mono;
 @Timeout(180)
 class JobRunsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final String NEVER = "0 0 0 30 2 *";
+    private static final String TEN_YEARS = "3650d";
 
     private final String scope = UUID.randomUUID().toString();
     private final Works works = new Works();
@@ -101,7 +101,7 @@ class JobRunsTest {
         @Override
         public void run() {}
 
-        @ClusterScheduled(name = "blocking", cron = NEVER, misfire = MisfirePolicy.SKIP)
+        @ClusterScheduled(name = "blocking", fixedDelayString = TEN_YEARS, misfire = MisfirePolicy.SKIP)
         public void blocking() throws InterruptedException, ExecutionException {
             CompletableFuture<String> result = works.start(CurrentLease.get());
             try {
@@ -113,18 +113,18 @@ class JobRunsTest {
             }
         }
 
-        @ClusterScheduled(name = "future", cron = NEVER)
+        @ClusterScheduled(name = "future", fixedDelayString = TEN_YEARS)
         public CompletionStage<String> future() {
             return works.start(CurrentLease.get());
         }
 
-        @ClusterScheduled(name = "mono", cron = NEVER)
-        @ClusterScheduled(name = "second", cron = NEVER)
+        @ClusterScheduled(name = "mono", fixedDelayString = TEN_YEARS)
+        @ClusterScheduled(name = "second", fixedDelayString = TEN_YEARS)
         public Mono<String> mono() {
             return works.mono();
         }
 
-        @ClusterScheduled(name = "flux", cron = NEVER)
+        @ClusterScheduled(name = "flux", fixedDelayString = TEN_YEARS)
         public Flux<String> flux() {
             return Flux.just("first").concatWith(works.mono());
         }
