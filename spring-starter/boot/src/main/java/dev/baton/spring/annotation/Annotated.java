@@ -81,8 +81,12 @@ final class Annotated {
     static Map<String, Class<?>> beanTypes(ConfigurableListableBeanFactory beans) {
         Map<String, Class<?>> types = new LinkedHashMap<>();
         for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
-            // the scoped proxy has the same type, and is the bean that the application calls
-            Class<?> type = ScopedProxyUtils.isScopedTarget(name) ? null : beans.getType(name, false);
+            // The application calls the scoped proxy, but only its target has the annotations if the proxy is
+            // interface-based.
+            String target = ScopedProxyUtils.getTargetBeanName(name);
+            Class<?> type = ScopedProxyUtils.isScopedTarget(name)
+                    ? null
+                    : beans.getType(beans.containsBeanDefinition(target) ? target : name, false);
             if (type != null) {
                 types.put(name, ClassUtils.getUserClass(type));
             }

@@ -87,13 +87,24 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
-        // the job calls the scoped proxy, which finds the current instance, for example after a refresh
-        if (ScopedProxyUtils.isScopedTarget(beanName)) {
-            return bean;
+        Class<?> type = AopUtils.getTargetClass(bean);
+        if (!ScopedProxyUtils.isScopedTarget(beanName)) {
+            ProxyCheck.check(beans, beanName, bean, ClusterScheduled.class);
+            addJobs(beanName, bean, type);
+        } else if (!Annotated.methods(type, ClusterScheduled.class).isEmpty()) {
+            // The job calls the scoped proxy, which finds the current instance, for example after a refresh. If the
+            // bean is declared as an interface, its jobs are unknown until the first instance exists.
+            String name = ScopedProxyUtils.getOriginalBeanName(beanName);
+            Object proxy = beans.getBean(name);
+            if (beansWithJobs.add(name)) {
+                addJobs(name, proxy, type);
+            }
         }
-        ProxyCheck.check(beans, beanName, bean, ClusterScheduled.class);
-        Map<Method, ClusterScheduled> methods =
-                Annotated.methods(AopUtils.getTargetClass(bean), ClusterScheduled.class);
+        return bean;
+    }
+
+    private void addJobs(String beanName, Object bean, Class<?> type) {
+        Map<Method, ClusterScheduled> methods = Annotated.methods(type, ClusterScheduled.class);
         for (Method method : methods.keySet()) {
             Annotated.all(method, ClusterScheduled.class)
                     .forEach(annotation -> add(beanName, bean, method, annotation));
@@ -103,7 +114,6 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
             beansWithJobs.add(beanName);
             scheduleIfRunning();
         }
-        return bean;
     }
 
     /**

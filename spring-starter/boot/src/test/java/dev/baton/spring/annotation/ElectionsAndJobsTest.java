@@ -267,9 +267,27 @@ class ElectionsAndJobsTest {
         }
     }
 
+    @Scope(value = "prototype", proxyMode = ScopedProxyMode.INTERFACES)
+    static class JobBehindInterface implements Runnable {
+        @Override
+        @ClusterScheduled(name = "hidden", cron = "@yearly")
+        public void run() {}
+    }
+
+    @Import(org.springframework.cloud.context.scope.refresh.RefreshScope.class)
+    static class RefreshedInterface {
+        @Bean
+        @RefreshScope
+        Runnable job() {
+            return new JobBehindInterface();
+        }
+    }
+
     static Stream<Arguments> unusualBeans() {
         return Stream.of(
                 Arguments.of(Refreshed.class, "refreshed"),
+                Arguments.of(JobBehindInterface.class, "hidden"),
+                Arguments.of(RefreshedInterface.class, "hidden"),
                 Arguments.of(Early.class, "early"),
                 Arguments.of(Reminders.class, "reminders"));
     }
