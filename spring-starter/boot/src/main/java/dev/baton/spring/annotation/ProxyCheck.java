@@ -12,6 +12,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.util.ClassUtils;
 
 /** Detects, at bean creation, annotated methods that a proxy cannot intercept and that would run without the lock. */
 final class ProxyCheck {
@@ -29,6 +30,13 @@ final class ProxyCheck {
             ConfigurableListableBeanFactory beans, String name, Object bean, Class<? extends Annotation> annotation) {
         Class<?> type = AopUtils.getTargetClass(bean);
         checkIntroducedInterfaces(bean, type, annotation);
+        checkType(beans, name, type, annotation);
+    }
+
+    /** Makes the checks that need no instance of the bean. */
+    static void checkType(
+            ConfigurableListableBeanFactory beans, String name, Class<?> type, Class<? extends Annotation> annotation) {
+        checkInheritedImplementations(type, annotation);
         Set<Method> methods = Annotated.methods(type, annotation).keySet();
         for (Method method : methods) {
             String wrong = problemOf(type, method);
@@ -81,6 +89,22 @@ final class ProxyCheck {
                     method,
                     "the method is package-private, and the bean's class " + type.getName() + " is in another package",
                     "Make the method public or protected.");
+        }
+    }
+
+    /** Spring looks for annotations from the declaring class upwards, so it misses the interfaces of a subclass. */
+    private static void checkInheritedImplementations(Class<?> type, Class<? extends Annotation> annotation) {
+        for (Class<?> implemented : ClassUtils.getAllInterfacesForClassAsSet(type)) {
+            for (Method method : Annotated.methods(implemented, annotation).keySet()) {
+                if (Annotated.all(AopUtils.getMostSpecificMethod(method, type), annotation)
+                        .isEmpty()) {
+                    throw refusal(
+                            annotation,
+                            method,
+                            "the implementation is inherited from a class that does not implement the interface, so Spring ignores the annotation",
+                            "Override the method in " + type.getName() + ".");
+                }
+            }
         }
     }
 
