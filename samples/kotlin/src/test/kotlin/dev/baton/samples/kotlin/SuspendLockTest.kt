@@ -149,6 +149,14 @@ class SuspendLockTest(private val client: BatonClient) {
     }
 
     @Test
+    fun `an undeclared flow is rejected`() = runBlocking {
+        val outcome = runCatching { payments.pay("undeclared") { flow { emit(1) } } }
+
+        assertTrue("Declare the return type" in outcome.exceptionOrNull()?.message.orEmpty())
+        assertFalse(isLocked("undeclared"))
+    }
+
+    @Test
     fun `null, exceptions and flows reach the caller`() = runBlocking {
         assertEquals(null, payments.pay<String?>("results") { null })
         assertEquals("declined", runCatching { payments.pay("results") { error("declined") } }.exceptionOrNull()?.message)

@@ -3,10 +3,14 @@ package dev.baton.spring.annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Collection;
 import java.util.Date;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +20,7 @@ import java.util.SortedSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.expression.spel.SpelNode;
 import org.springframework.expression.spel.ast.CompoundExpression;
@@ -41,10 +46,12 @@ final class KeyCheck {
     private static final Pattern INDEXED_PARAMETER = Pattern.compile("[ap](\\d{1,3})");
 
     private final Method method;
+    private final Class<?> beanType;
     private final List<@Nullable String> parameters;
 
-    private KeyCheck(Method method, @Nullable String @Nullable [] parameters) {
+    private KeyCheck(Method method, Class<?> beanType, @Nullable String @Nullable [] parameters) {
         this.method = method;
+        this.beanType = beanType;
         this.parameters = parameters == null ? List.of() : Arrays.asList(parameters);
     }
 
@@ -54,8 +61,9 @@ final class KeyCheck {
      * @param parameters the names of the method's parameters, or null if they are not known
      * @throws IllegalArgumentException if the key is unusable; the message says why
      */
-    static void checkExpression(SpelNode key, Method method, @Nullable String @Nullable [] parameters) {
-        KeyCheck check = new KeyCheck(method, parameters);
+    static void checkExpression(
+            SpelNode key, Method method, Class<?> beanType, @Nullable String @Nullable [] parameters) {
+        KeyCheck check = new KeyCheck(method, beanType, parameters);
         check.checkVariables(key);
         check.checkOperand(key);
     }
@@ -77,6 +85,10 @@ final class KeyCheck {
             }
             return;
         }
+        if (node instanceof VariableReference) {
+            checkContents(typeOfVariable(node.toStringAST().substring(1)), new HashSet<>());
+            return;
+        }
         Class<?> type = LockRequest.Root.class;
         if (node instanceof CompoundExpression) {
             for (int i = 0; i < node.getChildCount(); i++) {
@@ -91,7 +103,7 @@ final class KeyCheck {
     /** Returns the declared type of one step of an expression, or {@code Object} if it is not known. */
     private Class<?> typeOf(SpelNode step, Class<?> owner) {
         if (step instanceof VariableReference) {
-            return typeOfVariable(step.toStringAST().substring(1));
+            return typeOfVariable(step.toStringAST().substring(1)).toClass();
         }
         if (step instanceof PropertyOrFieldReference property && !owner.isArray() && owner != Class.class) {
             return typeOfProperty(owner, property.getName());
@@ -108,12 +120,12 @@ final class KeyCheck {
         return Object.class;
     }
 
-    private Class<?> typeOfVariable(String name) {
+    private ResolvableType typeOfVariable(String name) {
         if (name.equals("root")) {
-            return LockRequest.Root.class;
+            return ResolvableType.forClass(LockRequest.Root.class);
         }
         if (name.equals("this")) {
-            return Object.class;
+            return ResolvableType.NONE;
         }
         Matcher indexed = INDEXED_PARAMETER.matcher(name);
         int index = parameters.indexOf(name);
@@ -127,7 +139,7 @@ final class KeyCheck {
                                     + " first parameter"
                             : "the method has no parameter " + name + ", only " + parameters);
         }
-        return method.getParameterTypes()[index];
+        return ResolvableType.forMethodParameter(method, index, beanType);
     }
 
     private static Class<?> typeOfProperty(Class<?> owner, String name) {
@@ -148,9 +160,40 @@ final class KeyCheck {
     }
 
     private static void checkType(Class<?> type) {
+        checkContents(ResolvableType.forClass(type), new HashSet<>());
+    }
+
+    /** Checks a type and the types whose string forms are part of its own. */
+    private static void checkContents(ResolvableType type, Set<Type> seen) {
+        if (!seen.add(type.getType())) {
+            return;
+        }
+        Class<?> raw = type.toClass();
+        checkStringForm(raw);
+        if (raw == Optional.class || (raw.isInterface() && Collection.class.isAssignableFrom(raw))) {
+            checkContents(type.getGeneric(), seen);
+        } else if (hasGeneratedToString(raw)) {
+            // Unlike getRecordComponents(), this does not fail in a native image that lacks reflection hints.
+            for (Field field : raw.getDeclaredFields()) {
+                if (!Modifier.isStatic(field.getModifiers())) {
+                    checkContents(ResolvableType.forField(field, type), seen);
+                }
+            }
+        }
+    }
+
+    /** The compiler declares a record's {@code toString()} final. A handwritten one may leave components out. */
+    private static boolean hasGeneratedToString(Class<?> type) {
+        Method method = ReflectionUtils.findMethod(type, "toString");
+        return type.isRecord() && method != null && Modifier.isFinal(method.getModifiers());
+    }
+
+    private static void checkStringForm(Class<?> type) {
         require(!type.isArray(), type, "is an array, whose toString() depends on its identity");
         require(
                 !(Set.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type))
+                        || EnumSet.class.isAssignableFrom(type)
+                        || EnumMap.class.isAssignableFrom(type)
                         || SortedSet.class.isAssignableFrom(type)
                         || SortedMap.class.isAssignableFrom(type),
                 type,
@@ -211,6 +254,9 @@ final class KeyCheck {
         checkType(value.getClass());
         if (value instanceof Collection<?> elements) {
             elements.forEach(KeyCheck::checkValue);
+        } else if (value instanceof Map<?, ?> map) {
+            map.keySet().forEach(KeyCheck::checkValue);
+            map.values().forEach(KeyCheck::checkValue);
         } else if (value instanceof Optional<?> optional) {
             optional.ifPresent(KeyCheck::checkValue);
         }

@@ -81,7 +81,10 @@ record LockRequest(String method, String path, Duration timeout) {
                 try {
                     SpelExpression key = getParser().parseRaw(lock.key().isEmpty() ? "''" : lock.key());
                     KeyCheck.checkExpression(
-                            key.getAST(), method, getParameterNameDiscoverer().getParameterNames(method));
+                            key.getAST(),
+                            method,
+                            type,
+                            getParameterNameDiscoverer().getParameterNames(method));
                 } catch (ParseException e) {
                     throw ProxyCheck.refusal(
                             ClusterLock.class,

@@ -14,6 +14,7 @@ import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscriber;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.ReactiveAdapter;
+import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Operators;
@@ -40,6 +41,10 @@ final class ReactiveCalls {
         ReactiveAdapter adapter = ResultCheck.adapterOf(method.getReturnType());
         if (adapter == null) {
             String result = new MethodParameter(method, -1).getParameterType().getName();
+            if (result.equals(Object.class.getName())) {
+                return work.singleOrEmpty()
+                        .doOnNext(value -> ResultCheck.checkValue(ClassUtils.getQualifiedMethodName(method), value));
+            }
             return result.equals(ResultCheck.FLOW) ? work : work.singleOrEmpty();
         }
         return adapter.fromPublisher(adapter.isMultiValue() ? work : work.singleOrEmpty());

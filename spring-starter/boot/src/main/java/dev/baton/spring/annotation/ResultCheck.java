@@ -28,6 +28,7 @@ final class ResultCheck {
             "java.util.stream.BaseStream",
             "kotlin.sequences.Sequence",
             "kotlinx.coroutines.Job",
+            "kotlinx.coroutines.channels.ReceiveChannel",
             FLOW,
             "org.reactivestreams.Publisher",
             "org.springframework.web.context.request.async.DeferredResult",
@@ -117,7 +118,9 @@ final class ResultCheck {
     }
 
     private static @Nullable Class<?> deferredIn(ResolvableType type, int depth) {
-        for (ResolvableType argument : type.getGenerics()) {
+        ResolvableType[] arguments =
+                type.isArray() ? new ResolvableType[] {type.getComponentType()} : type.getGenerics();
+        for (ResolvableType argument : arguments) {
             if (isDeferred(argument.toClass())) {
                 return argument.toClass();
             }

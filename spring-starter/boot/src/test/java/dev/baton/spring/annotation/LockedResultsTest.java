@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -144,6 +145,7 @@ class LockedResultsTest {
                 List.of(new Order()),
                 Optional.of(new Order()),
                 Set.of(1, 2),
+                new TreeMap<>(Map.of("ids", Set.of(1, 2))),
                 new Shipment(new Order()))) {
             assertThatThrownBy(() -> service.call(key, () -> "ran"), "%s", key)
                     .isInstanceOf(IllegalArgumentException.class)
