@@ -3,14 +3,18 @@ package dev.baton.spring.annotation;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -19,6 +23,7 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ObjectUtils;
 
 /** Detects other annotations and uses of a method that would defeat one of Baton's annotations. */
@@ -29,8 +34,10 @@ final class NeighborCheck {
     private static final List<String> CALLBACKS = List.of(
             "jakarta.annotation.PostConstruct",
             "jakarta.annotation.PreDestroy",
+            "jakarta.annotation.Resource",
             "jakarta.inject.Inject",
-            Autowired.class.getName());
+            Autowired.class.getName(),
+            Value.class.getName());
 
     private NeighborCheck() {}
 
@@ -54,12 +61,21 @@ final class NeighborCheck {
                     "Move the annotation to another method. For work at start-up, use an @EventListener for"
                             + " ApplicationReadyEvent.");
         }
+        Class<?> result = method.getReturnType();
+        if (neighbors.isPresent(Bean.class) && result.isAnnotationPresent(FunctionalInterface.class)) {
+            throw ProxyCheck.refusal(
+                    annotation,
+                    method,
+                    "the annotation would apply only while the " + result.getSimpleName()
+                            + " is created, not when it is called",
+                    "Implement the interface in a class and annotate its method, or call an annotated method of another bean.");
+        }
         if (annotation == ClusterScheduled.class) {
             checkJob(type, method, neighbors);
             return;
         }
         if (annotation == LeaderOnly.class) {
-            checkEvents(method, neighbors);
+            checkEvents(type, method, neighbors);
         }
         if (neighbors.isPresent(Scheduled.class)
                 && beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false).length == 0) {
@@ -85,7 +101,21 @@ final class NeighborCheck {
         return beans.containsBeanDefinition(beanName)
                 && beans.getMergedBeanDefinition(beanName) instanceof AbstractBeanDefinition definition
                 && (ObjectUtils.containsElement(definition.getInitMethodNames(), name)
-                        || ObjectUtils.containsElement(definition.getDestroyMethodNames(), name));
+                        || ObjectUtils.containsElement(definition.getDestroyMethodNames(), name)
+                        || (isInferredDestroyMethod(definition, type, method) && !beans.isFactoryBean(beanName)));
+    }
+
+    /** Spring closes an {@code AutoCloseable}, and calls {@code close} or {@code shutdown} on the result of a bean method. */
+    private static boolean isInferredDestroyMethod(AbstractBeanDefinition definition, Class<?> type, Method method) {
+        String declared = definition.getDestroyMethodName();
+        boolean inferred = declared == null
+                ? AutoCloseable.class.isAssignableFrom(type)
+                : declared.equals(AbstractBeanDefinition.INFER_METHOD);
+        return inferred
+                && !definition.isPrototype()
+                && !DisposableBean.class.isAssignableFrom(type)
+                && Modifier.isPublic(method.getModifiers())
+                && method.getName().equals(ClassUtils.hasMethod(type, "close") ? "close" : "shutdown");
     }
 
     private static void checkJob(Class<?> type, Method method, MergedAnnotations neighbors) {
@@ -113,12 +143,14 @@ final class NeighborCheck {
         }
     }
 
-    private static void checkEvents(Method method, MergedAnnotations neighbors) {
+    private static void checkEvents(Class<?> type, Method method, MergedAnnotations neighbors) {
         MergedAnnotation<EventListener> listener = neighbors.get(EventListener.class);
-        if (!listener.isPresent()) {
+        boolean implementsListener = ApplicationListener.class.isAssignableFrom(type)
+                && method.getName().equals("onApplicationEvent");
+        if (!listener.isPresent() && !implementsListener) {
             return;
         }
-        Class<?>[] declared = listener.getClassArray("classes");
+        Class<?>[] declared = listener.isPresent() ? listener.getClassArray("classes") : new Class<?>[0];
         for (Class<?> event : declared.length > 0 ? declared : method.getParameterTypes()) {
             if (event == LeadershipLostEvent.class || event == ContextClosedEvent.class) {
                 throw ProxyCheck.refusal(

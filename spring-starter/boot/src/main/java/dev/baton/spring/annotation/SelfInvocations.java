@@ -3,9 +3,9 @@ package dev.baton.spring.annotation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Method;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,37 +15,59 @@ import org.springframework.asm.Handle;
 import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.Opcodes;
 import org.springframework.asm.Type;
+import org.springframework.core.BridgeMethodResolver;
+import org.springframework.util.ReflectionUtils;
 
 /**
- * Scans the bytecode of a class and its superclasses for self-invocations of annotated methods, which bypass the proxy.
+ * Scans the bytecode of a class, its supertypes and their inner classes for self-invocations of annotated methods, which bypass the proxy.
  */
 final class SelfInvocations extends ClassVisitor {
     private static final Logger LOG = LoggerFactory.getLogger(SelfInvocations.class);
 
     private final Class<?> type;
     private final Set<String> annotated;
-    private final Set<String> found = new TreeSet<>();
+    private final Set<String> found;
 
-    private SelfInvocations(Class<?> type, Set<Method> methods) {
+    /** The internal name of the class to read: the type itself or one of its inner classes. */
+    private final String scanned;
+
+    private SelfInvocations(Class<?> type, String scanned, Set<String> annotated, Set<String> found) {
         super(Opcodes.ASM9);
         this.type = type;
-        this.annotated = methods.stream()
-                .map(method -> method.getName() + Type.getMethodDescriptor(method))
-                .collect(Collectors.toSet());
+        this.scanned = scanned;
+        this.annotated = annotated;
+        this.found = found;
     }
 
     /** Returns the calls as {@code Type.caller calls method}. */
     static Set<String> find(Class<?> type, Set<Method> methods) {
+        Set<String> annotated = new HashSet<>();
+        // A generic supertype calls the method through its bridge, which has another descriptor.
+        ReflectionUtils.doWithMethods(
+                type,
+                method -> annotated.add(method.getName() + Type.getMethodDescriptor(method)),
+                method -> methods.contains(BridgeMethodResolver.findBridgedMethod(method)));
+        methods.forEach(method -> annotated.add(method.getName() + Type.getMethodDescriptor(method)));
         Set<String> found = new TreeSet<>();
-        for (Class<?> at = type; at != null && at != Object.class; at = at.getSuperclass()) {
-            found.addAll(new SelfInvocations(at, methods).read());
-        }
+        scan(type, annotated, found);
         return found;
     }
 
-    private Set<String> read() {
-        String file = type.getName().substring(type.getName().lastIndexOf('.') + 1) + ".class";
-        try (InputStream in = type.getResourceAsStream(file)) {
+    private static void scan(@Nullable Class<?> type, Set<String> annotated, Set<String> found) {
+        if (type == null
+                || type == Object.class
+                || (type.isInterface() && type.getName().startsWith("java."))) {
+            return;
+        }
+        new SelfInvocations(type, Type.getInternalName(type), annotated, found).read();
+        scan(type.getSuperclass(), annotated, found);
+        for (Class<?> implemented : type.getInterfaces()) {
+            scan(implemented, annotated, found);
+        }
+    }
+
+    private void read() {
+        try (InputStream in = type.getResourceAsStream("/" + scanned + ".class")) {
             if (in != null) {
                 new ClassReader(in).accept(this, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
             }
@@ -53,12 +75,23 @@ final class SelfInvocations extends ClassVisitor {
             // ASM throws the unchecked exception if the class file version is too new for it
             LOG.debug("cannot read the bytecode of a class class={}", type.getName(), e);
         }
-        return found;
+    }
+
+    /** Kotlin compiles each suspending lambda, such as the block of {@code withContext}, to an inner class. */
+    @Override
+    public void visitInnerClass(String name, @Nullable String outerName, @Nullable String innerName, int access) {
+        if (name.startsWith(scanned + "$")) {
+            new SelfInvocations(type, name, annotated, found).read();
+        }
     }
 
     @Override
     public @Nullable MethodVisitor visitMethod(
             int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
+        // In an interface, these are helpers and the lambdas of combinators such as andThen, which are rarely used.
+        if (type.isInterface() && (access & (Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC)) != 0) {
+            return null;
+        }
         // bridges and Kotlin's methods for default arguments only forward a call that goes through the proxy
         return (access & Opcodes.ACC_BRIDGE) != 0 || name.endsWith("$default") ? null : new Caller(name);
     }
@@ -71,6 +104,7 @@ final class SelfInvocations extends ClassVisitor {
         private final String caller;
         private final Set<String> calls = new TreeSet<>();
         private boolean hasOtherReference;
+        private boolean hasThis = scanned.equals(Type.getInternalName(type));
 
         Caller(String caller) {
             super(Opcodes.ASM9);
@@ -79,8 +113,11 @@ final class SelfInvocations extends ClassVisitor {
 
         @Override
         public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean ofInterface) {
-            if (owner.equals(Type.getInternalName(type)) && annotated.contains(name + descriptor)) {
-                calls.add(type.getSimpleName() + "." + caller + " calls " + name);
+            // An override that calls super has been intercepted already. Kotlin adds a suffix to its name.
+            boolean callsSuper = opcode == Opcodes.INVOKESPECIAL && !(caller + "$").startsWith(name + "$");
+            if ((callsSuper || owner.equals(Type.getInternalName(type))) && annotated.contains(name + descriptor)) {
+                String inner = scanned.substring(type.getName().length());
+                calls.add(type.getSimpleName() + inner + "." + caller + " calls " + name);
             }
         }
 
@@ -97,7 +134,11 @@ final class SelfInvocations extends ClassVisitor {
 
         @Override
         public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-            hasOtherReference |= descriptor.equals(Type.getDescriptor(type));
+            if (descriptor.equals(Type.getDescriptor(type))) {
+                boolean enclosingInstance = name.startsWith("this$");
+                hasThis |= enclosingInstance;
+                hasOtherReference |= !enclosingInstance;
+            }
         }
 
         @Override
@@ -107,7 +148,7 @@ final class SelfInvocations extends ClassVisitor {
 
         @Override
         public void visitEnd() {
-            if (!hasOtherReference) {
+            if (hasThis && !hasOtherReference) {
                 found.addAll(calls);
             }
         }

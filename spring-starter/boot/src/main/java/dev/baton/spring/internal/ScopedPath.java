@@ -8,6 +8,7 @@ import org.springframework.core.env.Environment;
 /** Keeps the jobs, elections and ShedLock names of different applications apart. */
 public final class ScopedPath {
     private static final String ROOT = "/scopes";
+    private static final String NAME = "spring.application.name";
 
     private ScopedPath() {}
 
@@ -15,13 +16,11 @@ public final class ScopedPath {
      * Returns {@code /scopes/<scope>/<kind>}.
      *
      * @param user the feature that needs the scope, for the error message
-     * @throws BatonConfigurationException if the application has neither a scope nor a name
+     * @throws BatonConfigurationException if the application has neither a scope nor a stable name
      */
     public static String of(Environment environment, String kind, String user) {
         Binder binder = Binder.get(environment);
-        String scope = binder.bind("baton.scope", String.class)
-                .orElseGet(() ->
-                        binder.bind("spring.application.name", String.class).orElse(""));
+        String scope = binder.bind("baton.scope", String.class).orElseGet(() -> applicationName(binder));
         if (scope.isBlank() || scope.contains("${")) {
             throw new BatonConfigurationException(
                     "baton.scope",
@@ -31,5 +30,18 @@ public final class ScopedPath {
                             + " the same scope share their jobs, elections and ShedLock names.");
         }
         return LockPath.of(ROOT, scope) + "/" + kind;
+    }
+
+    /** Rejects a random name. An explicit scope may be random, which is one way to keep tests apart. */
+    private static String applicationName(Binder binder) {
+        String name = binder.bind(NAME, String.class).orElse("");
+        if (!name.equals(binder.bind(NAME, String.class).orElse(""))) {
+            throw new BatonConfigurationException(
+                    NAME,
+                    name,
+                    "the name is different each time it is resolved, so every instance would have its own scope",
+                    "Set baton.scope to the same value on all instances.");
+        }
+        return name;
     }
 }

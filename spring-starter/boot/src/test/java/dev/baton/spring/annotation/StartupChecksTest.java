@@ -9,6 +9,7 @@ import dev.baton.spring.shedlock.BatonLockProviderAutoConfiguration;
 import jakarta.persistence.Entity;
 import java.time.LocalDate;
 import java.util.Date;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -22,6 +23,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import kotlin.Metadata;
 import kotlin.coroutines.Continuation;
+import kotlinx.coroutines.channels.ReceiveChannel;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,12 +31,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.CommandLineRunner;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.env.RandomValuePropertySource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
@@ -259,6 +267,88 @@ class StartupChecksTest {
 
     static class InheritedPackagePrivate extends BaseInAnotherPackage {}
 
+    static class ImpossibleDate {
+        @ClusterScheduled(name = "x", cron = "0 0 30 2 *")
+        void work() {}
+    }
+
+    record Visit(long shop, Customer customer) {}
+
+    static class EntityInRecord {
+        @ClusterLock(name = "x", key = "#visit")
+        void work(Visit visit) {}
+    }
+
+    static class EntitiesInList {
+        @ClusterLock(name = "x", key = "'a' + #customers")
+        void work(List<Customer> customers) {}
+    }
+
+    static class Store<T> {
+        @ClusterLock(name = "x", key = "'a' + #item")
+        void work(T item) {}
+    }
+
+    static class EntityAsTypeArgument extends Store<Customer> {}
+
+    static class ArrayOfFutures {
+        @ClusterLock(name = "x")
+        CompletableFuture<?>[] work() {
+            return null;
+        }
+    }
+
+    static class ChannelResult {
+        @ClusterLock(name = "x")
+        ReceiveChannel<String> work() {
+            return null;
+        }
+    }
+
+    static class LockedValue {
+        @ClusterLock(name = "x")
+        @Value("text")
+        void work(String text) {}
+    }
+
+    static class LockedClose implements AutoCloseable {
+        @ClusterLock(name = "x")
+        @Override
+        public void close() {}
+    }
+
+    static class Pool {
+        @LeaderOnly("x")
+        public void shutdown() {}
+    }
+
+    static class InferredShutdown {
+        @Bean
+        Pool pool() {
+            return new Pool();
+        }
+    }
+
+    static class LockedRunnerFactory {
+        @Bean
+        @ClusterLock(name = "x")
+        CommandLineRunner migrate() {
+            return arguments -> {};
+        }
+    }
+
+    static class LeaderOnlyCloseListener implements ApplicationListener<ContextClosedEvent> {
+        @LeaderOnly("x")
+        @Override
+        public void onApplicationEvent(ContextClosedEvent event) {}
+    }
+
+    static class Saver {
+        public void save() {}
+    }
+
+    static class InheritedImplementation extends Saver implements Repository {}
+
     @ParameterizedTest
     @CsvSource({
         "KeyWithoutToString, Order does not override toString()",
@@ -294,6 +384,18 @@ class StartupChecksTest {
         "LeaderOnlyInitializer, bypasses the annotation",
         "LeaderOnlyAtClose, no longer the leader",
         "InheritedPackagePrivate, package-private",
+        "ImpossibleDate, never matches",
+        "EntityInRecord, is an entity",
+        "EntitiesInList, is an entity",
+        "EntityAsTypeArgument, is an entity",
+        "ArrayOfFutures, returns a CompletableFuture",
+        "ChannelResult, returns a ReceiveChannel",
+        "LockedValue, bypasses the annotation",
+        "LockedClose, bypasses the annotation",
+        "InferredShutdown, bypasses the annotation",
+        "LockedRunnerFactory, only while the CommandLineRunner is created",
+        "LeaderOnlyCloseListener, no longer the leader",
+        "InheritedImplementation, Override the method",
     })
     void theStartFails(String type, String message) throws ClassNotFoundException {
         assertFails(runner.withBean(Class.forName(getClass().getName() + "$" + type)), message);
@@ -366,6 +468,52 @@ class StartupChecksTest {
         assertThat(output).doesNotContain("Usable.");
     }
 
+    record Category(String name, List<Category> parents, EnumSet<TimeUnit> units) {}
+
+    record CustomerKey(Customer customer, long id) {
+        @Override
+        public String toString() {
+            return Long.toString(id);
+        }
+    }
+
+    static class Unusual {
+        @ClusterLock(name = "x", key = "{#category, #key}")
+        void records(Category category, CustomerKey key) {}
+
+        @ClusterScheduled(name = "leap-day", cron = "0 0 29 2 *")
+        void leapDay() {}
+
+        @Bean
+        @ClusterLock(name = "x")
+        @Lazy
+        Order createdUnderTheLock() {
+            return new Order();
+        }
+
+        @Bean(destroyMethod = "")
+        LockedClose closedByTheApplication() {
+            return new LockedClose();
+        }
+    }
+
+    @Test
+    void unusualUsesThatWorkAreAccepted() {
+        runner.withBean(Unusual.class).run(context -> assertThat(context).hasNotFailed());
+    }
+
+    private ApplicationContextRunner lazy() {
+        return runner.withInitializer(
+                context -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()));
+    }
+
+    @Test
+    void lazyBeansAreCheckedAtStartup(CapturedOutput output) {
+        lazy().withBean(Billing.class).run(context -> assertThat(output).contains("Add @EnableScheduling"));
+        lazy().withBean(EntityKey.class)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("is an entity"));
+    }
+
     static class Billing {
         @LeaderOnly("billing")
         @Scheduled(cron = "@yearly")
@@ -411,6 +559,44 @@ class StartupChecksTest {
                 .contains("the bean registered has no proxy, so @LeaderOnly has no effect");
     }
 
+    static class Task implements Runnable {
+        @ClusterLock(name = "x")
+        @Override
+        public void run() {}
+    }
+
+    private static Runnable proxy(Object target, Consumer<ProxyFactory> settings) {
+        ProxyFactory factory = new ProxyFactory(target);
+        settings.accept(factory);
+        return (Runnable) factory.getProxy();
+    }
+
+    @Test
+    void aProxyThatCannotTakeTheInterceptorCausesAWarning(CapturedOutput output) {
+        runner.withBean("plain", Runnable.class, () -> proxy(new Task(), factory -> {}))
+                .withBean("frozen", Runnable.class, () -> proxy(new Task(), factory -> factory.setFrozen(true)))
+                .withBean("opaque", Runnable.class, () -> proxy(new Task(), factory -> factory.setOpaque(true)))
+                .withBean("nested", Runnable.class, () -> proxy(proxy(new Task(), factory -> {}), factory -> {}))
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(output)
+                .contains("the bean frozen has", "the bean opaque has", "the bean nested has")
+                .doesNotContain("the bean plain has");
+    }
+
+    @Test
+    void aChildContextWithoutTheAutoConfigurationCausesAWarning(CapturedOutput output) {
+        runner.run(parent -> {
+            runner.withParent(parent).withBean("configured", Locked.class).run(child -> {});
+            new ApplicationContextRunner()
+                    .withParent(parent)
+                    .withBean("bare", Locked.class)
+                    .run(child -> {});
+        });
+
+        assertThat(output).contains("the bean bare has no proxy").doesNotContain("the bean configured has");
+    }
+
     static class Template {
         @ClusterLock(name = "x")
         public void step(String item) {}
@@ -433,9 +619,72 @@ class StartupChecksTest {
         assertThat(output).contains("Template.all calls step", "Template.first calls step");
     }
 
+    interface Handler<T> {
+        void handle(T item);
+
+        default void handleNothing() {
+            handle(null);
+        }
+    }
+
+    static class Indirect extends Locked implements Handler<String> {
+        @ClusterLock(name = "x")
+        @Override
+        public void handle(String item) {}
+
+        @Override
+        public void work() {
+            super.work();
+        }
+
+        void shortcut() {
+            super.work();
+        }
+
+        class Inner {
+            void call() {
+                handle("inner");
+            }
+        }
+
+        static class Client {
+            void call(Indirect bean) {
+                bean.handle("client");
+            }
+        }
+    }
+
+    @Test
+    void callsFromInterfacesAndInnerClassesAndThroughSuperCauseAWarning(CapturedOutput output) {
+        runner.withBean(Indirect.class).run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(output)
+                .contains(
+                        "Handler.handleNothing calls handle",
+                        "Indirect.shortcut calls work",
+                        "Indirect$Inner.call calls handle")
+                .doesNotContain("Indirect.work calls", "Client.call");
+    }
+
     static class Job {
         @ClusterScheduled(name = "clean-up", cron = "@yearly")
         public void run() {}
+    }
+
+    private static ApplicationContextRunner withShedLock(ApplicationContextRunner runner) {
+        return runner.withConfiguration(
+                        AutoConfigurations.of(BatonAutoConfiguration.class, BatonLockProviderAutoConfiguration.class))
+                .withPropertyValues("baton.connect-string=127.0.0.1:1", "baton.close-timeout=10ms");
+    }
+
+    @Test
+    void aRandomApplicationNameIsNotAScope() {
+        ApplicationContextRunner random =
+                withShedLock(runner).withPropertyValues("spring.application.name=shop-${random.uuid}");
+
+        assertFails(random, "different each time");
+        random.withPropertyValues("baton.scope=${random.uuid}")
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test
