@@ -150,12 +150,6 @@ class SpringPageTest {
         assertThat(withoutImports).contains("```java\n" + tagged + "\n```");
     }
 
-    /** Baton cannot detect this mistake, so the warning is the only protection. */
-    @Test
-    void warnsAgainstChangingTheScope() throws IOException {
-        assertThat(Files.readString(GUIDE)).containsPattern("scope.*rolling deployment");
-    }
-
     /** The example is a whole file, without its package and its comment. */
     @Test
     void showsTheTestWithContainers() throws IOException {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.DecoratingProxy;
 import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
+import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ObjectUtils;
 
 /**
@@ -101,15 +103,25 @@ final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
             return advise(bean, beanName);
         }
         if (bean != early && AopUtils.isAopProxy(bean)) {
-            throw new BatonConfigurationException(
-                    "@" + annotation.getSimpleName() + " on the bean " + beanName,
-                    null,
-                    "the bean is part of a circular reference and has two proxies, each with only some of its advice",
-                    "Inject the bean with @Lazy.");
+            throw circularReference(beanName, "it has two proxies, each with only some of its advice");
+        }
+        // If another bean has the early proxy, Spring creates this bean again without cancelling its scheduled tasks.
+        if (Stream.of(beans.getDependentBeans(beanName)).anyMatch(dependent -> !dependent.equals(beanName))
+                && !Annotated.methods(AopUtils.getTargetClass(bean), Scheduled.class)
+                        .isEmpty()) {
+            throw circularReference(beanName, "its @Scheduled methods would run twice");
         }
         // Only the early proxy has the transaction advice. Spring's own processors return the plain bean here, but
         // @Scheduled would then call it without the interceptor.
         return early;
+    }
+
+    private BatonConfigurationException circularReference(String beanName, String consequence) {
+        return new BatonConfigurationException(
+                "@" + annotation.getSimpleName() + " on the bean " + beanName,
+                null,
+                "the bean is part of a circular reference, so " + consequence,
+                "Inject the bean with @Lazy.");
     }
 
     private static Object targetOf(Object bean) {
@@ -152,8 +164,8 @@ final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
     }
 
     /**
-     * Warns about beans that have annotated methods but no interceptor, in this context and in child contexts without their own processors. Startup does not fail, because such a bean may be a
-     * test mock.
+     * Warns about beans that have annotated methods but no interceptor, in this context and in child contexts without
+     * their own processors. Startup does not fail, because such a bean may be a test mock.
      */
     @Override
     public void onApplicationEvent(ContextRefreshedEvent event) {
@@ -169,7 +181,11 @@ final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
             Object bean = refreshed.getSingleton(name);
             if (bean != null && lacksInterceptor(bean)) {
                 LOG.warn(
-                        "the bean {} has {}, so @{} has no effect on calls of its methods. This happens to post-processors and their dependencies, objects that are registered as singletons, frozen, opaque or nested proxies, and beans of a child context without auto-configuration. Move the methods to an ordinary bean, or inject this one with @Lazy.",
+                        "the bean {} has {}, so @{} has no effect on calls of its methods. This happens to"
+                                + " post-processors and their dependencies, objects that are registered as singletons,"
+                                + " frozen, opaque or nested proxies, and beans of a child context without"
+                                + " auto-configuration. Move the methods to an ordinary bean, or inject this one with"
+                                + " @Lazy.",
                         name,
                         AopUtils.isAopProxy(bean) ? "a proxy without Baton's interceptor" : "no proxy",
                         annotation.getSimpleName());

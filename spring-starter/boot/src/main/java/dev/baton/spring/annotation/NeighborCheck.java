@@ -68,7 +68,8 @@ final class NeighborCheck {
                     method,
                     "the annotation would apply only while the " + result.getSimpleName()
                             + " is created, not when it is called",
-                    "Implement the interface in a class and annotate its method, or call an annotated method of another bean.");
+                    "Implement the interface in a class and annotate its method, or call an annotated method of"
+                            + " another bean.");
         }
         if (annotation == ClusterScheduled.class) {
             checkJob(type, method, neighbors);
@@ -105,7 +106,7 @@ final class NeighborCheck {
                         || (isInferredDestroyMethod(definition, type, method) && !beans.isFactoryBean(beanName)));
     }
 
-    /** Spring closes an {@code AutoCloseable}, and calls {@code close} or {@code shutdown} on the result of a bean method. */
+    /** Spring closes an {@code AutoCloseable}, and calls {@code close} or {@code shutdown} on a bean method's result. */
     private static boolean isInferredDestroyMethod(AbstractBeanDefinition definition, Class<?> type, Method method) {
         String declared = definition.getDestroyMethodName();
         boolean inferred = declared == null

@@ -101,7 +101,8 @@ final class ProxyCheck {
                     throw refusal(
                             annotation,
                             method,
-                            "the implementation is inherited from a class that does not implement the interface, so Spring ignores the annotation",
+                            "the implementation is inherited from a class that does not implement the interface, so"
+                                    + " Spring ignores the annotation",
                             "Override the method in " + type.getName() + ".");
                 }
             }

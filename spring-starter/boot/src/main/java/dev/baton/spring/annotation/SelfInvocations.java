@@ -19,7 +19,8 @@ import org.springframework.core.BridgeMethodResolver;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Scans the bytecode of a class, its supertypes and their inner classes for self-invocations of annotated methods, which bypass the proxy.
+ * Scans the bytecode of a class, its supertypes and their inner classes for self-invocations of annotated methods,
+ * which bypass the proxy.
  */
 final class SelfInvocations extends ClassVisitor {
     private static final Logger LOG = LoggerFactory.getLogger(SelfInvocations.class);

@@ -18,6 +18,8 @@ import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
 
 /** Checks that the interceptors and Spring's own advice both take effect, however the proxy is assembled. */
 @BatonTest
@@ -90,6 +92,29 @@ class AnnotationPostProcessorTest {
                 .withBean(SelfInjected.class)
                 .run(context ->
                         assertThat(context).getFailure().hasStackTraceContaining("is part of a circular reference"));
+    }
+
+    @EnableScheduling
+    static class Reports {
+        @Autowired
+        Mailer mailer;
+
+        @LeaderOnly("reports")
+        @Scheduled(cron = "@yearly")
+        public void send() {}
+    }
+
+    static class Mailer {
+        @Autowired
+        Reports reports;
+    }
+
+    @Test
+    void aCircularReferenceThatWouldScheduleAMethodTwiceIsRejected() {
+        runner.withBean(Reports.class)
+                .withBean(Mailer.class)
+                .run(context ->
+                        assertThat(context).getFailure().hasStackTraceContaining("@Scheduled methods would run twice"));
     }
 
     static class Background {
