@@ -10,7 +10,7 @@ final class BatonConfigLoader implements ConfigDataLoader<BatonConfigResource> {
     @Override
     public ConfigData load(ConfigDataLoaderContext context, BatonConfigResource resource) {
         BatonPropertySource source = resource.read();
-        if (source.values().isEmpty() && isSpringCloudRefresh()) {
+        if (source.values().isEmpty() && StartupReader.isSpringCloudRefresh()) {
             // The source may be empty because of an error, and would replace the values in use. Spring Cloud keeps the
             // sources that are left out here, and ConfigFollower applies real deletions.
             return ConfigData.EMPTY;
@@ -23,12 +23,5 @@ final class BatonConfigLoader implements ConfigDataLoader<BatonConfigResource> {
                 List.of(source),
                 ConfigData.PropertySourceOptions.always(
                         resource.isProfileSpecific() ? options.with(ConfigData.Option.PROFILE_SPECIFIC) : options));
-    }
-
-    /** The refresh endpoint runs the import again in a new environment, which looks the same as the one at startup. */
-    private static boolean isSpringCloudRefresh() {
-        return StackWalker.getInstance()
-                .walk(frames -> frames.anyMatch(
-                        frame -> frame.getClassName().startsWith("org.springframework.cloud.context.refresh.")));
     }
 }

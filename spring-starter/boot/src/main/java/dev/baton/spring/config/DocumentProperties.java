@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -35,6 +36,9 @@ final class DocumentProperties {
             .map(ConfigurationPropertyName::of)
             .toList();
 
+    /** Where the name of a list can end. A comma-separated list has no index. */
+    private static final Pattern INDEX_OR_END = Pattern.compile("\\[\\d+]|$");
+
     private DocumentProperties() {}
 
     /** Merges the parts of a document that apply to the application's profiles. Later parts take precedence. */
@@ -57,7 +61,7 @@ final class DocumentProperties {
                 // Spring puts a YAML scalar or list under the key "document". The text a=b is such a scalar.
                 if (!text.contains("document")
                         && Stream.of(((EnumerablePropertySource<?>) part).getPropertyNames())
-                                .anyMatch(key -> withoutIndex(key).equals("document"))) {
+                                .anyMatch(key -> INDEX_OR_END.split(key, 2)[0].equals("document"))) {
                     throw new IllegalArgumentException("it is not a YAML mapping; expected lines such as 'key: value'");
                 }
                 merge((EnumerablePropertySource<?>) part, source.profiles(), values);
@@ -90,7 +94,7 @@ final class DocumentProperties {
         Map<String, String> values = new TreeMap<>();
         List<String> conditions = new ArrayList<>();
         for (String key : part.getPropertyNames()) {
-            ConfigurationPropertyName name = nameOf(key);
+            ConfigurationPropertyName name = ConfigurationPropertyName.adapt(key, '.');
             String value = Objects.toString(part.getProperty(key), "");
             if (isAtOrBelow(name, ON_PROFILE)) {
                 conditions.addAll(List.of(StringUtils.tokenizeToStringArray(value, ",")));
@@ -102,26 +106,31 @@ final class DocumentProperties {
         }
         if (conditions.isEmpty()
                 || Profiles.of(conditions.toArray(String[]::new)).matches(profiles::contains)) {
-            // as between local files, a list replaces an earlier list as a whole
-            Set<ConfigurationPropertyName> replaced = values.keySet().stream()
-                    .map(key -> nameOf(withoutIndex(key)))
+            // As between local files, a list replaces an earlier list as a whole. Without an element 0, it is a map.
+            Set<Name> replaced = values.keySet().stream()
+                    .map(key -> nameOf(key.replaceFirst("\\[0].*", "")))
                     .collect(Collectors.toSet());
-            Map<ConfigurationPropertyName, String> byName = new HashMap<>();
+            Map<Name, String> byName = new HashMap<>();
             values.forEach((key, value) -> byName.put(nameOf(key), value));
-            merged.keySet()
-                    .removeIf(key -> replaced.contains(nameOf(withoutIndex(key))) && !byName.containsKey(nameOf(key)));
+            merged.keySet().removeIf(key -> isElementOfAny(replaced, key) && !byName.containsKey(nameOf(key)));
             // poolSize overrides pool-size, but both keys stay, because a placeholder may use either spelling
             merged.replaceAll((key, value) -> byName.getOrDefault(nameOf(key), value));
             merged.putAll(values);
         }
     }
 
-    private static ConfigurationPropertyName nameOf(String key) {
-        return ConfigurationPropertyName.adapt(key, '.');
+    /** A key in any spelling. The relaxed name alone would not tell {@code c++} from {@code c}. */
+    private record Name(ConfigurationPropertyName relaxed, String otherCharacters) {}
+
+    private static Name nameOf(String key) {
+        return new Name(ConfigurationPropertyName.adapt(key, '.'), key.replaceAll("[\\w.\\[\\]-]", ""));
     }
 
-    private static String withoutIndex(String key) {
-        return key.replaceFirst("\\[\\d+].*", "");
+    private static boolean isElementOfAny(Set<Name> lists, String key) {
+        return INDEX_OR_END
+                .matcher(key)
+                .results()
+                .anyMatch(index -> lists.contains(nameOf(key.substring(0, index.start()))));
     }
 
     private static boolean isAtOrBelow(ConfigurationPropertyName name, ConfigurationPropertyName prefix) {

@@ -142,6 +142,11 @@ final class StartupReader {
                     ? "it has no znodes, and no version is published there"
                     : "nothing is stored there";
         }
+        if ((copy.isPresent() || location.isOptional()) && isSpringCloudRefresh()) {
+            // The values in use may be newer than the copy. BatonConfigLoader keeps them if the source is empty.
+            log.warn("keeping the current properties from " + source.path() + ": " + problem);
+            return Map.of();
+        }
         if (copy.isPresent()) {
             log.warn("starting with the last known copy of " + source.path() + ": " + problem
                     + (reading instanceof Reading.Missing
@@ -211,5 +216,12 @@ final class StartupReader {
     private static CompletableFuture<Reading> readZnodes(BatonClient client, ConfigSource source) {
         TreeCache cache = TreeCache.on(client, source.path()).start();
         return cache.ready().thenApply(done -> ZnodeProperties.read(source, cache));
+    }
+
+    /** The refresh endpoint runs the import again in a new environment, which looks the same as the one at startup. */
+    static boolean isSpringCloudRefresh() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(
+                        frame -> frame.getClassName().startsWith("org.springframework.cloud.context.refresh.")));
     }
 }

@@ -393,6 +393,17 @@ class ConfigSourcesTest {
         }
     }
 
+    @Test
+    void aLaterPartOfADocumentKeepsSimilarKeys() throws Exception {
+        put("/docs/similar.yaml", "lang.c++: kept\npages: {404: kept}\n---\nlang.c: new\npages: {500: new}");
+
+        try (ConfigurableApplicationContext application = run("baton:/docs/similar.yaml")) {
+            assertThat(List.of("lang.c++", "pages[404]"))
+                    .map(application.getEnvironment()::getProperty)
+                    .containsOnly("kept");
+        }
+    }
+
     /** A script such as {@code baton set PATH "$(cat mistyped.yaml)"} erases a document. */
     @Test
     void anErasedDocumentCountsAsMissing() throws Exception {
@@ -555,6 +566,22 @@ class ConfigSourcesTest {
 
             assertThat(application.getBean(ContextRefresher.class).refresh()).doesNotContain("shop.db");
             assertThat(db(application)).isEqualTo("prod-db");
+        }
+    }
+
+    @Test
+    void aManualRefreshDoesNotRestoreDeletedPropertiesFromTheCopy() throws Exception {
+        put("/deleted/shop.db", "first-db");
+
+        try (ConfigurableApplicationContext application =
+                run("baton:/deleted", "spring.main.sources=" + RefreshAutoConfiguration.class.getName())) {
+            put("/deleted/shop.db", "followed-db");
+            awaitDb(application, "followed-db");
+            client.delete("/deleted/shop.db");
+            awaitDb(application, "default");
+            client.delete("/deleted");
+
+            assertThat(application.getBean(ContextRefresher.class).refresh()).doesNotContain("shop.db");
         }
     }
 

@@ -90,17 +90,20 @@ public final class SettingsCommand {
         refusePlainSubtree(path);
         ConfigStore store = ConfigStore.on(baton.client(), path);
         Set<String> obsolete = new TreeSet<>(Objects.requireNonNullElse(removed, List.of()));
-        // A list in the file replaces the published list as a whole, even if it is shorter.
-        Set<String> replaced =
-                fromFile.keySet().stream().map(SettingsCommand::withoutIndex).collect(Collectors.toSet());
+        // A list in the file replaces the published list as a whole. Without an element 0, it is a map.
+        Set<String> replaced = fromFile.keySet().stream()
+                .map(key -> key.replaceFirst("\\[0].*", ""))
+                .collect(Collectors.toSet());
         store.current().values().keySet().stream()
-                .filter(key -> replaced.contains(withoutIndex(key)) && !changes.containsKey(key))
+                .filter(key -> isElementOfAny(replaced, key) && !changes.containsKey(key))
                 .forEach(obsolete::add);
         return printPublished(path, store.publish(update.withRemoved(obsolete.toArray(String[]::new))));
     }
 
-    private static String withoutIndex(String key) {
-        return key.replaceFirst("\\[\\d+].*", "");
+    private static boolean isElementOfAny(Set<String> lists, String key) {
+        return lists.stream()
+                .anyMatch(list ->
+                        key.startsWith(list) && key.substring(list.length()).matches("(\\[\\d+].*)?"));
     }
 
     /**

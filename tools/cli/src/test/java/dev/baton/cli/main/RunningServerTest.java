@@ -265,12 +265,13 @@ class RunningServerTest {
 
     @Test
     void settingsReplaceAListAsAWhole() throws Exception {
-        Files.writeString(dir.resolve("admins.yaml"), "admins: [ann]\n");
-        run(0, "settings publish /lists admins[0]=ann admins[1]=bob hosts[0]=a --reason test");
+        Files.writeString(dir.resolve("admins.yaml"), "admins: [ann]\npages[500]: b\n");
+        run(0, "settings publish /lists admins[0]=ann admins[1]=bob hosts[0]=a pages[404]=a --reason test");
 
         run(0, "settings publish /lists --file DIR/admins.yaml --reason test");
 
-        assertThat(ConfigStore.on(client, "/lists").current().values()).containsOnlyKeys("admins[0]", "hosts[0]");
+        assertThat(ConfigStore.on(client, "/lists").current().values())
+                .containsOnlyKeys("admins[0]", "hosts[0]", "pages[404]", "pages[500]");
     }
 
     @Test
