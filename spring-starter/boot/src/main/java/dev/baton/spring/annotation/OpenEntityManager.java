@@ -1,27 +1,43 @@
 package dev.baton.spring.annotation;
 
+import jakarta.persistence.EntityManager;
 import java.sql.Connection;
 import java.sql.SQLException;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHandle;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.orm.jpa.JpaDialect;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Finds the entity manager that {@code spring.jpa.open-in-view} keeps open for a request. Requires spring-orm. */
-final class OpenEntityManager {
-    private OpenEntityManager() {}
-
-    /** Returns its connection, or null if this thread has no such entity manager or it is in a transaction. */
-    static @Nullable Connection idleConnection(TransactionManager manager) throws SQLException {
+/** The entity manager that {@code spring.jpa.open-in-view} keeps open for a request. Requires spring-orm. */
+record OpenEntityManager(EntityManager entities, JpaDialect dialect) {
+    /** Returns null if this thread has no such entity manager, or if it is in a transaction. */
+    static @Nullable OpenEntityManager find(TransactionManager manager) {
         if (manager instanceof JpaTransactionManager jpa
                 && TransactionSynchronizationManager.getResource(jpa.getResourceFactory())
                         instanceof EntityManagerHolder holder
                 && !holder.getEntityManager().getTransaction().isActive()) {
-            ConnectionHandle handle = jpa.getJpaDialect().getJdbcConnection(holder.getEntityManager(), false);
-            return handle == null ? null : handle.getConnection();
+            return new OpenEntityManager(holder.getEntityManager(), jpa.getJpaDialect());
         }
         return null;
+    }
+
+    /**
+     * Returns a data source for the connection that the request keeps between transactions, or the pool if it keeps
+     * none. The pool would deadlock if many requests each waited for a second connection.
+     */
+    DataSource connectionOr(DataSource pool) throws SQLException {
+        ConnectionHandle handle = dialect.getJdbcConnection(entities, /* readOnly= */ false);
+        Connection held = handle == null ? null : handle.getConnection();
+        return held == null ? pool : new SingleConnectionDataSource(held, /* suppressClose= */ true);
+    }
+
+    /** Discards pending changes as a rollback does, so that the request's next transaction does not flush them. */
+    void discardChanges() {
+        entities.clear();
     }
 }

@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
@@ -39,26 +38,27 @@ final class TransactionFence implements TransactionExecutionListener {
      */
     @Override
     public void beforeBegin(TransactionExecution transaction) {
-        if (!transaction.isNewTransaction()) {
-            return; // a savepoint is covered by the enclosing transaction
+        List<FencedLease> leases = leases();
+        // A savepoint is not a new transaction, and is covered by the enclosing one.
+        if (leases.isEmpty() || !transaction.isNewTransaction()) {
+            return;
         }
-        forEachLease(leases(), lease -> {
-            DataSource connections = connections();
-            table.takeOver(lease, connections);
-            int nesting = OpenTransactions.count(table, lease);
-            if (nesting > 0 && !transaction.isReadOnly()) {
-                table.fence.prepareNested(connections, lease, nesting);
+        OpenEntityManager open = HAS_JPA ? OpenEntityManager.find(manager) : null;
+        try {
+            forEachLease(leases, lease -> {
+                DataSource connections = open == null ? table.source : open.connectionOr(table.source);
+                table.takeOver(lease, connections);
+                int nesting = OpenTransactions.count(table, lease);
+                if (nesting > 0 && !transaction.isReadOnly()) {
+                    table.fence.prepareNested(connections, lease, nesting);
+                }
+            });
+        } catch (RuntimeException e) {
+            if (open != null) {
+                open.discardChanges();
             }
-        });
-    }
-
-    /**
-     * Returns the data source for the fence's own transactions. With open-in-view, a request keeps its connection
-     * between transactions, and the pool would deadlock if many requests waited for a second one.
-     */
-    private DataSource connections() throws SQLException {
-        Connection held = HAS_JPA ? OpenEntityManager.idleConnection(manager) : null;
-        return held == null ? table.source : new SingleConnectionDataSource(held, /* suppressClose= */ true);
+            throw e;
+        }
     }
 
     @Override
@@ -138,8 +138,9 @@ final class TransactionFence implements TransactionExecutionListener {
             } catch (SQLException e) {
                 throw new CannotCreateTransactionException(
                         "cannot raise the fence of " + lease + " in the table " + table.fence.table() + ": "
-                                + e.getMessage() + ". After a timeout, look for another open transaction under this"
-                                + " lock, such as that of a paused holder",
+                                + e.getMessage() + ". If a statement timed out, look for another open transaction"
+                                + " under this lock: a paused holder's, another thread's, or an outer one on another"
+                                + " connection pool",
                         e);
             } catch (RequestInterruptedException e) {
                 throw new CannotCreateTransactionException("interrupted while raising the fence of " + lease, e);

@@ -15,11 +15,13 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionManager;
@@ -34,6 +36,7 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
     private static final Logger LOG = LoggerFactory.getLogger(TransactionFences.class);
     private static final long CLEANUP_MILLIS_MIN = 100;
     private static final long CLEANUP_MILLIS_MAX = 60_000;
+    private static final long SHUTDOWN_WAIT_SECONDS = 5;
 
     private final ListableBeanFactory beans;
     private final BatonFenceProperties properties;
@@ -64,12 +67,18 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (bean instanceof AbstractPlatformTransactionManager manager && isSelected(name)) {
+        Object target = bean instanceof TransactionManager ? AopProxyUtils.getSingletonTarget(bean) : null;
+        if (target != null) {
+            postProcessAfterInitialization(target, name);
+        } else if (bean instanceof AbstractPlatformTransactionManager manager && isSelected(name)) {
             DataSource source = dataSourceOf(manager);
             if (source != null) {
                 FenceTable table = tables.computeIfAbsent(
                         source, key -> new FenceTable(key, fence, properties.initializeSchema(), tables.values()));
-                manager.addListener(new TransactionFence(manager, table));
+                // A manager can be registered under several names, and a second fence would count as a nested one.
+                if (manager.getTransactionExecutionListeners().stream().noneMatch(TransactionFence.class::isInstance)) {
+                    manager.addListener(new TransactionFence(manager, table));
+                }
                 fenced.add(name);
             }
         }
@@ -113,6 +122,8 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
                     "Configure a DataSource, or remove the property.");
         }
         rejectImplicitOpenInView();
+        // With lazy initialization, the migrations have not run yet. Spring Boot makes JdbcTemplate depend on them.
+        beans.getBeansOfType(JdbcOperations.class, /* includeNonSingletons= */ false, /* allowEagerInit= */ true);
         tables.values().forEach(FenceTable::initializeAtStartup);
     }
 
@@ -153,9 +164,9 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
         long period = Math.max(
                 CLEANUP_MILLIS_MIN,
                 Math.min(CLEANUP_MILLIS_MAX, properties.retention().toMillis()));
-        // No initial delay, because a batch application may never run for a whole period.
-        executor.scheduleWithFixedDelay(
-                () -> tables.keySet().forEach(this::removeUnused), 0, period, TimeUnit.MILLISECONDS);
+        Runnable cleanup = () -> tables.keySet().forEach(this::removeUnused);
+        executor.execute(cleanup); // a batch application may never run for a whole period
+        executor.scheduleWithFixedDelay(cleanup, period, period, TimeUnit.MILLISECONDS);
     }
 
     private void removeUnused(DataSource source) {
@@ -173,6 +184,11 @@ final class TransactionFences implements BeanPostProcessor, SmartInitializingSin
         ScheduledExecutorService executor = cleaner;
         if (executor != null) {
             executor.shutdown(); // do not interrupt: that would close the files of an H2 database
+            try {
+                executor.awaitTermination(SHUTDOWN_WAIT_SECONDS, TimeUnit.SECONDS); // before the pool closes
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
             cleaner = null;
         }
     }

@@ -21,6 +21,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -34,12 +35,14 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.support.OpenEntityManagerInViewInterceptor;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.function.ThrowingSupplier;
 
 /** Checks the properties of the fence, and that it covers each annotation. {@code FenceSuite} checks that it is safe. */
 @Timeout(120)
@@ -106,16 +109,40 @@ class BatonFenceAutoConfigurationTest {
                 });
     }
 
-    /** A batch application may exit before the first periodic cleanup. */
     @Test
-    void removesUnusedRowsAtStartup() throws SQLException {
+    void anApplicationThatExitsImmediatelyStillRemovesUnusedRows() throws SQLException {
         JdbcFence.DEFAULT.createTable(inMemory);
         JdbcTemplate database = new JdbcTemplate(inMemory);
-        database.update("insert into baton_fence values ('id', 0, '/locks/old', 1, 1)");
+        database.update("insert into baton_fence select x, 0, '/locks/old', 1, 1 from system_range(1, 600)");
+        with(inMemory).run(context -> assertThat(context).hasNotFailed());
+        assertThat(database.queryForObject("select count(*) from baton_fence", Integer.class))
+                .isZero();
+    }
+
+    @Test
+    void runsLazyMigrationsBeforeItChecksTheTable() {
+        ThrowingSupplier<Object> migration = () -> {
+            JdbcFence.DEFAULT.createTable(inMemory);
+            return "done";
+        };
         with(inMemory)
-                .run(context -> await().atMost(Duration.ofSeconds(30))
-                        .until(() -> database.queryForList("select id from baton_fence")
-                                .isEmpty()));
+                .withPropertyValues("baton.fence.initialize-schema=never")
+                .withBean("migration", Object.class, migration, bean -> bean.setLazyInit(true))
+                .withBean(JdbcTemplate.class, () -> new JdbcTemplate(inMemory), bean -> {
+                    bean.setLazyInit(true);
+                    bean.setDependsOn("migration"); // as Spring Boot does for Flyway
+                })
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void fencesATransactionManagerBehindAProxy() {
+        JdbcTransactionManager manager = new JdbcTransactionManager(inMemory);
+        withoutDatabase
+                .withBean(PlatformTransactionManager.class, () ->
+                        (PlatformTransactionManager) new ProxyFactory(manager).getProxy())
+                .run(context -> assertThat(context).hasNotFailed());
+        assertThat(manager.getTransactionExecutionListeners()).singleElement().isInstanceOf(TransactionFence.class);
     }
 
     @Test

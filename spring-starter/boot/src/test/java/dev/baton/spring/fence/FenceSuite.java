@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -404,17 +405,37 @@ abstract class FenceSuite {
     /** Otherwise requests that each keep one connection and wait for another would exhaust the pool. */
     @Test
     void aRequestWithAnOpenEntityManagerNeedsNoSecondConnection() {
-        EntityManager open = entities.createEntityManager();
-        TransactionSynchronizationManager.bindResource(entities, new EntityManagerHolder(open));
         PausableDataSource.CONNECTIONS.set(0);
-        try (open) {
+        openInView(open -> {
             open.createNativeQuery("select count(*) from stock").getSingleResult();
             first.stock().sellWithJpa(() -> {});
+        });
+        assertThat(PausableDataSource.CONNECTIONS.get()).isEqualTo(1);
+        assertThat(quantity()).isEqualTo(INITIAL_STOCK - 1);
+    }
+
+    @Test
+    void aLaterTransactionOfTheRequestDoesNotFlushARejectedChange() {
+        TransactionTemplate transactions = first.transactions("jpa");
+        openInView(open -> {
+            assertThatThrownBy(() -> first.stock().locked(() -> {
+                        open.find(Shop.Item.class, "tea").quantity--;
+                        revokeLock();
+                        transactions.executeWithoutResult(save -> {});
+                    }))
+                    .isInstanceOf(LockLostException.class);
+            transactions.executeWithoutResult(unrelated -> {});
+        });
+        assertThat(quantity()).isEqualTo(INITIAL_STOCK);
+    }
+
+    private void openInView(Consumer<EntityManager> request) {
+        try (EntityManager open = entities.createEntityManager()) {
+            TransactionSynchronizationManager.bindResource(entities, new EntityManagerHolder(open));
+            request.accept(open);
         } finally {
             TransactionSynchronizationManager.unbindResource(entities);
         }
-        assertThat(PausableDataSource.CONNECTIONS.get()).isEqualTo(1);
-        assertThat(quantity()).isEqualTo(INITIAL_STOCK - 1);
     }
 
     @Test
