@@ -35,7 +35,7 @@ public final class ClientOptions {
      * Returns the default options for the given servers.
      *
      * @param connectString {@code host:port,host:port/chroot}; the port defaults to 2181, and IPv6 addresses must be
-     *     enclosed in brackets
+     *     enclosed in brackets. Extra commas between the servers and around them are ignored
      */
     public static ClientOptions of(String connectString) {
         return new ClientOptions(new Values(ConnectString.parse(connectString), connectString));
@@ -308,7 +308,8 @@ public final class ClientOptions {
         return values.hostProvider;
     }
 
-    List<ConnectString.Server> servers() {
+    /** Returns the servers of the connect string, or an empty list if they come from a {@link HostProvider}. */
+    public List<ServerAddress> servers() {
         return values.connect.servers();
     }
 

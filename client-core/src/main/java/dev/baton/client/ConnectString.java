@@ -11,12 +11,9 @@ import java.util.Objects;
  * @param servers the servers, at least one
  * @param chroot the prefix of all of the client's paths, or "" for none
  */
-record ConnectString(List<Server> servers, String chroot) {
+record ConnectString(List<ServerAddress> servers, String chroot) {
     private static final int DEFAULT_PORT = 2181;
     private static final String SCHEME = "zookeeper://";
-
-    /** A host and a port. An IPv6 address is stored without its brackets. */
-    record Server(String host, int port) {}
 
     static ConnectString parse(String whole) {
         Objects.requireNonNull(whole, "the connect string is null");
@@ -34,17 +31,20 @@ record ConnectString(List<Server> servers, String chroot) {
         } else if (!chroot.isEmpty()) {
             Arguments.anyPath(chroot);
         }
-        List<Server> servers = new ArrayList<>();
+        List<ServerAddress> servers = new ArrayList<>();
         for (String item : hosts.split(",", -1)) {
-            servers.add(server(item.strip(), text));
+            // Templates leave extra commas, and ZooKeeper's client ignores them.
+            if (!item.isBlank()) {
+                servers.add(server(item.strip(), text));
+            }
+        }
+        if (servers.isEmpty()) {
+            throw wrong(whole, "a server is missing");
         }
         return new ConnectString(List.copyOf(servers), chroot);
     }
 
-    private static Server server(String item, String whole) {
-        if (item.isEmpty()) {
-            throw wrong(whole, "a server is missing");
-        }
+    private static ServerAddress server(String item, String whole) {
         if (item.indexOf('@') >= 0) {
             throw wrong(whole, "a host name must not contain '@'");
         }
@@ -55,16 +55,16 @@ record ConnectString(List<Server> servers, String chroot) {
             }
             String rest = item.substring(end + 1);
             if (rest.isEmpty()) {
-                return new Server(item.substring(1, end), DEFAULT_PORT);
+                return new ServerAddress(item.substring(1, end), DEFAULT_PORT);
             }
             if (rest.charAt(0) != ':') {
                 throw wrong(whole, "only ':port' may follow the bracket in '" + item + "'");
             }
-            return new Server(item.substring(1, end), port(rest.substring(1), whole));
+            return new ServerAddress(item.substring(1, end), port(rest.substring(1), whole));
         }
         int colon = item.indexOf(':');
         if (colon < 0) {
-            return new Server(host(item, whole), DEFAULT_PORT);
+            return new ServerAddress(host(item, whole), DEFAULT_PORT);
         }
         if (colon == 0) {
             throw wrong(whole, "the host is missing in '" + item + "'");
@@ -72,7 +72,7 @@ record ConnectString(List<Server> servers, String chroot) {
         if (item.indexOf(':', colon + 1) >= 0) {
             throw wrong(whole, "an IPv6 address needs brackets, as in [::1]:2181; got '" + item + "'");
         }
-        return new Server(host(item.substring(0, colon), whole), port(item.substring(colon + 1), whole));
+        return new ServerAddress(host(item.substring(0, colon), whole), port(item.substring(colon + 1), whole));
     }
 
     private static String host(String text, String whole) {
@@ -83,6 +83,9 @@ record ConnectString(List<Server> servers, String chroot) {
     }
 
     private static int port(String text, String whole) {
+        if (text.isEmpty()) {
+            return DEFAULT_PORT; // ZooKeeper's client accepts "host:" too
+        }
         int port;
         try {
             port = Integer.parseInt(text);

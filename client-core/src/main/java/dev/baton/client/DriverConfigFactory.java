@@ -56,9 +56,9 @@ final class DriverConfigFactory {
     }
 
     /** Converts the servers to the values that the state machine uses. */
-    static List<HostPort> hosts(List<ConnectString.Server> servers, boolean shuffled) {
+    static List<HostPort> hosts(List<ServerAddress> servers, boolean shuffled) {
         List<HostPort> hosts = new ArrayList<>();
-        for (ConnectString.Server server : servers) {
+        for (ServerAddress server : servers) {
             hosts.add(new HostPort(server.host(), server.port()));
         }
         if (shuffled) {

@@ -15,10 +15,10 @@ class ConnectStringTest {
         ConnectString parsed = ConnectString.parse("zk1:2182, zk2 ,[::1]:2183,[fe80::1]/app/x");
         assertThat(parsed.servers())
                 .isEqualTo(List.of(
-                        new ConnectString.Server("zk1", 2182),
-                        new ConnectString.Server("zk2", 2181),
-                        new ConnectString.Server("::1", 2183),
-                        new ConnectString.Server("fe80::1", 2181)));
+                        new ServerAddress("zk1", 2182),
+                        new ServerAddress("zk2", 2181),
+                        new ServerAddress("::1", 2183),
+                        new ServerAddress("fe80::1", 2181)));
         assertThat(parsed.chroot()).isEqualTo("/app/x");
     }
 
@@ -26,7 +26,13 @@ class ConnectStringTest {
     @ValueSource(strings = {"app_zk_1", "zk-0.zk.svc.", "z\u00fcrich", "::", "::ffff:10.0.0.1", "FE80::1%br-0.5"})
     void acceptsUnusualHosts(String host) {
         assertThat(ConnectString.parse(new ServerAddress(host, 1).toString()).servers())
-                .containsExactly(new ConnectString.Server(host, 1));
+                .containsExactly(new ServerAddress(host, 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a,b,/app", ",a,b/app", "a,,b/app", "a, ,b,\n/app", "a:,b:/app"})
+    void ignoresWhatATemplateLeavesEmptyAsZooKeepersClientDoes(String text) {
+        assertThat(ConnectString.parse(text)).isEqualTo(ConnectString.parse("a:2181,b:2181/app"));
     }
 
     @Test
@@ -42,9 +48,8 @@ class ConnectStringTest {
             value = {
                 "\"\"         | a server is missing",
                 "/app       | a server is missing",
-                "a:1,,b:2   | a server is missing",
+                ", ,/app    | a server is missing",
                 "a:x        | 'x' is not a port",
-                "a:         | '' is not a port",
                 "a:0        | port 0 must be between 1 and 65535",
                 "a:70000    | port 70000 must be between 1 and 65535",
                 ":2181      | the host is missing",

@@ -1,6 +1,8 @@
 package dev.baton.testing;
 
 import com.google.errorprone.annotations.CheckReturnValue;
+import dev.baton.client.ClientOptions;
+import dev.baton.client.ServerAddress;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -74,7 +76,7 @@ public final class SessionExpiry {
         IOException last = new IOException("the connect string is empty");
         boolean existed = false;
         while (System.nanoTime() - deadline < 0) {
-            for (String member : connectString.split(",", -1)) {
+            for (ServerAddress member : ClientOptions.of(connectString).servers()) {
                 try (Socket socket = connect(member)) {
                     DataInputStream in = new DataInputStream(socket.getInputStream());
                     socket.getOutputStream().write(connectRequest(sessionId, password));
@@ -98,14 +100,12 @@ public final class SessionExpiry {
                 last);
     }
 
-    private static Socket connect(String member) throws IOException {
-        int colon = member.lastIndexOf(':');
-        int port = Integer.parseInt(member.substring(colon + 1));
+    private static Socket connect(ServerAddress member) throws IOException {
         Socket socket = new Socket();
         try {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(TIMEOUT_MILLIS);
-            socket.connect(new InetSocketAddress(member.substring(0, colon), port), TIMEOUT_MILLIS);
+            socket.connect(new InetSocketAddress(member.host(), member.port()), TIMEOUT_MILLIS);
             return socket;
         } catch (IOException e) {
             socket.close();

@@ -76,7 +76,10 @@ public final class ShellCommand {
     /** Connects to the first server that answers. */
     private static ShellConnection connect(String servers, int timeoutMillis) throws IOException {
         IOException last = new IOException("no address was given");
-        for (String server : servers.split(",", -1)) {
+        for (String server : servers.split("[,\\s]", -1)) {
+            if (server.isEmpty()) {
+                continue; // an extra comma; an empty host name would mean localhost
+            }
             int colon = server.lastIndexOf(':');
             String host = colon < 0 ? server : server.substring(0, colon);
             int port = colon < 0 ? PORT : Integer.parseInt(server.substring(colon + 1));

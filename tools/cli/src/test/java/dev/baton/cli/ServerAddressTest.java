@@ -14,6 +14,11 @@ class ServerAddressTest {
                 .containsExactly(new ServerAddress("a", 1), new ServerAddress("::1", 2), new ServerAddress("b", 2181));
     }
 
+    @Test
+    void ignoresExtraCommas() {
+        assertThat(ServerAddress.parse(",a:1, ,b:2,")).isEqualTo(ServerAddress.parse("a:1,b:2"));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"user:secret@host:2181", "secret@host", "user:secret/x@host"})
     void aMessageNeverContainsAPassword(String text) {

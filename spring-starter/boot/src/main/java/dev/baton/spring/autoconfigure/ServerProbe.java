@@ -1,5 +1,7 @@
 package dev.baton.spring.autoconfigure;
 
+import dev.baton.client.ClientOptions;
+import dev.baton.client.ServerAddress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -8,7 +10,6 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -18,7 +19,6 @@ import java.util.List;
  * even if it is not in the whitelist.
  */
 final class ServerProbe {
-    private static final int DEFAULT_PORT = 2181;
     private static final int ANSWER_BYTES_MAX = 512;
     private static final int SHOWN_CHARS_MAX = 60;
     private static final int TLS_ALERT = 0x15;
@@ -38,19 +38,15 @@ final class ServerProbe {
 
     /** Probes the first {@code serversMax} servers of a connect string, one after another. */
     List<ProbeResult> look(String connectString, int serversMax) {
-        int slash = connectString.indexOf('/');
-        String hosts = slash < 0 ? connectString : connectString.substring(0, slash);
-        List<ProbeResult> results = new ArrayList<>();
-        for (String server : hosts.split(",", -1)) {
-            if (results.size() < serversMax) {
-                results.add(look(server.strip()));
-            }
-        }
-        return results;
+        return ClientOptions.of(connectString).servers().stream()
+                .limit(serversMax)
+                .map(this::look)
+                .toList();
     }
 
-    private ProbeResult look(String server) {
-        InetSocketAddress address = address(server);
+    private ProbeResult look(ServerAddress target) {
+        String server = target.toString();
+        InetSocketAddress address = new InetSocketAddress(target.host(), target.port());
         if (address.isUnresolved()) {
             return new ProbeResult(server, ProbeResult.Kind.UNKNOWN_HOST, "cannot be resolved to an address");
         }
@@ -144,16 +140,4 @@ final class ServerProbe {
     }
 
     /** Parses one address, which is known to be valid because the client has accepted the connect string. */
-    private static InetSocketAddress address(String server) {
-        int bracket = server.indexOf(']');
-        String host = bracket < 0 ? server : server.substring(1, bracket);
-        String rest = bracket < 0 ? "" : server.substring(bracket + 1);
-        int colon = bracket < 0 ? host.indexOf(':') : -1;
-        if (colon >= 0) {
-            rest = host.substring(colon);
-            host = host.substring(0, colon);
-        }
-        int port = rest.isEmpty() ? DEFAULT_PORT : Integer.parseInt(rest.substring(1));
-        return new InetSocketAddress(host, port);
-    }
 }
