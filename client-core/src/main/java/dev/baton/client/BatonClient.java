@@ -71,7 +71,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
     private static final String CONFIG_PATH = "/zookeeper/config";
     private static final @Nullable Void NOTHING = null;
 
-    private final ClientOptions options;
+    final ClientOptions options;
     final RequestSender requests;
     /** The client that owns the session: this instance, unless it is a namespace or another kind of view. */
     final BatonClient owner;

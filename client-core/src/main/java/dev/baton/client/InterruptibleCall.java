@@ -1,19 +1,20 @@
 package dev.baton.client;
 
 import dev.baton.client.internal.TaskThread;
-import dev.baton.client.transport.BackgroundThreads;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** A task that runs once on a pooled thread and can be interrupted without affecting the pool's next task. */
 final class InterruptibleCall<T extends @Nullable Object> {
     private final Callable<T> code;
-    private final TaskThread thread = new TaskThread(BackgroundThreads::background);
+    private final TaskThread thread;
     private volatile boolean stopped;
 
-    InterruptibleCall(Callable<T> code) {
+    InterruptibleCall(Callable<T> code, Executor interrupter) {
         this.code = code;
+        this.thread = new TaskThread(interrupter);
     }
 
     T run() throws Exception {

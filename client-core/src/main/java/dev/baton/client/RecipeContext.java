@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ErrorContext;
 import dev.baton.client.error.RequestInterruptedException;
+import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ConnectionStateListener;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.CallbackFuture;
@@ -11,6 +12,7 @@ import dev.baton.client.internal.Futures;
 import dev.baton.client.internal.LoopTasks;
 import dev.baton.client.internal.SafeLogger;
 import dev.baton.client.internal.SerialWorker;
+import dev.baton.client.transport.ApplicationThreads;
 import dev.baton.client.transport.BackgroundThreads;
 import dev.baton.client.transport.SessionDriver;
 import java.time.Duration;
@@ -62,6 +64,7 @@ public final class RecipeContext {
     }
 
     private final @Nullable BatonClient client;
+    private final ApplicationThreads application;
     private final Executor loop;
     private final BooleanSupplier onLoop;
     private final Executor callbackThread;
@@ -71,11 +74,13 @@ public final class RecipeContext {
 
     private RecipeContext(
             @Nullable BatonClient client,
+            ApplicationThreads application,
             Executor loop,
             BooleanSupplier onLoop,
             Executor callbackThread,
             boolean nested) {
         this.client = client;
+        this.application = application;
         this.loop = loop;
         this.onLoop = onLoop;
         this.callbackThread = callbackThread;
@@ -88,6 +93,7 @@ public final class RecipeContext {
         boolean nested = client.requests.caller() == Caller.LIBRARY;
         return new RecipeContext(
                 client.view(Caller.LIBRARY),
+                driver.application(),
                 driver::execute,
                 driver::isOnLoop,
                 nested ? driver::execute : driver::runCallback,
@@ -95,13 +101,15 @@ public final class RecipeContext {
     }
 
     /**
-     * Returns a context without a client, for a recipe that only combines application-provided locks. Worker threads
-     * stand in for the event loop and the callback thread. Methods that need a client throw an
-     * {@link IllegalStateException}.
+     * Returns a context without a client, for example for a recipe that only combines application-provided locks. Worker
+     * threads with the caller's context class loader stand in for the event loop and the callback thread. Methods that
+     * need a client throw an {@link IllegalStateException}.
      */
     public static RecipeContext withoutClient() {
         LoopTasks tasks = new LoopTasks();
-        Executor worker = new SerialWorker(BackgroundThreads::background);
+        ApplicationThreads application = ApplicationThreads.current();
+        Executor workers = task -> BackgroundThreads.background(application, task);
+        Executor worker = new SerialWorker(workers);
         Executor loop = task -> {
             if (tasks.isCurrent()) {
                 tasks.run(task);
@@ -109,7 +117,7 @@ public final class RecipeContext {
                 worker.execute(() -> tasks.run(task));
             }
         };
-        return new RecipeContext(null, loop, tasks::isCurrent, new SerialWorker(BackgroundThreads::background), false);
+        return new RecipeContext(null, application, loop, tasks::isCurrent, new SerialWorker(workers), false);
     }
 
     /**
@@ -191,6 +199,31 @@ public final class RecipeContext {
             cancelled.set(true);
             timer.cancel(false);
         };
+    }
+
+    /**
+     * Runs a task like {@link #schedule}, unless the client is closed first. Use it for background work with a long
+     * delay, because a pending timer keeps the client and the application's classes from being garbage-collected.
+     */
+    @CanIgnoreReturnValue
+    public Timer scheduleWhileOpen(Duration delay, Runnable task) {
+        CompletableFuture<Boolean> due = new CompletableFuture<>();
+        Timer timer = () -> due.complete(false);
+        onTimeout(due, delay, () -> {
+            if (due.complete(true)) {
+                task.run();
+            }
+        });
+        ListenerRegistration listener = addStateListener(change -> {
+            if (change.state() == ConnectionState.CLOSED) {
+                timer.cancel();
+            }
+        });
+        due.thenRun(listener::close);
+        if (client().state() == ConnectionState.CLOSED) {
+            timer.cancel(); // the listener receives only future changes
+        }
+        return timer;
     }
 
     /** Runs a task on the event loop if a future has not completed within a timeout. */
@@ -387,10 +420,10 @@ public final class RecipeContext {
      * never runs and the result is cancelled.
      */
     public <T extends @Nullable Object> CompletableFuture<T> offload(Callable<T> code, CompletableFuture<?> stop) {
-        InterruptibleCall<T> call = new InterruptibleCall<>(code);
+        InterruptibleCall<T> call = new InterruptibleCall<>(code, this::runOffLoop);
         stop.whenComplete((value, error) -> call.stop());
         CompletableFuture<T> result = new CompletableFuture<>();
-        BackgroundThreads.background(() -> {
+        runOffLoop(() -> {
             try {
                 T value = call.run();
                 execute(() -> result.complete(value));
@@ -401,9 +434,22 @@ public final class RecipeContext {
         return result;
     }
 
+    /** Runs a task on a worker thread, and logs any exception it throws. A task that blocks delays no other. */
+    public void runOffLoop(Runnable task) {
+        BackgroundThreads.background(application, task);
+    }
+
+    /**
+     * Creates a daemon thread for long-running user code, without starting it. Like all of the client's threads, it runs
+     * with the context class loader of the client's creator and inherits no thread-locals.
+     */
+    public Thread newThread(String name, Runnable task) {
+        return BackgroundThreads.newThread(application, name, task);
+    }
+
     /** Returns a new executor that runs tasks on worker threads, one at a time and in order. The tasks may block. */
     public Executor newWorker() {
-        return new SerialWorker(BackgroundThreads::background);
+        return new SerialWorker(this::runOffLoop);
     }
 
     /**
@@ -412,7 +458,7 @@ public final class RecipeContext {
      */
     @CanIgnoreReturnValue
     public Timer scheduleOffLoop(long delayNanos, Runnable task) {
-        ScheduledFuture<?> timer = BackgroundThreads.afterNanos(delayNanos, () -> BackgroundThreads.background(task));
+        ScheduledFuture<?> timer = BackgroundThreads.afterNanos(delayNanos, () -> runOffLoop(task));
         return () -> timer.cancel(false);
     }
 
@@ -498,6 +544,11 @@ public final class RecipeContext {
     /** Returns the size in bytes of the largest reply that the client accepts. */
     public int maxFrameBytes() {
         return client().maxFrameBytes();
+    }
+
+    /** Returns the {@linkplain ClientOptions#servers servers} that the client was created with. */
+    public List<ServerAddress> initialServers() {
+        return client().options.servers();
     }
 
     /** Returns a path as the server sees it, with the client's chroot and namespace. */

@@ -2,6 +2,7 @@ package dev.baton.client.cache;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.mirror.TreeMirrorDriver;
 import dev.baton.client.stream.Freshness;
@@ -10,7 +11,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
-import java.util.concurrent.ForkJoinPool;
 
 /**
  * A stream of all changes to a subtree. It works with any server that speaks the ZooKeeper protocol.
@@ -21,9 +21,9 @@ import java.util.concurrent.ForkJoinPool;
  * {@code Resynced}.
  *
  * <p>A slow subscriber never delays the client. If its buffer overflows, the excess items are replaced by a {@code Gap}
- * for the whole subtree, and the subscriber should then reread the subtree. Subscribers run on the given executor, and
- * each is called serially. If a subscriber throws an exception or the executor rejects it, the stream logs a warning
- * and calls {@code onError}.
+ * for the whole subtree, and the subscriber should then reread the subtree. Subscribers run on the client's worker
+ * threads or the given executor, and each is called serially. If a subscriber throws an exception or the executor
+ * rejects it, the stream logs a warning and calls {@code onError}.
  */
 public final class WatchStream implements Flow.Publisher<StreamItem>, AutoCloseable {
     /** The default number of items buffered for a slow subscriber. */
@@ -48,7 +48,7 @@ public final class WatchStream implements Flow.Publisher<StreamItem>, AutoClosea
     /** Creates a stream of the changes to a znode and all its descendants. Sends no request. */
     @CheckReturnValue
     public static WatchStream on(BatonClient client, String root) {
-        return on(client, root, DEFAULT_BUFFER_ITEMS, ForkJoinPool.commonPool());
+        return on(client, root, DEFAULT_BUFFER_ITEMS, RecipeContext.of(client)::runOffLoop);
     }
 
     /**

@@ -1,32 +1,33 @@
 package dev.baton.client.transport;
 
-import dev.baton.client.internal.SharedThreads;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads that all clients share besides their event loops: one timer thread, and workers for code that may block.
- * They are daemon threads and exit when idle.
+ * The threads that clients use besides their event loops: one timer thread for the process, and each application's
+ * threads for code that may block. They are daemon threads and exit when idle. The simulator replaces these methods.
  *
  * <p>Timers do not run on an event loop, because a loop shuts down with its last client and would drop them, and
  * because the lease watchdog must fire even while the loop is stalled.
  */
 public final class BackgroundThreads {
     private static final long KEEP_ALIVE_MILLIS = 2_000;
-    private static final ScheduledThreadPoolExecutor TIMER = new ScheduledThreadPoolExecutor(1, task -> {
-        Thread thread = new Thread(task, "baton-timer");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private static final ScheduledThreadPoolExecutor TIMER =
+            new ScheduledThreadPoolExecutor(1, task -> ApplicationThreads.newDetachedThread("baton-timer", task));
 
     static {
-        SharedThreads.add(keep -> TIMER.setKeepAliveTime(keep ? KEEP_ALIVE_MILLIS : 1, TimeUnit.MILLISECONDS));
+        keepIdleTimer(false);
         TIMER.allowCoreThreadTimeOut(true);
         TIMER.setRemoveOnCancelPolicy(true);
     }
 
     private BackgroundThreads() {}
+
+    /** Sets whether the idle timer thread waits for more work. If not, it exits immediately. */
+    static void keepIdleTimer(boolean keep) {
+        TIMER.setKeepAliveTime(keep ? KEEP_ALIVE_MILLIS : 1, TimeUnit.MILLISECONDS);
+    }
 
     /** Runs an action on the timer thread after a delay. All clients share that thread, so the action must not block. */
     public static ScheduledFuture<?> afterNanos(long delayNanos, Runnable action) {
@@ -34,7 +35,12 @@ public final class BackgroundThreads {
     }
 
     /** Runs an action on a worker thread, and logs what it throws. An action that blocks delays no other. */
-    public static void background(Runnable action) {
-        CallbackThreadPool.shared().execute(action);
+    public static void background(ApplicationThreads application, Runnable action) {
+        application.workers().execute(action);
+    }
+
+    /** Creates a daemon thread for a long-running task of an application, without starting it. */
+    public static Thread newThread(ApplicationThreads application, String name, Runnable task) {
+        return application.newThread(name, task);
     }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.security.sasl.SaslException;
@@ -42,12 +43,15 @@ final class BlockingTasks {
         }
     }
 
-    /** Loads the server list, retrying until it is not empty, and then starts the machine. */
-    void findFirstHosts() {
+    /** Loads the server list, retrying until it is not empty or the client is closed, and then starts the machine. */
+    void findFirstHosts(BooleanSupplier closed) {
+        if (closed.getAsBoolean()) {
+            return;
+        }
         setup.blocking().execute(() -> {
             List<HostPort> hosts = ask();
             if (hosts.isEmpty()) {
-                setup.loop().schedule(this::findFirstHosts, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                BackgroundThreads.afterNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS), () -> findFirstHosts(closed));
             } else {
                 lastHosts = hosts;
                 tell(new SessionInput.Hosts(hosts));

@@ -1,7 +1,6 @@
 package dev.baton.client.transport;
 
 import dev.baton.client.internal.SafeLogger;
-import dev.baton.client.internal.SharedThreads;
 import java.util.Deque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -13,8 +12,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 
 /**
- * A thread pool, shared by all clients, for tasks that may block: callbacks and DNS lookups. It grows to the number of
- * concurrently running tasks, and a thread exits after a short idle time.
+ * A thread pool, shared by the clients of one application, for tasks that may block: callbacks and DNS lookups. It
+ * grows to the number of concurrently running tasks, and a thread exits after a short idle time.
  *
  * <p>Waking a thread costs more than most callbacks, and starting one costs much more. So a new task wakes no thread
  * while one is already awake and looking for work; otherwise it wakes the thread that went to sleep last. A thread that
@@ -23,22 +22,16 @@ import org.slf4j.Logger;
 final class CallbackThreadPool implements Executor {
     private static final Logger LOG = SafeLogger.of(CallbackThreadPool.class);
     private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final CallbackThreadPool SHARED = new CallbackThreadPool();
+    private static final AtomicInteger NAMED = new AtomicInteger();
 
+    private final ApplicationThreads application;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final Deque<Worker> idle = new ConcurrentLinkedDeque<>();
     private final AtomicInteger searching = new AtomicInteger();
-    private final AtomicInteger named = new AtomicInteger();
-    private volatile boolean keepsIdle = true;
+    private volatile boolean keepsIdle;
 
-    static {
-        SharedThreads.add(SHARED::keepIdle);
-    }
-
-    CallbackThreadPool() {}
-
-    static CallbackThreadPool shared() {
-        return SHARED;
+    CallbackThreadPool(ApplicationThreads application) {
+        this.application = application;
     }
 
     /** Sets whether idle threads wait for more work. If not, they exit immediately. */
@@ -76,11 +69,10 @@ final class CallbackThreadPool implements Executor {
 
     /** A pool thread. It is counted in {@code searching} whenever it is neither running a task nor in {@code idle}. */
     private final class Worker implements Runnable {
-        private final Thread thread = new Thread(this, "baton-callback-" + named.incrementAndGet());
+        private final Thread thread = application.newThread("baton-callback-" + NAMED.incrementAndGet(), this);
         private volatile boolean called;
 
         void start() {
-            thread.setDaemon(true);
             thread.start();
         }
 

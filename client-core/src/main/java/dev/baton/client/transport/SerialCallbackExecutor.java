@@ -32,6 +32,7 @@ final class SerialCallbackExecutor {
             AtomicReferenceFieldUpdater.newUpdater(SerialCallbackExecutor.class, Thread.class, "runner");
 
     private final Executor executor;
+    private final Executor workers;
     private final StateListeners stateListeners;
     private final Listener listener;
     private final StateListeners loopStateListeners;
@@ -74,14 +75,17 @@ final class SerialCallbackExecutor {
         void drained(int itemsLeft);
     }
 
+    /** @param executor the executor that the user has supplied, or null to use the workers */
     SerialCallbackExecutor(
-            Executor executor,
+            @Nullable Executor executor,
+            Executor workers,
             StateListeners stateListeners,
             StateListeners loopStateListeners,
             LoopTasks loopTasks,
             Listener listener) {
         this.loopTasks = loopTasks;
-        this.executor = executor;
+        this.executor = executor == null ? workers : executor;
+        this.workers = workers;
         this.stateListeners = stateListeners;
         this.loopStateListeners = loopStateListeners;
         this.listener = listener;
@@ -206,7 +210,7 @@ final class SerialCallbackExecutor {
             rejectionTold = true;
             LOG.warn("the callback executor {}; the client uses its own threads instead", why);
         }
-        CallbackThreadPool.shared().execute(this::run);
+        workers.execute(this::run);
     }
 
     private void run() {

@@ -60,6 +60,7 @@ public final class SessionDriver {
     private static final int CALLBACK_ITEMS_MAX = 65_536;
 
     private final DriverConfig config;
+    private final ApplicationThreads application = ApplicationThreads.current();
     private final EventLoop loop;
     private final Dialer.Setup dialing;
     private final BlockingTasks helper;
@@ -83,7 +84,7 @@ public final class SessionDriver {
     private final LoopTasks tasks = new LoopTasks();
 
     /** Stands in for the event loop once that has shut down with its last client. */
-    private final Executor afterLoop = new SerialWorker(BackgroundThreads::background);
+    private final Executor afterLoop = new SerialWorker(application.workers());
 
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
     private final AtomicBoolean closeRequested = new AtomicBoolean();
@@ -121,16 +122,16 @@ public final class SessionDriver {
         leaseExpiryNanos = baseNanos;
         credit = new Semaphore(config.maxInFlight());
         libraryCredit = new Semaphore(libraryLimit());
-        Executor callbacks = config.callbackExecutor();
         callbackExecutor = new SerialCallbackExecutor(
-                callbacks == null ? CallbackThreadPool.shared() : callbacks,
+                config.callbackExecutor(),
+                application.workers(),
                 stateListeners,
                 loopStateListeners,
                 tasks,
                 new CallbackListener());
-        loop = SharedEventLoops.acquire();
+        loop = SharedEventLoops.acquire(application);
         stateLog = new StateLog(loop, timeline);
-        dialing = new Dialer.Setup(loop, CallbackThreadPool.shared(), config.lookup(), config.tls());
+        dialing = new Dialer.Setup(loop, application.workers(), config.lookup(), config.tls());
         helper = new BlockingTasks(config, dialing, input -> {
             if (!released) {
                 turn(input);
@@ -144,7 +145,7 @@ public final class SessionDriver {
         if (config.hostSource() == null) {
             driver.loop.execute(() -> driver.turn(new SessionInput.Start()));
         } else {
-            driver.helper.findFirstHosts();
+            driver.helper.findFirstHosts(driver.closeRequested::get);
         }
         return driver;
     }
@@ -284,6 +285,11 @@ public final class SessionDriver {
 
     public long lastZxid() {
         return lastZxid;
+    }
+
+    /** Returns the threads of the application that created the client. */
+    public ApplicationThreads application() {
+        return application;
     }
 
     public Timeline timeline() {

@@ -9,49 +9,76 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
-/** The event loops that all clients of the process share. Each one exists while it has clients. */
+/**
+ * The event loops that the clients of an application share. Each one exists while it has clients. When an application
+ * closes its last client, its idle workers exit immediately too, so that an application server can unload it.
+ */
 final class SharedEventLoops {
     private static final int LOOPS_MAX = 4;
     private static final long END_SECONDS_MAX = 1;
-    private static final DefaultThreadFactory THREADS = new DefaultThreadFactory("baton-client-loop", true);
+    private static final AtomicInteger NAMED = new AtomicInteger();
     private static final ReentrantLock LOCK = new ReentrantLock();
 
     // guarded by LOCK
     private static final List<Shared> RUNNING = new ArrayList<>();
 
     private static final class Shared {
-        final EventLoop loop = newGroup().next();
+        final ApplicationThreads application;
+        final EventLoop loop;
         int clients;
+
+        Shared(ApplicationThreads application) {
+            this.application = application;
+            this.loop = newGroup(task -> newThread(application, task)).next();
+        }
     }
 
     /** Creates a group with one event loop, using the only types that both Netty 4.1 and 4.2 have. */
     @SuppressWarnings("deprecation")
-    private static EventLoopGroup newGroup() {
-        return Epoll.isAvailable() ? new EpollEventLoopGroup(1, THREADS) : new NioEventLoopGroup(1, THREADS);
+    private static EventLoopGroup newGroup(ThreadFactory threads) {
+        return Epoll.isAvailable() ? new EpollEventLoopGroup(1, threads) : new NioEventLoopGroup(1, threads);
+    }
+
+    /**
+     * Creates the thread of an event loop. Netty's buffer caches need its own thread class, which always inherits from
+     * its creator, so a short-lived thread with the right class loader and no thread-locals creates it.
+     */
+    private static Thread newThread(ApplicationThreads application, Runnable task) {
+        String name = "baton-client-loop-" + NAMED.incrementAndGet();
+        return CompletableFuture.supplyAsync(
+                        () -> new FastThreadLocalThread(ApplicationThreads.clearingLoader(task), name),
+                        create -> application
+                                .newThread("baton-client-start", create)
+                                .start())
+                .join();
     }
 
     private SharedEventLoops() {}
 
     /** Returns an event loop for a new client, which must pass it to {@link #release} exactly once. */
-    static EventLoop acquire() {
+    static EventLoop acquire(ApplicationThreads application) {
         LOCK.lock();
         try {
             int loops = Math.max(1, Math.min(LOOPS_MAX, Runtime.getRuntime().availableProcessors() / 2));
-            if (RUNNING.size() < loops || SharedThreads.isSeparate()) {
-                RUNNING.add(new Shared());
+            if (loopsOf(application).count() < loops || SharedThreads.isSeparate()) {
+                RUNNING.add(new Shared(application));
             }
-            Shared chosen = RUNNING.stream()
+            Shared chosen = loopsOf(application)
                     .min(Comparator.comparingInt(shared -> shared.clients))
                     .orElseThrow();
             chosen.clients++;
-            SharedThreads.opened();
+            updateIdleThreads(application);
             return chosen.loop;
         } finally {
             LOCK.unlock();
@@ -66,12 +93,21 @@ final class SharedEventLoops {
                 if (shared.loop == loop && --shared.clients == 0) {
                     RUNNING.remove(shared);
                     loop.shutdownGracefully(0, END_SECONDS_MAX, TimeUnit.SECONDS);
+                    updateIdleThreads(shared.application);
                 }
             }
-            SharedThreads.closed();
         } finally {
             LOCK.unlock();
         }
+    }
+
+    private static Stream<Shared> loopsOf(ApplicationThreads application) {
+        return RUNNING.stream().filter(shared -> shared.application == application);
+    }
+
+    private static void updateIdleThreads(ApplicationThreads application) {
+        application.workers().keepIdle(loopsOf(application).findAny().isPresent());
+        BackgroundThreads.keepIdleTimer(!RUNNING.isEmpty());
     }
 
     static Class<? extends SocketChannel> channelType() {

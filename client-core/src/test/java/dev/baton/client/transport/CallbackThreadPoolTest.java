@@ -13,6 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,7 +24,12 @@ class CallbackThreadPoolTest {
     /** A thread that spins for longer can keep the threads of the pool from their processor. */
     private static final int SPINS_MAX = 1_000;
 
-    private final CallbackThreadPool threads = new CallbackThreadPool();
+    private final CallbackThreadPool threads = new CallbackThreadPool(ApplicationThreads.current());
+
+    @BeforeEach
+    void keepIdleThreads() {
+        threads.keepIdle(true);
+    }
 
     @Test
     void aTaskThatBlocksDoesNotDelayOthers() throws Exception {

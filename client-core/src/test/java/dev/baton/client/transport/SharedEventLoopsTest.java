@@ -18,7 +18,7 @@ class SharedEventLoopsTest {
         int loops = Math.max(1, Math.min(4, processors / 2));
         List<EventLoop> acquired = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            acquired.add(SharedEventLoops.acquire());
+            acquired.add(SharedEventLoops.acquire(ApplicationThreads.current()));
         }
         Set<EventLoop> used = new HashSet<>(acquired);
         try {

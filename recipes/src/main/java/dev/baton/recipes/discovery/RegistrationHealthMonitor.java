@@ -4,6 +4,7 @@ import dev.baton.client.RecipeContext;
 import dev.baton.client.RecipeContext.Timer;
 import dev.baton.recipes.HealthCheck;
 import dev.baton.recipes.internal.contention.HealthChecker;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +71,7 @@ final class RegistrationHealthMonitor {
             return;
         }
         registration.review();
-        nextReview = context.scheduleNanos(nanosUntilReview(), this::review);
+        nextReview = context.scheduleWhileOpen(Duration.ofNanos(nanosUntilReview()), this::review);
     }
 
     private synchronized long nanosUntilReview() {

@@ -282,8 +282,8 @@ public final class ServiceView implements AutoCloseable {
         long nanos = guard.nextExpiryNanos(System.nanoTime());
         timer = nanos < 0 || closed
                 ? Timer.NONE
-                : context.scheduleNanos(
-                        nanos,
+                : context.scheduleWhileOpen(
+                        Duration.ofNanos(nanos),
                         () -> worker.execute(() -> {
                             guard.expire(System.nanoTime());
                             publish();

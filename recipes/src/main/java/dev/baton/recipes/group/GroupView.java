@@ -87,7 +87,7 @@ public final class GroupView implements AutoCloseable {
             publish();
         } else {
             timer.cancel();
-            timer = context.scheduleNanos(debouncer.onChange(System.nanoTime()), this::publish);
+            timer = context.scheduleWhileOpen(Duration.ofNanos(debouncer.onChange(System.nanoTime())), this::publish);
         }
     }
 

@@ -116,11 +116,8 @@ public final class LeaderLatch implements AutoCloseable {
      * @throws IllegalStateException if the latch has already been started, or is closed
      */
     public LeaderLatch runWhileLeader(LeaderTask task) {
-        return runWhileLeader(task, run -> {
-            Thread thread = new Thread(run, "baton-leader-" + path);
-            thread.setDaemon(true);
-            thread.start();
-        });
+        return runWhileLeader(
+                task, run -> context.newThread("baton-leader-" + path, run).start());
     }
 
     /**

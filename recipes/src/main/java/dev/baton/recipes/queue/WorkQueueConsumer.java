@@ -55,9 +55,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
 
         this.running = new CountDownLatch(concurrency);
         for (int i = 1; i <= concurrency; i++) {
-            Thread thread = new Thread(() -> run(queue, handler), "baton-consumer-" + path + "-" + i);
-            thread.setDaemon(true);
-            threads.add(thread);
+            threads.add(queue.context.newThread("baton-consumer-" + path + "-" + i, () -> run(queue, handler)));
         }
     }
 

@@ -153,7 +153,8 @@ public final class ScheduledJob implements AutoCloseable {
             registration.start();
             watch = NodeWatch.start(client, state, snapshot -> steps.execute(() -> observe(snapshot)));
             if (!spec.initialDelay().isZero()) {
-                initialDelay = context.schedule(spec.initialDelay(), () -> steps.execute(machine::delayElapsed));
+                initialDelay =
+                        context.scheduleWhileOpen(spec.initialDelay(), () -> steps.execute(machine::delayElapsed));
             }
             machine.tick();
         });
@@ -589,7 +590,7 @@ public final class ScheduledJob implements AutoCloseable {
             initialDelay.cancel();
             finish();
         } else {
-            timer = context.schedule(time, () -> steps.execute(machine::tick));
+            timer = context.scheduleWhileOpen(time, () -> steps.execute(machine::tick));
         }
     }
 

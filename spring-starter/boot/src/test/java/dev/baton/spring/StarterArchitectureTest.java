@@ -9,8 +9,10 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 
@@ -108,6 +111,22 @@ class StarterArchitectureTest {
                     .as("%s is used, so the rule bites", library)
                     .isTrue();
         });
+    }
+
+    /**
+     * The JDK's timer thread never exits and keeps the class loader of its first user, and the common pool runs user
+     * code with the system class loader. {@code RecipeContext} has the replacements.
+     */
+    @Test
+    void nothingRunsOnTheProcessWideThreadsOfTheJdk() {
+        DescribedPredicate<JavaMethodCall> usesThem = DescribedPredicate.describe("uses a thread of the JDK", call -> {
+            boolean hasExecutor = call.getTarget().getRawParameterTypes().stream()
+                    .anyMatch(type -> type.isEquivalentTo(Executor.class));
+            return call.getTargetOwner().getSimpleName().matches("CompletableFuture|CompletionStage")
+                    && (call.getName().matches("delayedExecutor|orTimeout|completeOnTimeout")
+                            || (call.getName().endsWith("Async") && !hasExecutor));
+        });
+        noClasses().should().callMethodWhere(usesThem).check(STARTER);
     }
 
     @Test

@@ -65,7 +65,7 @@ public final class HealthChecker {
                 report(isHealthy, error);
             }
             if (!stopped) {
-                next = context.schedule(check.interval(), this::start);
+                next = context.scheduleWhileOpen(check.interval(), this::start);
             }
         });
     }

@@ -1,22 +1,23 @@
 package dev.baton.spring.annotation;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
 import dev.baton.recipes.LockState;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.spring.lock.ActiveLock;
 import io.micrometer.observation.Observation;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** A lock shared by a method and its nested calls that need the same lock. The last one to finish releases it. */
 final class Hold {
-    private static final long DELETION_WAIT_SECONDS = 5;
+    private static final Duration DELETION_WAIT = Duration.ofSeconds(5);
 
     /** Released locks whose znodes are still being deleted. */
     private static final Map<Key, CompletableFuture<Void>> DELETIONS = new ConcurrentHashMap<>();
@@ -94,9 +95,14 @@ final class Hold {
     @SuppressWarnings("NullAway") // a CompletableFuture<Void> completes with null
     static CompletableFuture<Void> previousDeletion(BatonClient client, String path) {
         CompletableFuture<Void> deletion = DELETIONS.get(new Key(client, path));
-        return deletion == null
-                ? CompletableFuture.completedFuture(null)
-                : deletion.copy().completeOnTimeout(null, DELETION_WAIT_SECONDS, TimeUnit.SECONDS);
+        if (deletion == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> result = deletion.copy();
+        RecipeContext.Timer timer =
+                RecipeContext.of(client).scheduleOffLoop(DELETION_WAIT.toNanos(), () -> result.complete(null));
+        result.thenRun(timer::cancel);
+        return result;
     }
 
     /** Remembers that a transaction has committed while the client could prove that it held the lock. */

@@ -1,6 +1,7 @@
 package dev.baton.spring.annotation;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.recipes.leader.EndReason;
@@ -68,6 +69,11 @@ final class LeaderGate {
             return lost;
         }
 
+        /** Runs user code on a worker thread once {@link #lost} has completed. */
+        void whenLost(Runnable action) {
+            lost.thenRunAsync(action, RecipeContext.of(client)::runOffLoop);
+        }
+
         void exit() {
             lock.lock();
             try {
@@ -116,8 +122,9 @@ final class LeaderGate {
                     && participants.get(0).sessionId() != session) {
                 firstResult.countDown();
             } else {
-                CompletableFuture.delayedExecutor(error == null ? RECHECK_MILLIS : RETRY_MILLIS, TimeUnit.MILLISECONDS)
-                        .execute(this::lookForAnotherLeader);
+                long millis = error == null ? RECHECK_MILLIS : RETRY_MILLIS;
+                RecipeContext.of(client)
+                        .scheduleOffLoop(TimeUnit.MILLISECONDS.toNanos(millis), this::lookForAnotherLeader);
             }
         });
     }
@@ -174,7 +181,7 @@ final class LeaderGate {
                     // on another thread, because the latch can interrupt this one again while listeners clean up
                     CompletableFuture.runAsync(
                                     () -> publish(receiver -> receiver.onRevoked(name, latch, leadership)),
-                                    run -> new Thread(run, "baton-revoked-" + name).start())
+                                    RecipeContext.of(client)::runOffLoop)
                             .join();
                 }
             } finally {

@@ -167,7 +167,7 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
             if (result instanceof CompletionStage<?> stage) {
                 pending = true;
                 // asynchronously, since a cancellation runs the dependent stages, which are user code
-                visit.lost().thenRunAsync(() -> Stages.cancel(stage));
+                visit.whenLost(() -> Stages.cancel(stage));
                 return Stages.after(stage, visit::exit).exceptionallyCompose(error -> {
                     if (visit.lost().isDone()) {
                         visit.leadership().requireHeld(); // tells the caller why the work was cancelled

@@ -1,6 +1,7 @@
 package dev.baton.spring.annotation;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.RecipeContext;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueConsumer;
 import dev.baton.spring.recipes.RecipeSource;
@@ -90,11 +91,7 @@ final class QueueListeners implements SmartInitializingSingleton, RecipeSource {
                             one.consumer().close(timeout);
                             one.queue().close();
                         },
-                        task -> {
-                            Thread thread = new Thread(task, "baton-close-listener");
-                            thread.setDaemon(true);
-                            thread.start();
-                        }))
+                        RecipeContext.withoutClient()::runOffLoop))
                 .toArray(CompletableFuture<?>[]::new));
     }
 

@@ -1,5 +1,6 @@
 package dev.baton.spring.discovery;
 
+import dev.baton.client.RecipeContext;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceViewOptions;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +38,8 @@ final class ServiceViews implements AutoCloseable {
     private final Duration idleTimeout;
     private final Map<String, Entry> followed = new ConcurrentHashMap<>();
     private final AtomicBoolean timerStarted = new AtomicBoolean();
+    private final RecipeContext threads = RecipeContext.withoutClient();
+    private volatile RecipeContext.Timer eviction = RecipeContext.Timer.NONE;
     private volatile boolean closed;
 
     /**
@@ -96,10 +98,10 @@ final class ServiceViews implements AutoCloseable {
         if (service.ready().isDone() || !service.instances().isEmpty()) {
             return CompletableFuture.completedFuture(service.instances());
         }
-        return service.ready()
-                .handle((snapshot, error) -> true)
-                .completeOnTimeout(false, readTimeout.toNanos(), TimeUnit.NANOSECONDS)
-                .thenApply(inTime -> service.instances());
+        CompletableFuture<Boolean> over = service.ready().handle((snapshot, error) -> true);
+        RecipeContext.Timer timer = threads.scheduleOffLoop(readTimeout.toNanos(), () -> over.complete(false));
+        over.thenRun(timer::cancel);
+        return over.thenApply(inTime -> service.instances());
     }
 
     private FollowedService follow(String service) {
@@ -116,11 +118,10 @@ final class ServiceViews implements AutoCloseable {
 
     private void evictRegularly() {
         if (!closed) {
-            CompletableFuture.delayedExecutor(idleTimeout.toNanos() / 2, TimeUnit.NANOSECONDS)
-                    .execute(() -> {
-                        evictRegularly();
-                        evict();
-                    });
+            eviction = threads.scheduleOffLoop(idleTimeout.toNanos() / 2, () -> {
+                evictRegularly();
+                evict();
+            });
         }
     }
 
@@ -148,7 +149,7 @@ final class ServiceViews implements AutoCloseable {
         // Delete the file of last known instances only if the view has read the registry. Until then, the service may
         // still exist.
         if (dir != null && service.ready().isDone()) {
-            var unused = CompletableFuture.runAsync(() -> {
+            threads.runOffLoop(() -> {
                 try {
                     Files.deleteIfExists(fileOf(dir, name));
                 } catch (IOException e) {
@@ -161,6 +162,7 @@ final class ServiceViews implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        eviction.cancel();
         followed.values().forEach(entry -> entry.service().close());
     }
 }

@@ -1,5 +1,6 @@
 package dev.baton.spring.internal;
 
+import dev.baton.client.RecipeContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -37,11 +38,9 @@ public final class CoalescedTask implements AutoCloseable {
         this.gatherNanos = gather.toNanos();
         this.pauseNanos = pause.toNanos();
         this.lastBegunNanos = System.nanoTime() - pauseNanos;
-        this.thread = new ScheduledThreadPoolExecutor(1, run -> {
-            Thread created = new Thread(run, name);
-            created.setDaemon(true);
-            return created;
-        });
+        // The thread must not inherit the class loader or the thread-locals of whoever requests a run.
+        RecipeContext context = RecipeContext.withoutClient();
+        this.thread = new ScheduledThreadPoolExecutor(1, run -> context.newThread(name, run));
         thread.setKeepAliveTime(1, TimeUnit.SECONDS);
         thread.allowCoreThreadTimeOut(true);
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);

@@ -3,6 +3,7 @@ package dev.baton.spring.shedlock;
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.NodeData;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.client.error.RequestInterruptedException;
 import dev.baton.recipes.lock.LockHandle;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -108,10 +108,16 @@ public final class BatonLockProvider implements ExtensibleLockProvider {
         }
     }
 
-    private static CompletableFuture<Void> releaseAt(LockHandle handle, Instant time) {
-        long millis = Duration.between(Instant.now(), time).toMillis();
-        return CompletableFuture.runAsync(
-                handle::release, CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS));
+    private CompletableFuture<Void> releaseAt(LockHandle handle, Instant time) {
+        CompletableFuture<Void> due = new CompletableFuture<>();
+        RecipeContext.Timer timer = RecipeContext.of(client)
+                .scheduleWhileOpen(Duration.between(Instant.now(), time), () -> {
+                    if (due.complete(null)) {
+                        handle.release();
+                    }
+                });
+        due.whenComplete((done, cancellation) -> timer.cancel());
+        return due;
     }
 
     /** The lock of one run of a task. */

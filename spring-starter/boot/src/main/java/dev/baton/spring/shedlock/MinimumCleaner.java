@@ -2,6 +2,7 @@ package dev.baton.spring.shedlock;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.NodeData;
+import dev.baton.client.RecipeContext;
 import dev.baton.client.error.BadVersionException;
 import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoNodeException;
@@ -11,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,7 +45,7 @@ final class MinimumCleaner {
     private final String prefix;
 
     // guarded by this
-    private @Nullable CompletableFuture<Boolean> timer;
+    private RecipeContext.@Nullable Timer timer;
     private long dueNanos;
     private long minDelayMillis = MIN_DELAY_MILLIS;
     private boolean started;
@@ -73,20 +73,16 @@ final class MinimumCleaner {
     synchronized void cleanAfter(long millis) {
         long delay = Math.min(MAX_DELAY_MILLIS, Math.max(minDelayMillis, millis));
         long due = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delay);
-        if (timer != null && !timer.isDone()) {
+        if (timer != null && dueNanos - System.nanoTime() > 0) {
             if (dueNanos - due <= 0) {
                 // An earlier pass is already scheduled. It will find the new znode and schedule a pass for its expiry.
                 return;
             }
-            timer.cancel(false);
+            timer.cancel();
         }
         dueNanos = due;
-        timer = new CompletableFuture<Boolean>().completeOnTimeout(true, delay, TimeUnit.MILLISECONDS);
-        timer.thenRun(() -> {
-            Thread thread = new Thread(this::pass, "baton-shedlock-cleanup");
-            thread.setDaemon(true);
-            thread.start();
-        });
+        RecipeContext context = RecipeContext.of(client);
+        timer = context.scheduleWhileOpen(Duration.ofMillis(delay), () -> context.runOffLoop(this::pass));
     }
 
     private void pass() {

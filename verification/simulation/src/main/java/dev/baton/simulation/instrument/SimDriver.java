@@ -8,6 +8,7 @@ import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.LoopTasks;
 import dev.baton.client.session.HostPort;
 import dev.baton.client.session.Operation;
+import dev.baton.client.transport.ApplicationThreads;
 import dev.baton.client.transport.DriverConfig;
 import dev.baton.client.transport.Timeline;
 import dev.baton.simulation.client.SimClient;
@@ -54,6 +55,10 @@ public final class SimDriver {
         this.random = new SeededRandom(SimulatedJdk.random().nextLong());
         this.lagNanos = random.of(SimulatedJdk.host().callbackDelays(client));
         client.attach(this::later, this::told, this::atOnce, change -> atOnce(() -> tell(change, loopListeners)));
+    }
+
+    public ApplicationThreads application() {
+        return ApplicationThreads.current();
     }
 
     public static SimDriver start(DriverConfig config) {

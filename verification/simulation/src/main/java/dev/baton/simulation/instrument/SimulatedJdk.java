@@ -1,5 +1,6 @@
 package dev.baton.simulation.instrument;
 
+import dev.baton.client.transport.ApplicationThreads;
 import dev.baton.simulation.client.SimClient;
 import dev.baton.simulation.context.SeededRandom;
 import dev.baton.simulation.context.SimContext;
@@ -113,6 +114,10 @@ public final class SimulatedJdk {
         SimTimer timer = new SimTimer(run.context, Math.max(0, delayNanos) + run.random.nanos(LATE_NANOS_MAX), action);
         run.host.after(timer.delayNanos(), timer::fire);
         return timer;
+    }
+
+    public static void background(ApplicationThreads application, Runnable action) {
+        background(action);
     }
 
     public static void background(Runnable action) {

@@ -1,0 +1,85 @@
+package dev.baton.client.transport;
+
+import java.lang.ref.WeakReference;
+import java.security.PrivilegedAction;
+import java.util.Map;
+import java.util.WeakHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the threads of one application, which is identified by its context class loader. Thread-safe.
+ *
+ * <p>Several applications can share Baton's jars, as in an application server. They do not share any thread that runs
+ * user code, because such code leaves values in thread-locals. The next application would see those values, and they
+ * would prevent their own application from being unloaded.
+ */
+public final class ApplicationThreads {
+    /** JDK 24 removed the access control context that a thread inherits (JEP 486). */
+    private static final boolean INHERITS_ACCESS_CONTEXT = Runtime.version().feature() < 24;
+
+    // guarded by the class
+    private static final Map<@Nullable ClassLoader, ApplicationThreads> BY_LOADER = new WeakHashMap<>();
+
+    /** Weak, so that a closed client does not retain the loader. The event loop of an open client does. */
+    private final WeakReference<ClassLoader> loader;
+
+    private final CallbackThreadPool workers = new CallbackThreadPool(this);
+
+    private ApplicationThreads(@Nullable ClassLoader loader) {
+        this.loader = new WeakReference<>(loader);
+    }
+
+    /** Returns the threads of the application that the calling thread belongs to. */
+    public static synchronized ApplicationThreads current() {
+        return BY_LOADER.computeIfAbsent(Thread.currentThread().getContextClassLoader(), ApplicationThreads::new);
+    }
+
+    CallbackThreadPool workers() {
+        return workers;
+    }
+
+    /** Creates a daemon thread that runs with the application's class loader and inherits nothing from the caller. */
+    Thread newThread(String name, Runnable task) {
+        Thread thread = newDetachedThread(name, clearingLoader(task));
+        thread.setContextClassLoader(loader.get());
+        return thread;
+    }
+
+    /**
+     * Wraps the task of a thread so that it clears the context class loader at the end. A closed client or recipe can
+     * still refer to the terminated thread.
+     */
+    static Runnable clearingLoader(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } finally {
+                Thread.currentThread().setContextClassLoader(null);
+            }
+        };
+    }
+
+    /** Creates a daemon thread that belongs to no application. */
+    @SuppressWarnings({"removal", "ThreadPriorityCheck"})
+    static Thread newDetachedThread(String name, Runnable task) {
+        PrivilegedAction<Thread> create = () -> {
+            Thread thread = new Thread(rootGroup(), task, name, 0, /* inheritThreadLocals= */ false);
+            thread.setContextClassLoader(ApplicationThreads.class.getClassLoader());
+            thread.setPriority(Thread.NORM_PRIORITY);
+            thread.setDaemon(true);
+            return thread;
+        };
+        // The inherited context refers to the class loader of every method on the caller's stack, even without a
+        // security manager. A privileged action cuts the stack off here.
+        return INHERITS_ACCESS_CONTEXT ? java.security.AccessController.doPrivileged(create) : create.run();
+    }
+
+    /** The caller's group may belong to an application, and be interrupted or destroyed with it. */
+    private static ThreadGroup rootGroup() {
+        ThreadGroup group = Thread.currentThread().getThreadGroup();
+        while (group.getParent() != null) {
+            group = group.getParent();
+        }
+        return group;
+    }
+}
