@@ -11,6 +11,9 @@ import org.springframework.boot.ssl.SslBundle;
  * The server addresses and credentials required to connect to an ensemble. A bean of this type replaces the properties
  * {@code baton.connect-string}, {@code baton.auth}, {@code baton.sasl} and {@code baton.ssl}. A container with
  * {@code @ServiceConnection} provides such a bean.
+ *
+ * <p>{@code spring.config.import=baton:} runs before any bean exists, so it connects with the properties, or to the
+ * container in a static field of the test class. Startup fails if this bean names a different ensemble.
  */
 public interface BatonConnectionDetails extends ConnectionDetails {
     /** Returns the servers and an optional chroot: {@code host:port,host:port/chroot}. */

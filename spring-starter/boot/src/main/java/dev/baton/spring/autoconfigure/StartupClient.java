@@ -2,6 +2,8 @@ package dev.baton.spring.autoconfigure;
 
 import dev.baton.client.BatonClient;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.ssl.PropertiesSslBundle;
 import org.springframework.boot.autoconfigure.ssl.SslProperties;
@@ -10,7 +12,8 @@ import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 
 /** Creates a client from the properties alone, before any beans exist. */
 public final class StartupClient {
-    private static final ThreadLocal<@Nullable BatonConnectionDetails> OF_TEST = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Supplier<Optional<BatonConnectionDetails>>> OF_TEST =
+            new ThreadLocal<>();
 
     private final BatonProperties properties;
     private final BatonConnectionDetails details;
@@ -23,17 +26,18 @@ public final class StartupClient {
                 binder.bindOrCreate("spring.ssl", SslProperties.class).getBundle();
         configured.getPem().forEach((name, pem) -> bundles.registerBundle(name, PropertiesSslBundle.get(pem)));
         configured.getJks().forEach((name, jks) -> bundles.registerBundle(name, PropertiesSslBundle.get(jks)));
-        BatonConnectionDetails ofTest = OF_TEST.get();
-        details = ofTest == null ? new PropertiesBatonConnectionDetails(properties, bundles) : ofTest;
+        Supplier<Optional<BatonConnectionDetails>> ofTest = OF_TEST.get();
+        BatonConnectionDetails ofProperties = new PropertiesBatonConnectionDetails(properties, bundles);
+        details = ofTest == null ? ofProperties : ofTest.get().orElse(ofProperties);
     }
 
     /**
      * Overrides the connection properties for each application that starts on this thread. Tests need this, because the
      * beans of a test do not exist yet when the application reads its configuration.
      *
-     * @param details the server of the test, or null to use the properties
+     * @param details finds the server of the test, if it has one; null to use the properties again
      */
-    public static void useOnThisThread(@Nullable BatonConnectionDetails details) {
+    public static void useOnThisThread(@Nullable Supplier<Optional<BatonConnectionDetails>> details) {
         if (details == null) {
             OF_TEST.remove();
         } else {

@@ -12,7 +12,7 @@ import java.util.TreeSet;
  * @param kind the format of the znodes
  * @param path the path of the znode or subtree
  * @param profiles the profiles of the application, which select the parts of a document
- * @param connectString the value of {@code baton.connect-string} at the time of the import; empty if it was not set
+ * @param connectString the servers that the import reads from
  */
 record ConfigSource(Kind kind, String path, List<String> profiles, String connectString) {
     enum Kind {

@@ -62,7 +62,7 @@ final class StartupReader {
     }
 
     static String connectString(Binder binder) {
-        return binder.bind("baton.connect-string", String.class).orElse("");
+        return new StartupClient(binder).connectString();
     }
 
     BatonPropertySource read(ConfigSource source) {
@@ -130,6 +130,10 @@ final class StartupReader {
             }
         } else if (reading instanceof Reading.Unavailable unavailable) {
             problem = unavailable.problem();
+            if (!startup.usesTestServer()) {
+                problem +=
+                        "; the import connects to baton.connect-string even if there is a BatonConnectionDetails bean";
+            }
         } else if (source.kind() == ConfigSource.Kind.CONTEXT
                 && damage.isEmpty()
                 && copy.orElse(Map.of()).isEmpty()) {

@@ -14,7 +14,7 @@ import org.testcontainers.containers.Container;
  */
 final class ZooKeeperContainerConnectionDetailsFactory
         extends ContainerConnectionDetailsFactory<Container<?>, BatonConnectionDetails> {
-    private static final List<String> NAMES =
+    static final List<String> NAMES =
             List.of("zookeeper", "library/zookeeper", "bitnami/zookeeper", "bitnamilegacy/zookeeper");
     private static final int CLIENT_PORT = 2181;
 
@@ -27,6 +27,10 @@ final class ZooKeeperContainerConnectionDetailsFactory
         return new Details(source);
     }
 
+    static String connectString(Container<?> container) {
+        return container.getHost() + ":" + container.getMappedPort(CLIENT_PORT);
+    }
+
     private static final class Details extends ContainerConnectionDetails<Container<?>>
             implements BatonConnectionDetails {
         Details(ContainerConnectionSource<Container<?>> source) {
@@ -35,7 +39,7 @@ final class ZooKeeperContainerConnectionDetailsFactory
 
         @Override
         public String getConnectString() {
-            return getContainer().getHost() + ":" + getContainer().getMappedPort(CLIENT_PORT);
+            return connectString(getContainer());
         }
 
         @Override

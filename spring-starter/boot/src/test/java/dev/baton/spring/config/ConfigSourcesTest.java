@@ -278,15 +278,12 @@ class ConfigSourcesTest {
     }
 
     @Test
-    void serversThatTheImportCannotSeeCauseAWarning(CapturedOutput output) throws Exception {
+    void serversThatTheImportCannotSeeFailStartup() throws Exception {
         Files.writeString(
                 dir.resolve("application-prod.properties"), "baton.connect-string=" + server.connectString() + "/prod");
 
-        run("baton:").close();
-        assertThat(output).doesNotContain("different servers");
-
-        run("baton:", "spring.profiles.active=prod").close();
-        assertThat(output).contains("read from different servers than the application uses");
+        assertThatThrownBy(() -> run("baton:", "spring.profiles.active=prod"))
+                .hasMessageContaining("the application connects to " + server.connectString() + "/prod");
     }
 
     @Test

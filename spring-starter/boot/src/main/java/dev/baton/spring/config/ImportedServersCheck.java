@@ -1,0 +1,122 @@
+package dev.baton.spring.config;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.ClientOptions;
+import dev.baton.client.RecipeContext;
+import dev.baton.client.ServerAddress;
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.spring.autoconfigure.BatonConnectionDetails;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactoryInitializer;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Fails startup if the application connects to a different ensemble than the one it imported its configuration from.
+ * Otherwise a test with a container could create its beans from the production configuration.
+ *
+ * <p>The address comes from a bean, so the check runs as soon as beans can be created, and before the application's.
+ */
+final class ImportedServersCheck implements BeanFactoryInitializer<ListableBeanFactory>, BeanPostProcessor {
+    /** Null without a web server, which is a separate module in Spring Boot 4. */
+    private static final @Nullable Class<?> WEB_SERVER_FACTORY =
+            find("org.springframework.boot.web.server.WebServerFactory");
+
+    private final ListableBeanFactory beans;
+    private final ConfigurableEnvironment environment;
+
+    ImportedServersCheck(ListableBeanFactory beans, ConfigurableEnvironment environment) {
+        this.beans = beans;
+        this.environment = environment;
+    }
+
+    /** A web server creates its filters, and all beans that they depend on, before Spring calls {@link #initialize}. */
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (WEB_SERVER_FACTORY != null && WEB_SERVER_FACTORY.isInstance(bean)) {
+            initialize(beans);
+        }
+        return bean;
+    }
+
+    private static @Nullable Class<?> find(String name) {
+        ClassLoader loader = ImportedServersCheck.class.getClassLoader();
+        return ClassUtils.isPresent(name, loader) ? ClassUtils.resolveClassName(name, loader) : null;
+    }
+
+    @Override
+    public void initialize(ListableBeanFactory unused) {
+        for (BatonPropertySource source : new EnvironmentUpdate(environment, List.of()).current()) {
+            // An incomplete source has not been read yet, and the application's client will read it.
+            if (source.isComplete()) {
+                check(Address.parse(source.from().connectString()));
+            }
+        }
+    }
+
+    private void check(Address imported) {
+        if (beans.containsBean("batonClientLifecycle")) {
+            // Do not create the starter's client yet, because its customizers can depend on any bean.
+            BatonConnectionDetails details = beans.getBean(BatonConnectionDetails.class);
+            requireSame(imported, Address.parse(details.getConnectString()), details.describeSource());
+        } else {
+            requireSame(imported, Address.of(beans.getBean(BatonClient.class)), "the application's BatonClient bean");
+        }
+    }
+
+    private static void requireSame(Address imported, Address used, String origin) {
+        if (!used.mayBeSameAs(imported)) {
+            throw new BatonConfigurationException(
+                    "spring.config.import",
+                    null,
+                    "the configuration was imported from " + imported + ", but the application connects to " + used
+                            + " (set by " + origin + "). The import runs before BatonConnectionDetails beans, dynamic"
+                            + " test properties and profile-specific files are available",
+                    "Set baton.connect-string to the application's address, either in the file that contains the"
+                            + " import or as an environment variable or system property. In a test, use @BatonTest or"
+                            + " put the @ServiceConnection container in a static field of the test class. To start"
+                            + " without the imported configuration, set baton.config.enabled=false.");
+        }
+    }
+
+    /** @param servers empty if a host provider supplies them */
+    private record Address(List<ServerAddress> servers, String chroot) {
+        private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "::1");
+
+        static Address parse(String connectString) {
+            ClientOptions options = ClientOptions.of(connectString);
+            return new Address(options.servers(), options.chroot());
+        }
+
+        static Address of(BatonClient client) {
+            RecipeContext context = RecipeContext.of(client);
+            String root = context.serverPath("/");
+            return new Address(context.initialServers(), root.equals("/") ? "" : root);
+        }
+
+        /** A server belongs to only one ensemble, so one common server is enough. */
+        boolean mayBeSameAs(Address other) {
+            return chroot.equals(other.chroot) && (servers.isEmpty() || !Collections.disjoint(names(), other.names()));
+        }
+
+        private List<String> names() {
+            return servers.stream()
+                    .map(server -> LOOPBACK.contains(server.host())
+                            ? "localhost:" + server.port()
+                            : server.toString().toLowerCase(Locale.ROOT))
+                    .toList();
+        }
+
+        @Override
+        public String toString() {
+            return servers.stream().map(ServerAddress::toString).collect(Collectors.joining(",", "", chroot));
+        }
+    }
+}

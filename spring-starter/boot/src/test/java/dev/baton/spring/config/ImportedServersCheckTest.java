@@ -1,0 +1,116 @@
+package dev.baton.spring.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.baton.client.BatonClient;
+import dev.baton.client.CreateOptions;
+import dev.baton.spring.TestServer;
+import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import dev.baton.spring.autoconfigure.BatonConnectionDetails;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.Banner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.support.GenericApplicationContext;
+
+/** The properties name the production servers, and a bean connects the application somewhere else. */
+@Timeout(120)
+class ImportedServersCheckTest {
+    private static TestServer server;
+
+    /** The databases that beans have been created for. */
+    private final List<String> opened = new ArrayList<>();
+
+    @ImportAutoConfiguration({BatonAutoConfiguration.class, BatonConfigAutoConfiguration.class})
+    static class Shop {}
+
+    @BeforeAll
+    static void start(@TempDir Path dir) {
+        server = TestServer.start(dir);
+        try (BatonClient client = BatonClient.connect(server.connectString())) {
+            client.create("/prod/config/shop/db", "prod-db".getBytes(UTF_8), CreateOptions.DEFAULT.withParents());
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.1:PORT/test", "127.0.0.1:PORT", "127.0.0.1:1/prod"})
+    void otherConnectionDetailsFailStartupBeforeAnyBeanUsesTheConfiguration(String address) {
+        assertThatThrownBy(() -> runWithDetails(address))
+                .hasMessageContaining("BatonConnectionDetails")
+                .hasMessageContaining(server.connectString() + "/prod");
+        assertThat(opened).isEmpty();
+    }
+
+    @Test
+    void aClientBeanWithAnotherAddressFailsStartupToo() {
+        assertThatThrownBy(() -> run(BatonClient.class, () -> BatonClient.connect(server.connectString() + "/test")))
+                .hasMessageContaining("BatonClient bean");
+        assertThat(opened).isEmpty();
+
+        run(BatonClient.class, () -> BatonClient.connect(server.connectString() + "/prod"));
+        assertThat(opened).containsExactly("prod-db");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"localhost:PORT/prod", "zookeeper://127.0.0.1:1, 127.0.0.1:PORT/prod"})
+    void anotherSpellingOfTheSameEnsembleIsAccepted(String address) {
+        runWithDetails(address);
+
+        assertThat(opened).containsExactly("prod-db");
+    }
+
+    @Test
+    void aTestCanTurnTheImportOff() {
+        runWithDetails("127.0.0.1:PORT/test", "--baton.config.enabled=false");
+
+        assertThat(opened).containsExactly("default");
+    }
+
+    @Test
+    void anImportThatReachesNoServerSaysThatConnectionDetailsDoNotApply() {
+        assertThatThrownBy(() -> runWithDetails(
+                        "127.0.0.1:PORT", "--baton.connect-string=127.0.0.1:1", "--baton.config.read-timeout=100ms"))
+                .hasMessageContaining("BatonConnectionDetails");
+    }
+
+    private void runWithDetails(String address, String... arguments) {
+        BatonConnectionDetails details = () -> address.replace("PORT", String.valueOf(server.clientPort()));
+        run(BatonConnectionDetails.class, () -> details, arguments);
+    }
+
+    private <T> void run(Class<T> type, Supplier<T> bean, String... arguments) {
+        new SpringApplicationBuilder(Shop.class)
+                .web(WebApplicationType.NONE)
+                .bannerMode(Banner.Mode.OFF)
+                .properties(
+                        "spring.application.name=shop",
+                        "spring.config.import=baton:",
+                        "baton.connect-string=" + server.connectString() + "/prod")
+                .initializers((GenericApplicationContext context) -> {
+                    context.registerBean(
+                            Boolean.class,
+                            () -> opened.add(context.getEnvironment().getProperty("db", "default")));
+                    context.registerBean(type, bean);
+                })
+                .run(arguments)
+                .close();
+    }
+}
