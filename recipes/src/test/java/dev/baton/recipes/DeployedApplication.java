@@ -48,10 +48,10 @@ public final class DeployedApplication implements Callable<BatonClient> {
     private final Runnable probe;
 
     /** @param probe is called from the user code that the feature runs */
-    public DeployedApplication(String servers, String path, Feature feature, Runnable probe) {
+    public DeployedApplication(String servers, String path, String feature, Runnable probe) {
         this.servers = servers;
         this.path = path;
-        this.feature = feature;
+        this.feature = Feature.valueOf(feature);
         this.probe = probe;
     }
 

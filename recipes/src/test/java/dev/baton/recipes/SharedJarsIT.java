@@ -6,12 +6,15 @@ import static org.awaitility.Awaitility.await;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.testing.harness.RealBackEnd;
+import java.io.File;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -89,11 +92,36 @@ class SharedJarsIT extends RecipeSuite {
         loader[0] = null;
         client.close();
 
+        awaitUnloaded(weak);
+        Reference.reachabilityFence(client);
+    }
+
+    /** Netty keeps the exception that says why there is no native transport, and with it the classes on its stack. */
+    @Test
+    void theApplicationThatInitializesTheSharedJarsCanBeUnloaded() throws Exception {
+        List<URL> jars = new ArrayList<>();
+        for (String jar : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+            if (!jar.contains("native-epoll")) {
+                jars.add(new File(jar).toURI().toURL());
+            }
+        }
+        try (URLClassLoader shared =
+                new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            awaitUnloaded(deployAndCloseOn(shared));
+        }
+    }
+
+    private Reference<ClassLoader> deployAndCloseOn(ClassLoader sharedJars) throws Exception {
+        ClassLoader loader = new ApplicationLoader("first", sharedJars);
+        ((AutoCloseable) start(loader, Feature.LOCK, () -> {})).close();
+        return new WeakReference<>(loader);
+    }
+
+    private static void awaitUnloaded(Reference<ClassLoader> loader) {
         await().pollInterval(Duration.ofMillis(500)).atMost(LIMIT).until(() -> {
             System.gc();
-            return weak.refersTo(null);
+            return loader.refersTo(null);
         });
-        Reference.reachabilityFence(client);
     }
 
     private Deployment deploy(String name, Feature feature) throws Exception {
@@ -104,10 +132,15 @@ class SharedJarsIT extends RecipeSuite {
             context.complete("loader=" + seen + " tenant=" + TENANT.get());
             TENANT.set(loader); // many libraries leave values in thread-locals
         };
+        return new Deployment((BatonClient) start(loader, feature, probe), new WeakReference<>(loader), get(context));
+    }
+
+    /** Starts an application, and returns its client. */
+    private Object start(ClassLoader loader, Feature feature, Runnable probe) throws Exception {
         Callable<?> application = (Callable<?>) loader.loadClass(DeployedApplication.class.getName())
                 .getConstructors()[0]
-                .newInstance(RealBackEnd.BATON.connectString(), path + "/" + name, feature, probe);
-        return new Deployment((BatonClient) callIn(loader, application), new WeakReference<>(loader), get(context));
+                .newInstance(RealBackEnd.BATON.connectString(), path + "/" + loader, feature.name(), probe);
+        return callIn(loader, application);
     }
 
     /** Runs code on a thread of an application. */
@@ -128,7 +161,11 @@ class SharedJarsIT extends RecipeSuite {
                 SharedJarsIT.class.getProtectionDomain().getCodeSource().getLocation();
 
         ApplicationLoader(String name) {
-            super(name, new URL[] {CLASSES}, SharedJarsIT.class.getClassLoader());
+            this(name, SharedJarsIT.class.getClassLoader());
+        }
+
+        ApplicationLoader(String name, ClassLoader sharedJars) {
+            super(name, new URL[] {CLASSES}, sharedJars);
         }
 
         @Override

@@ -14,10 +14,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -40,7 +43,10 @@ final class SharedEventLoops {
 
         Shared(ApplicationThreads application) {
             this.application = application;
-            this.loop = newGroup(task -> newThread(application, task)).next();
+            // Netty keeps some exceptions from its initialization forever, for example if there is no native transport.
+            // Their stack traces must not refer to the classes of the application that happens to come first.
+            this.loop = onCleanThread(application, () -> newGroup(task -> newThread(application, task)))
+                    .next();
         }
     }
 
@@ -52,16 +58,23 @@ final class SharedEventLoops {
 
     /**
      * Creates the thread of an event loop. Netty's buffer caches need its own thread class, which always inherits from
-     * its creator, so a short-lived thread with the right class loader and no thread-locals creates it.
+     * its creator.
      */
     private static Thread newThread(ApplicationThreads application, Runnable task) {
         String name = "baton-client-loop-" + NAMED.incrementAndGet();
-        return CompletableFuture.supplyAsync(
-                        () -> new FastThreadLocalThread(ApplicationThreads.clearingLoader(task), name),
-                        create -> application
-                                .newThread("baton-client-start", create)
-                                .start())
-                .join();
+        return onCleanThread(
+                application, () -> new FastThreadLocalThread(ApplicationThreads.clearingLoader(task), name));
+    }
+
+    /** Runs code on a new thread that has the application's class loader, but no thread-locals and an empty stack. */
+    private static <T> T onCleanThread(ApplicationThreads application, Supplier<T> code) {
+        Executor thread =
+                task -> application.newThread("baton-client-start", task).start();
+        try {
+            return CompletableFuture.supplyAsync(code, thread).join();
+        } catch (CompletionException e) {
+            throw new IllegalStateException("cannot start the client's event loop: " + e.getCause(), e.getCause());
+        }
     }
 
     private SharedEventLoops() {}
