@@ -1,11 +1,13 @@
 package dev.baton.recipes.leader;
 
 import dev.baton.client.BatonClient;
+import dev.baton.client.NodeChildren;
 import dev.baton.client.RecipeContext;
 import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.error.Applied;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.client.error.ErrorContext;
+import dev.baton.client.error.NoNodeException;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.ExponentialBackoff;
 import dev.baton.client.internal.FailureLog;
@@ -17,11 +19,15 @@ import dev.baton.recipes.internal.contention.ContentionDriver;
 import dev.baton.recipes.internal.contention.ContentionSpec;
 import dev.baton.recipes.internal.contention.HealthChecker;
 import dev.baton.recipes.internal.contention.HeldNode;
+import dev.baton.recipes.internal.contention.ParticipantLayout;
 import dev.baton.recipes.internal.contention.SessionMonitor;
+import dev.baton.recipes.internal.node.Failures;
+import dev.baton.recipes.internal.node.NodeWatch;
 import dev.baton.recipes.internal.statemachine.AdmissionRule;
 import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +57,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
     private @Nullable Run run;
     private long cooldownEndNanos;
     private Timer cooldownTimer = Timer.NONE;
+    private ListenerRegistration layoutWatch = () -> {};
 
     /** Whether a task runs while this participant leads. If so, the znode is kept until the task returns. */
     private boolean hasTask;
@@ -204,11 +211,35 @@ final class ElectionDriver implements ElectionMachine.Commands {
     public void contend() {
         Run next = new Run();
         run = next;
-        byte[] data = options.id().getBytes(StandardCharsets.UTF_8);
-        ContentionSpec spec = ContentionSpec.of(path, options.layout().label(), AdmissionRule.MUTEX, true, FOREVER)
-                .withData(() -> data);
-        next.driver = ContentionDriver.start(monitor, spec, next);
+        next.driver = ContentionDriver.start(monitor, spec(), next);
         next.driver.finished().thenRun(() -> next.postIfCurrent(next::finish));
+    }
+
+    private ContentionSpec spec() {
+        byte[] data = options.id().getBytes(StandardCharsets.UTF_8);
+        // Unlike a mutex, a writer lists the participants again before it is admitted. A follower must do that too,
+        // because its predecessor may have stepped down for a participant with another layout.
+        return ContentionSpec.of(path, options.layout().label(), AdmissionRule.WRITER, true, FOREVER)
+                .withData(() -> data);
+    }
+
+    /** Steps down if a participant joins that ignores our znode, and so considers itself the leader. */
+    private ListenerRegistration watchLayouts(Leadership elected) {
+        ContentionSpec spec = spec();
+        return NodeWatch.follow(client, path, this::children, names -> {
+            Throwable mismatch = ParticipantLayout.findMismatch(client, spec, names);
+            if (mismatch != null) {
+                resign(elected, PAUSE_AFTER_REJECTION, EndReason.LAYOUT_MISMATCH);
+                post(() -> reportRefusal(mismatch));
+            }
+        });
+    }
+
+    private CompletableFuture<List<String>> children() {
+        return client.getChildrenAsync(path).thenApply(NodeChildren::names).exceptionally(error -> {
+            Failures.ignoring(NoNodeException.class, error);
+            return List.of();
+        });
     }
 
     @Override
@@ -315,6 +346,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
         }
         events.elected(elected);
         var unused = held.addListener(Runnable::run, state -> events.leaseChanged(elected, state));
+        layoutWatch = watchLayouts(elected);
         nextLeadership.complete(elected);
     }
 
@@ -326,6 +358,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
         }
         nextLeadership = new CompletableFuture<>();
         leadership = null;
+        layoutWatch.close();
         ended.end(reason);
         if (reason.isLoss()) {
             LOG.warn("the leadership is lost reason={} path={} id={} {}", reason, path, options.id(), ended);

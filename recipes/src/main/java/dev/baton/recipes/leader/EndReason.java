@@ -32,7 +32,12 @@ public enum EndReason {
     /** The leader's znode was replaced by another, or the client lacks permission to read it. */
     UNVERIFIABLE,
     /** The client was closed, and its session with it. */
-    CLIENT_CLOSED;
+    CLIENT_CLOSED,
+    /**
+     * A participant of another library has joined that does not wait for this leader, and may already be leading. See
+     * {@link LeaderOptions#withLayout}.
+     */
+    LAYOUT_MISMATCH;
 
     /**
      * Returns whether the leadership was lost, as opposed to ended at the request of the application or another client.
@@ -42,6 +47,7 @@ public enum EndReason {
                 || this == LEASE_EXPIRING
                 || this == SESSION_LOST
                 || this == NODE_DELETED
-                || this == UNVERIFIABLE;
+                || this == UNVERIFIABLE
+                || this == LAYOUT_MISMATCH;
     }
 }

@@ -29,8 +29,8 @@ public interface LeaderListener {
     default void onResumed(Leadership leadership) {}
 
     /**
-     * Called when the ensemble rejects this participant, for example for lack of permission. The latch backs off and
-     * retries.
+     * Called when the ensemble rejects this participant, for example for lack of permission, or with a
+     * {@link dev.baton.recipes.LayoutMismatchException}. The latch backs off and retries.
      */
     default void onElectionFailed(Throwable cause) {}
 }

@@ -67,8 +67,9 @@ public final class LeaderOptions {
     }
 
     /**
-     * Sets the znode layout, for sharing the election with Curator clients. All participants in an election must use
-     * the same layout.
+     * Sets the znode layout, for sharing the election with Curator clients. While a Curator participant with the other
+     * layout is present, the latch steps down, stays out of the election and reports a
+     * {@link dev.baton.recipes.LayoutMismatchException}. Baton's own latches exclude each other in any layout.
      */
     public LeaderOptions withLayout(Layout newLayout) {
         Objects.requireNonNull(newLayout, "layout");

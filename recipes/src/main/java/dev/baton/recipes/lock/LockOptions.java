@@ -24,7 +24,12 @@ public final class LockOptions {
         /** The layout of Curator's {@code InterProcessMutex}: {@code _c_<uuid>-lock-<number>}. */
         CURATOR("lock-", true),
         /** A layout that kazoo's {@code Lock} understands: {@code _c_<uuid>-__lock__<number>}. */
-        KAZOO("__lock__", false);
+        KAZOO("__lock__", false),
+        /**
+         * Curator's layout, on a path where all kazoo clients have {@code extra_lock_patterns} that match it. Baton
+         * cannot verify that setting, so with {@link #CURATOR} it fails when it finds one of kazoo's participants.
+         */
+        CURATOR_AND_KAZOO("lock-", false);
 
         private final String label;
         private final boolean container;
@@ -151,8 +156,9 @@ public final class LockOptions {
     }
 
     /**
-     * Sets the znode layout, for sharing the lock with another client library. Only a mutex supports more than one
-     * layout. The default is {@link Layout#CURATOR}.
+     * Sets the znode layout, for sharing the lock with another client library. Only a mutex supports
+     * {@link Layout#KAZOO}. The default is {@link Layout#CURATOR}. An acquisition that finds another library's
+     * participant in a different layout fails with {@link dev.baton.recipes.LayoutMismatchException}.
      */
     public LockOptions withLayout(Layout layout) {
         Objects.requireNonNull(layout, "layout");
@@ -231,7 +237,7 @@ public final class LockOptions {
 
     /** Rejects any layout other than Curator's, for recipes that support only that one. */
     void requireCuratorLayout(String recipe) {
-        if (values.layout != Layout.CURATOR) {
+        if (values.layout == Layout.KAZOO) {
             throw new IllegalArgumentException(
                     recipe + " does not support the layout " + values.layout + "; only a mutex does");
         }

@@ -33,6 +33,8 @@ import java.util.concurrent.CompletableFuture;
  *   <li><b>If the client is closed</b>, the call fails with {@link dev.baton.client.error.ClientClosedException}.
  *   <li><b>If the server rejects a request</b>, for example for lack of permission, the call fails with the
  *       corresponding exception.
+ *   <li><b>If it finds a participant of another library that would not wait for it</b>, the call fails with
+ *       {@link dev.baton.recipes.LayoutMismatchException}.
  * </ul>
  *
  * <p>A newly acquired lock has a remaining session lease of at least one sixth of the session timeout.

@@ -81,7 +81,8 @@ sealed class QueueLock implements FencedLock permits Mutex {
     private ContentionSpec spec(boolean waits, Duration timeout, LockOptions own) {
         return ContentionSpec.of(path, label, rule, waits, timeout)
                 .withData(own.owner()::encode)
-                .withPersistentParent(!options.layout().hasContainer());
+                .withPersistentParent(!options.layout().hasContainer())
+                .withKazooWaits(options.layout() == LockOptions.Layout.CURATOR_AND_KAZOO);
     }
 
     /** Returns the same lock with other options. */

@@ -32,8 +32,12 @@ final class BatonRaceParticipant implements RaceParticipant {
     }
 
     static Entry mutex(String path) {
+        return mutex(path, LockOptions.Layout.CURATOR);
+    }
+
+    static Entry mutex(String path, LockOptions.Layout layout) {
         return of(client -> {
-            Mutex mutex = Mutex.on(client, path);
+            Mutex mutex = Mutex.on(client, path, LockOptions.DEFAULT.withLayout(layout));
             return () -> held(mutex.acquire(PATIENCE), true);
         });
     }

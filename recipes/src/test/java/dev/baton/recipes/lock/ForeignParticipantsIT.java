@@ -19,6 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
  * {@code __rlock__} for readers.
  */
 class ForeignParticipantsIT extends RecipeSuite {
+    private static final LockOptions SHARED = LockOptions.DEFAULT.withLayout(LockOptions.Layout.CURATOR_AND_KAZOO);
+
     private String contend(BatonClient client, String parent, String label) throws Exception {
         String name = UUID.randomUUID().toString().replace("-", "") + label;
         CreateOptions inLine = CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL).withParents();
@@ -30,7 +32,7 @@ class ForeignParticipantsIT extends RecipeSuite {
     @OnBackEnds(simulated = false)
     void areInOneQueueWithBatonsParticipants(BackEnd kind) throws Exception {
         BatonClient foreign = client(kind);
-        Mutex mutex = Mutex.on(client(kind), path);
+        Mutex mutex = Mutex.on(client(kind), path, SHARED);
         String first = contend(foreign, path, "__lock__");
         assertThat(mutex.tryAcquire()).isEmpty();
         CompletableFuture<LockHandle> ours = mutex.acquireAsync(LIMIT);
@@ -60,7 +62,7 @@ class ForeignParticipantsIT extends RecipeSuite {
     @OnBackEnds
     void readersPassReadersAndWaitForWriters(BackEnd kind) throws Exception {
         BatonClient foreign = client(kind);
-        DistributedReadWriteLock lock = DistributedReadWriteLock.on(client(kind), path);
+        DistributedReadWriteLock lock = DistributedReadWriteLock.on(client(kind), path, SHARED);
         String reader = contend(foreign, path, "__rlock__");
         LockHandle beside = lock.readLock().acquire(LIMIT);
         assertThat(lock.writeLock().tryAcquire()).isEmpty();

@@ -35,7 +35,8 @@ class KazooIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void eachWaitsForTheOtherInCuratorsLayoutIfKazooIsToldOfIt(BackEnd kind) throws Exception {
-        takeTurns(kind, Mutex.on(client(kind), path), closing(Kazoo.lock(kind, path, "-lock-")));
+        LockOptions options = LockOptions.DEFAULT.withLayout(LockOptions.Layout.CURATOR_AND_KAZOO);
+        takeTurns(kind, Mutex.on(client(kind), path, options), closing(Kazoo.lock(kind, path, "-lock-")));
     }
 
     private void takeTurns(BackEnd kind, Mutex mutex, Kazoo kazoo) throws Exception {

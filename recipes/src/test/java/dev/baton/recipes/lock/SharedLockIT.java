@@ -86,7 +86,8 @@ class SharedLockIT {
     @ParameterizedTest
     @OnBackEnds(slow = true, simulated = false)
     void kazoosLocksAndOursExcludeEachOther(BackEnd kind, TestReporter reporter) throws Exception {
-        var entries = twoOfEach(BatonRaceParticipant.mutex(path), CuratorRaceParticipant.kazoosLock(path));
+        var entries = twoOfEach(
+                BatonRaceParticipant.mutex(path, LockOptions.Layout.KAZOO), CuratorRaceParticipant.kazoosLock(path));
         assertTurns(race(kind, 1, entries, reporter, path), BATON, KAZOO);
     }
 

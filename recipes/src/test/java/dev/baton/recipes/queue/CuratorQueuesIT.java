@@ -10,6 +10,7 @@ import dev.baton.client.DataCodec;
 import dev.baton.recipes.RecipeSuite;
 import dev.baton.testing.harness.BackEnd;
 import dev.baton.testing.harness.OnBackEnds;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -144,5 +145,50 @@ class CuratorQueuesIT extends RecipeSuite {
         ours.put("second");
 
         await().atMost(LIMIT).until(() -> consumed.contains("second"));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void curatorsConsumersHonorOurPrioritiesAndDueTimes(BackEnd kind) throws Exception {
+        BatonClient client = client(kind);
+        CuratorFramework curator = curator(kind);
+        List<String> consumed = new CopyOnWriteArrayList<>();
+        var byPriority = WorkQueueOptions.of(QueueOrder.<String>priority(Integer::parseInt));
+        closing(WorkQueue.on(client, path + "/p", DataCodec.utf8(), byPriority)).putAll(List.of("5", "-1", "2"));
+        closing(QueueBuilder.builder(curator, new Consumer(consumed), TEXT, path + "/p")
+                        .buildPriorityQueue(1))
+                .start();
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(consumed).containsExactly("-1", "2", "5"));
+
+        consumed.clear();
+        String due = "2001-01-01T00:00:00Z";
+        var byDueTime = WorkQueueOptions.of(QueueOrder.<String>delay(Instant::parse));
+        closing(WorkQueue.on(client, path + "/d", DataCodec.utf8(), byDueTime))
+                .putAll(List.of("2201-01-01T00:00:00Z", due));
+        closing(QueueBuilder.builder(curator, new Consumer(consumed), TEXT, path + "/d")
+                        .buildDelayQueue())
+                .start();
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(consumed).containsExactly(due));
+        awaitChildren(kind, path + "/d", 1);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void aConsumerWithoutALockPathIgnoresClaimsAndMustStopBeforeOursStart(BackEnd kind) throws Exception {
+        WorkQueue<String> ours = closing(WorkQueue.on(client(kind), path, DataCodec.utf8()));
+        ours.put("claimed");
+        assertThat(ours.take(LIMIT).value()).isEqualTo("claimed");
+        List<String> consumed = new CopyOnWriteArrayList<>();
+        try (CuratorFramework curator = curator(kind);
+                var theirs = QueueBuilder.builder(curator, new Consumer(consumed), TEXT, path)
+                        .buildQueue()) {
+            theirs.start();
+            await().atMost(LIMIT).until(() -> consumed.contains("claimed"));
+        }
+
+        ours.put("while nobody consumes");
+
+        assertThat(ours.take(LIMIT).value()).isEqualTo("while nobody consumes");
+        assertThat(consumed).containsExactly("claimed");
     }
 }

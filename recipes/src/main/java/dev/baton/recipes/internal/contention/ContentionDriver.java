@@ -36,7 +36,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -130,7 +129,8 @@ public final class ContentionDriver {
         this.deadlineNanos = startNanos + RecipeContext.nanos(spec.timeout());
         this.listener = listener;
         ContentionSpec.ReplacedNode replaced = spec.replaced();
-        OwnNode own = OwnNode.first(UUID.randomUUID(), spec.label(), replaced == null ? null : replaced.name());
+        OwnNode own = OwnNode.first(
+                ParticipantLayout.newParticipantId(), spec.label(), replaced == null ? null : replaced.name());
         this.machine = new ContentionMachine(new Commands(), own, spec.rule(), spec.waits());
     }
 
@@ -367,6 +367,11 @@ public final class ContentionDriver {
         @Override
         public void list(int ticket, boolean sync) {
             var request = Requests.afterQuorumSync(sync, client, parent, () -> client.getChildrenAsync(parent));
+            // A listing after a sync looks for our own znode, which could not be deleted if that listing failed. A
+            // downgrade admits no new holder.
+            if (!sync && spec.replaced() == null) {
+                request = request.thenCompose(children -> ParticipantLayout.check(client, spec, children));
+            }
             onReply(ticket, request, children -> listed(ticket, children));
         }
 

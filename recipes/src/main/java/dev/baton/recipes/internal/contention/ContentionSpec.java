@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param replaced the znode whose position this participant takes over; null to join at the back
  * @param timeout how long the participant may wait
  * @param persistentParent whether {@code parent}, if the client creates it, remains when it has no participants
+ * @param kazooWaits whether kazoo clients are configured to wait for znodes with this label
  */
 public record ContentionSpec(
         String parent,
@@ -26,7 +27,8 @@ public record ContentionSpec(
         boolean waits,
         @Nullable ReplacedNode replaced,
         Duration timeout,
-        boolean persistentParent) {
+        boolean persistentParent,
+        boolean kazooWaits) {
     private static final byte[] NOTHING = {};
 
     /**
@@ -41,18 +43,22 @@ public record ContentionSpec(
 
     /** Returns the parameters for a node without data, at the end of the queue. */
     public static ContentionSpec of(String parent, String label, AdmissionRule rule, boolean waits, Duration timeout) {
-        return new ContentionSpec(parent, label, () -> NOTHING, rule, waits, null, timeout, false);
+        return new ContentionSpec(parent, label, () -> NOTHING, rule, waits, null, timeout, false, false);
     }
 
     public ContentionSpec withData(Supplier<byte[]> newData) {
-        return new ContentionSpec(parent, label, newData, rule, waits, replaced, timeout, persistentParent);
+        return new ContentionSpec(parent, label, newData, rule, waits, replaced, timeout, persistentParent, kazooWaits);
     }
 
     public ContentionSpec withReplaced(ReplacedNode newAnchor) {
-        return new ContentionSpec(parent, label, data, rule, waits, newAnchor, timeout, persistentParent);
+        return new ContentionSpec(parent, label, data, rule, waits, newAnchor, timeout, persistentParent, kazooWaits);
     }
 
     public ContentionSpec withPersistentParent(boolean lasting) {
-        return new ContentionSpec(parent, label, data, rule, waits, replaced, timeout, lasting);
+        return new ContentionSpec(parent, label, data, rule, waits, replaced, timeout, lasting, kazooWaits);
+    }
+
+    public ContentionSpec withKazooWaits(boolean configured) {
+        return new ContentionSpec(parent, label, data, rule, waits, replaced, timeout, persistentParent, configured);
     }
 }

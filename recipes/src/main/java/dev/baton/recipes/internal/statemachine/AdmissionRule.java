@@ -85,13 +85,18 @@ public interface AdmissionRule {
      * never go away.
      */
     static List<String> participants(List<String> names) {
-        return names.stream().filter(AdmissionRule::isParticipant).toList();
+        return names.stream().filter(name -> labelOf(name) != null).toList();
     }
 
-    private static boolean isParticipant(String name) {
+    /** Returns the label in a participant's name, or null if the name is not a participant's. */
+    static @Nullable String labelOf(String name) {
         int start = QueuePosition.sequenceStart(name);
-        return start > 0
-                && LABELS.stream().anyMatch(label -> hasLabel(name, label, start) || hasLabel(name, label, start - 1));
+        for (String label : LABELS) {
+            if (start > 0 && (hasLabel(name, label, start) || hasLabel(name, label, start - 1))) {
+                return label;
+            }
+        }
+        return null;
     }
 
     /** Returns whether a label ends at the given index. A label that begins with a letter must be a whole word. */
