@@ -31,4 +31,7 @@ interface Shop {
     void call(String address, int port);
 
     String call(URI service);
+
+    /** Blocks while the application runs. */
+    void awaitShutdown();
 }

@@ -17,17 +17,17 @@ import dev.baton.recipes.discovery.ServiceInstance;
 import dev.baton.recipes.group.Membership;
 import dev.baton.recipes.group.ProcessGroup;
 import dev.baton.recipes.leader.LeaderLatch;
+import dev.baton.recipes.leader.LeaderOptions;
 import dev.baton.recipes.lock.DistributedReadWriteLock;
 import dev.baton.recipes.lock.DistributedSemaphore;
 import dev.baton.recipes.lock.LockHandle;
-import dev.baton.recipes.lock.MultiLock;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.recipes.node.NodeValue;
 import dev.baton.recipes.node.PersistentNode;
 import dev.baton.recipes.queue.SimpleQueue;
 import dev.baton.recipes.queue.WorkQueue;
+import dev.baton.recipes.queue.WorkQueueOptions;
 import java.time.Duration;
-import java.util.List;
 
 /** The tasks of {@link WithCurator} with Baton, in no more lines. */
 final class WithBaton {
@@ -69,8 +69,8 @@ final class WithBaton {
 
     void multiLock() throws InterruptedException {
         // tag::multiLock[]
-        MultiLock both = MultiLock.of(List.of(Mutex.on(client, "/locks/stock"), Mutex.on(client, "/locks/prices")));
-        try (LockHandle lock = both.acquire(Duration.ofSeconds(10))) {
+        try (LockHandle stock = Mutex.on(client, "/locks/stock").acquire(Duration.ofSeconds(10));
+                LockHandle prices = Mutex.on(client, "/locks/prices").acquire(Duration.ofSeconds(10))) {
             shop.countStock();
         }
         // end::multiLock[]
@@ -88,18 +88,21 @@ final class WithBaton {
 
     void leaderLatch() {
         // tag::leaderLatch[]
-        LeaderLatch latch = LeaderLatch.on(client, "/leaders/reports");
+        LeaderLatch latch = LeaderLatch.on(client, "/leaders/reports", "shop-1");
         latch.addListener(leadership -> shop.startReports(), reason -> shop.stopReports());
         latch.start();
         // end::leaderLatch[]
+        shop.awaitShutdown();
         latch.close();
     }
 
     void leaderSelector() {
         // tag::leaderSelector[]
-        LeaderLatch latch = LeaderLatch.on(client, "/leaders/cleanup");
+        LeaderOptions options = LeaderOptions.DEFAULT.withLayout(LeaderOptions.Layout.SELECTOR);
+        LeaderLatch latch = LeaderLatch.on(client, "/leaders/cleanup", options);
         latch.runWhileLeader(leadership -> shop.cleanUp());
         // end::leaderSelector[]
+        shop.awaitShutdown();
         latch.close();
     }
 
@@ -151,6 +154,7 @@ final class WithBaton {
         TreeCache cache = TreeCache.on(client, "/settings").start();
         cache.addListener(change -> shop.log(change.toString()));
         // end::cache[]
+        shop.awaitShutdown();
         cache.close();
     }
 
@@ -160,6 +164,7 @@ final class WithBaton {
                 .start();
         node.awaitCreated(Duration.ofSeconds(10));
         // end::persistentNode[]
+        shop.awaitShutdown();
         node.close();
     }
 
@@ -169,6 +174,7 @@ final class WithBaton {
         Membership member = group.join("berlin", new byte[0]);
         group.view().addListener(members -> shop.log("members: " + members.ids()));
         // end::groupMember[]
+        shop.awaitShutdown();
         member.close();
     }
 
@@ -184,10 +190,12 @@ final class WithBaton {
 
     void workQueue() {
         // tag::workQueue[]
-        WorkQueue<String> queue = WorkQueue.on(client, "/queues/orders", DataCodec.utf8());
-        queue.consume(1, item -> shop.ship(item.value()));
+        var options = WorkQueueOptions.DEFAULT.withClaimPath("/queues/orders-locks");
+        WorkQueue<String> queue = WorkQueue.on(client, "/queues/orders", DataCodec.utf8(), options);
+        queue.consume(1, item -> item.values().forEach(shop::ship));
         queue.put("order 1");
         // end::workQueue[]
+        shop.awaitShutdown();
         queue.close();
     }
 
@@ -198,6 +206,7 @@ final class WithBaton {
         LoadBalancer prices = discovery.loadBalancer("prices");
         String price = prices.call(instance -> shop.call(instance.uri()));
         // end::discovery[]
+        shop.awaitShutdown();
         shop.log(price);
     }
 

@@ -124,6 +124,7 @@ final class WithCurator {
         });
         latch.start();
         // end::leaderLatch[]
+        shop.awaitShutdown();
         latch.close();
     }
 
@@ -138,6 +139,7 @@ final class WithCurator {
         selector.autoRequeue();
         selector.start();
         // end::leaderSelector[]
+        shop.awaitShutdown();
         selector.close();
     }
 
@@ -201,6 +203,7 @@ final class WithCurator {
                         .build());
         cache.start();
         // end::cache[]
+        shop.awaitShutdown();
         cache.close();
     }
 
@@ -211,6 +214,7 @@ final class WithCurator {
         node.start();
         node.waitForInitialCreate(10, TimeUnit.SECONDS);
         // end::persistentNode[]
+        shop.awaitShutdown();
         node.close();
     }
 
@@ -220,6 +224,7 @@ final class WithCurator {
         member.start();
         shop.log("members: " + member.getCurrentMembers().keySet());
         // end::groupMember[]
+        shop.awaitShutdown();
         member.close();
     }
 
@@ -262,6 +267,7 @@ final class WithCurator {
         queue.start();
         queue.put("order 1");
         // end::workQueue[]
+        shop.awaitShutdown();
         queue.close();
     }
 
@@ -290,6 +296,7 @@ final class WithCurator {
             throw e;
         }
         // end::discovery[]
+        shop.awaitShutdown();
         provider.close();
         discovery.close();
     }
