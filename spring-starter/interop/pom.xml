@@ -127,6 +127,19 @@
       <version>${shedlock.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- The locks and elections that applications migrate from. -->
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-provider-zookeeper-curator</artifactId>
+      <version>4.42.0</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-zookeeper</artifactId>
+      <version>7.0.5</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.baton.spring.annotation.BatonElectionProperties;
 import dev.baton.spring.annotation.BatonFenceProperties;
 import dev.baton.spring.autoconfigure.BatonProperties;
 import dev.baton.spring.config.BatonConfigProperties;
@@ -85,7 +86,11 @@ class MetadataTest {
             Map.entry("baton.fence.timeout", "7s"),
             Map.entry("baton.fence.retention", "7m"),
             Map.entry("baton.fence.transaction-managers", "orders"),
+            Map.entry("baton.election.root", "/leaders"),
+            Map.entry("baton.election.layout", "selector"),
             Map.entry("baton.lock-registry.enabled", "false"),
+            Map.entry("baton.lock-registry.key-mapping", "verbatim"),
+            Map.entry("baton.lock-registry.layout", "kazoo"),
             Map.entry("baton.lock-registry.root", "/elsewhere"));
 
     /** Properties that only conditions read. The tests of the auto-configurations cover them. */
@@ -169,6 +174,7 @@ class MetadataTest {
                 "baton", binder.bindOrCreate("baton", BatonProperties.class),
                 "baton.config", binder.bindOrCreate("baton.config", BatonConfigProperties.class),
                 "baton.discovery", binder.bindOrCreate("baton.discovery", BatonDiscoveryProperties.class),
+                "baton.election", binder.bindOrCreate("baton.election", BatonElectionProperties.class),
                 "baton.embedded", binder.bindOrCreate("baton.embedded", BatonEmbeddedProperties.class),
                 "baton.fence", binder.bindOrCreate("baton.fence", BatonFenceProperties.class),
                 "baton.lock-registry", binder.bindOrCreate("baton.lock-registry", BatonLockRegistryProperties.class));

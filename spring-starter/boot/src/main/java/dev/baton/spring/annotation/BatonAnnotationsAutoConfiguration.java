@@ -6,6 +6,7 @@ import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.spring.lock.BatonLockRegistryProperties;
 import dev.baton.spring.metrics.LockObservations;
 import dev.baton.spring.recipes.BatonJobRegistry;
 import dev.baton.spring.recipes.RecipeLifecycle;
@@ -19,6 +20,8 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -35,6 +38,8 @@ import org.springframework.transaction.TransactionExecutionListener;
  */
 @AutoConfiguration(after = BatonAutoConfiguration.class)
 @ConditionalOnClass({BatonClient.class, Mutex.class})
+// Registers the reflection hints that a native image needs to bind these properties.
+@EnableConfigurationProperties({BatonElectionProperties.class, BatonLockRegistryProperties.class})
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
 public final class BatonAnnotationsAutoConfiguration {
     BatonAnnotationsAutoConfiguration() {}
@@ -48,17 +53,27 @@ public final class BatonAnnotationsAutoConfiguration {
             ObjectProvider<LockListener> listener,
             ObjectProvider<ObservationRegistry> observations) {
         LockRequest.Factory requests = requests(beans, environment);
+        LockOptions.Layout layout = lockProperties(environment).layout();
         ClusterLockInterceptor interceptor = new ClusterLockInterceptor(
-                () -> required(client), () -> options(listener), LockObservations.of(observations), requests);
+                () -> required(client),
+                () -> options(listener).withLayout(layout),
+                LockObservations.of(observations),
+                requests);
         return proxies(
                 new AnnotationPostProcessor(beans, ClusterLock.class, interceptor, requests::check, 2), environment);
     }
 
     private static LockRequest.Factory requests(ConfigurableListableBeanFactory beans, Environment environment) {
+        BatonLockRegistryProperties locks = lockProperties(environment);
         return new LockRequest.Factory(
                 beans,
-                BatonConfigurationException.checkedPath(
-                        "baton.lock-registry.root", environment.getProperty("baton.lock-registry.root", "/locks")));
+                BatonConfigurationException.checkedPath("baton.lock-registry.root", locks.root()),
+                locks.keyMapping());
+    }
+
+    /** Binds the properties directly, because post-processors are created before the beans that hold them. */
+    private static BatonLockRegistryProperties lockProperties(Environment environment) {
+        return Binder.get(environment).bindOrCreate("baton.lock-registry", BatonLockRegistryProperties.class);
     }
 
     private static BatonClient required(ObjectProvider<BatonClient> client) {

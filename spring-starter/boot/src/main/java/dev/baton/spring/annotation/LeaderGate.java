@@ -3,8 +3,10 @@ package dev.baton.spring.annotation;
 import dev.baton.client.BatonClient;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
+import dev.baton.recipes.LayoutMismatchException;
 import dev.baton.recipes.leader.EndReason;
 import dev.baton.recipes.leader.LeaderLatch;
+import dev.baton.recipes.leader.LeaderListener;
 import dev.baton.recipes.leader.Leadership;
 import java.time.Duration;
 import java.util.HashSet;
@@ -88,7 +90,7 @@ final class LeaderGate {
     LeaderGate(
             BatonClient client,
             String name,
-            String path,
+            LeaderLatch latch,
             List<LeaderEvents> events,
             CompletableFuture<?> ready,
             Duration firstResultTimeout) {
@@ -97,9 +99,26 @@ final class LeaderGate {
         this.events = events;
         this.ready = ready;
         firstResultDeadlineNanos = System.nanoTime() + firstResultTimeout.toNanos();
-        latch = LeaderLatch.on(client, path);
+        this.latch = latch;
+        latch.addListener(new MismatchListener());
         latch.runWhileLeader(this::lead);
         lookForAnotherLeader();
+    }
+
+    /** Counts a participant with another layout as another leader, so that calls do not wait for a result. */
+    private final class MismatchListener implements LeaderListener {
+        @Override
+        public void onElected(Leadership leadership) {}
+
+        @Override
+        public void onEnded(Leadership leadership, EndReason reason) {}
+
+        @Override
+        public void onElectionFailed(Throwable cause) {
+            if (cause instanceof LayoutMismatchException) {
+                firstResult.countDown();
+            }
+        }
     }
 
     /** The latch reports only a win. A follower learns its first result from the list of participants. */

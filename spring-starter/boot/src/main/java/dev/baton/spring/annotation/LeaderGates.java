@@ -2,10 +2,12 @@ package dev.baton.spring.annotation;
 
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.leader.LeaderLatch;
+import dev.baton.recipes.leader.LeaderOptions;
 import dev.baton.recipes.leader.Leadership;
+import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.autoconfigure.BatonProperties;
 import dev.baton.spring.internal.ScopedPath;
-import dev.baton.spring.lock.LockPath;
+import dev.baton.spring.lock.KeyMapping;
 import dev.baton.spring.lock.TransactionCheck;
 import dev.baton.spring.recipes.RecipeSource;
 import java.lang.reflect.Method;
@@ -40,6 +42,8 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
 
     private final ConfigurableListableBeanFactory beans;
     private final Supplier<String> root;
+    private final KeyMapping nameMapping;
+    private final LeaderOptions options;
     private final Duration firstResultTimeout;
 
     /**
@@ -53,7 +57,15 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
 
     LeaderGates(ConfigurableListableBeanFactory beans, Environment environment) {
         this.beans = beans;
-        this.root = SingletonSupplier.of(() -> ScopedPath.of(environment, "leaders", "@LeaderOnly"))::obtain;
+        BatonElectionProperties elections =
+                Binder.get(environment).bindOrCreate("baton.election", BatonElectionProperties.class);
+        String sharedRoot = elections.root();
+        this.root = SingletonSupplier.of(() -> sharedRoot == null
+                ? ScopedPath.of(environment, "leaders", "@LeaderOnly")
+                : BatonConfigurationException.checkedPath("baton.election.root", sharedRoot))::obtain;
+        // Other libraries do not encode names.
+        this.nameMapping = sharedRoot == null ? KeyMapping.ENCODED : KeyMapping.VERBATIM;
+        this.options = LeaderOptions.DEFAULT.withLayout(elections.layout());
         this.firstResultTimeout = Binder.get(environment)
                 .bindOrCreate("baton", BatonProperties.class)
                 .firstElectionTimeout();
@@ -115,12 +127,19 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
         }
         List<LeaderEvents> events =
                 beans.getBeanProvider(LeaderEvents.class).orderedStream().toList();
-        String path = LockPath.of(root.get(), name);
+        String path = nameMapping.pathOf(root.get(), name);
         synchronized (this) {
             return stopped
                     ? null
                     : gates.computeIfAbsent(
-                            name, absent -> new LeaderGate(client, name, path, events, ready, firstResultTimeout));
+                            name,
+                            absent -> new LeaderGate(
+                                    client,
+                                    name,
+                                    LeaderLatch.on(client, path, options),
+                                    events,
+                                    ready,
+                                    firstResultTimeout));
         }
     }
 

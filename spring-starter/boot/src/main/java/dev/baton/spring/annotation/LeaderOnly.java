@@ -19,7 +19,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <ul>
  *   <li><b>Election:</b> the instance joins the election {@code billing} when the application is ready, or at the first
  *       call if that comes earlier, and leaves it on shutdown. Methods that use the same name share a leader, across
- *       all applications with the same {@code baton.scope} (by default, {@code spring.application.name}).
+ *       all applications with the same {@code baton.scope} (by default, {@code spring.application.name}). To share
+ *       an election with another library, see {@link BatonElectionProperties}.
  *   <li><b>Early calls:</b> a call waits for the first result of the election, for up to
  *       {@code baton.first-election-timeout} after the instance joined. Without a result, it is skipped with a warning.
  *       Later calls never wait, so a call during a failover does not run on any instance.

@@ -4,7 +4,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.event.ConnectionState;
 import dev.baton.recipes.lock.LockTimeoutException;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
-import dev.baton.spring.lock.LockPath;
+import dev.baton.spring.lock.KeyMapping;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Map;
@@ -49,14 +49,16 @@ record LockRequest(String method, String path, Duration timeout) {
     static final class Factory extends CachedExpressionEvaluator {
         private final ConfigurableBeanFactory beans;
         private final String root;
+        private final KeyMapping keyMapping;
         private final Map<ExpressionKey, Expression> expressions = new ConcurrentHashMap<>();
 
         /** Each name is resolved once. If a refresh changed it, new callers would not wait for the current holder. */
         private final Map<String, String> names = new ConcurrentHashMap<>();
 
-        Factory(ConfigurableBeanFactory beans, String root) {
+        Factory(ConfigurableBeanFactory beans, String root, KeyMapping keyMapping) {
             this.beans = beans;
             this.root = root;
+            this.keyMapping = keyMapping;
         }
 
         /**
@@ -118,7 +120,7 @@ record LockRequest(String method, String path, Duration timeout) {
             String description = type.getSimpleName() + "." + method.getName();
             String name = name(lock, method);
             String key = lock.key().isEmpty() ? name : name + ":" + key(lock, method, type, target, arguments);
-            return new LockRequest(description, LockPath.of(root, key), timeout(lock));
+            return new LockRequest(description, keyMapping.pathOf(root, key), timeout(lock));
         }
 
         private String key(

@@ -11,11 +11,10 @@ import org.springframework.integration.support.locks.ExpirableLockRegistry;
 /**
  * Provides a distributed lock for each key. Thread-safe.
  *
- * <p>The lock's path consists of the root and the string form of the key; see {@link LockPath}.
+ * <p>The lock's path consists of the root and the string form of the key; see {@link KeyMapping}.
  *
- * <p>Spring Integration's registry for Apache ZooKeeper uses the same paths for keys without encoded characters, below
- * the root {@code /SpringIntegration-LockRegistry}. With this root, applications with either registry exclude each
- * other.
+ * <p>To share locks with Spring Integration's {@code ZookeeperLockRegistry}, use its root and
+ * {@link KeyMapping#VERBATIM}. That mapping is the default only for the root {@code /SpringIntegration-LockRegistry}.
  *
  * <p>The registry returns the same object for a key as long as the application holds a reference to it.
  */
@@ -23,9 +22,10 @@ public final class BatonLockRegistry implements ExpirableLockRegistry<FencedRegi
     private final BatonClient client;
     private final String root;
     private final LockOptions options;
+    private final KeyMapping keyMapping;
     private final LockObservations observations;
 
-    /** Locks by name, garbage-collected once the application no longer references them. */
+    /** Locks by path, garbage-collected once the application no longer references them. */
     private final Cache<String, RegistryLock> locks =
             Caffeine.newBuilder().weakValues().build();
 
@@ -44,32 +44,46 @@ public final class BatonLockRegistry implements ExpirableLockRegistry<FencedRegi
      * @throws IllegalArgumentException if {@code root} is not a valid path
      */
     public BatonLockRegistry(BatonClient client, String root, LockOptions options) {
-        this(client, root, options, LockObservations.NONE);
+        this(client, root, options, KeyMapping.defaultFor(root));
     }
 
-    BatonLockRegistry(BatonClient client, String root, LockOptions options, LockObservations observations) {
+    /**
+     * Creates a registry with the given mapping from keys to paths, without contacting a server.
+     *
+     * @throws IllegalArgumentException if {@code root} is not a valid path
+     */
+    public BatonLockRegistry(BatonClient client, String root, LockOptions options, KeyMapping keyMapping) {
+        this(client, root, options, keyMapping, LockObservations.NONE);
+    }
+
+    BatonLockRegistry(
+            BatonClient client,
+            String root,
+            LockOptions options,
+            KeyMapping keyMapping,
+            LockObservations observations) {
         this.client = client;
         this.options = options;
         this.observations = observations;
-        this.root = root.equals("/") ? "" : root;
-        Mutex.on(client, pathOf("probe"));
+        this.root = root;
+        this.keyMapping = keyMapping;
+        Mutex.on(client, pathOfKey("probe"));
     }
 
     /**
      * Returns the lock for a key, without contacting a server.
      *
      * @param lockKey its {@code toString()} identifies the lock and must not be empty
+     * @throws IllegalArgumentException if the key does not map to a valid path
      */
     @Override
     public FencedRegistryLock obtain(Object lockKey) {
-        return locks.get(
-                LockPath.nameOf(lockKey.toString()),
-                name -> new RegistryLock(Mutex.on(client, pathOf(name), options), observations));
+        return locks.get(pathOfKey(lockKey), path -> new RegistryLock(Mutex.on(client, path, options), observations));
     }
 
     /** Returns the path of the znode whose children are the participants of a key's lock. */
     public String pathOfKey(Object lockKey) {
-        return pathOf(LockPath.nameOf(lockKey.toString()));
+        return keyMapping.pathOf(root, lockKey.toString());
     }
 
     /**
@@ -79,9 +93,5 @@ public final class BatonLockRegistry implements ExpirableLockRegistry<FencedRegi
     @Override
     public void expireUnusedOlderThan(long age) {
         locks.cleanUp();
-    }
-
-    private String pathOf(String name) {
-        return root + "/" + name;
     }
 }

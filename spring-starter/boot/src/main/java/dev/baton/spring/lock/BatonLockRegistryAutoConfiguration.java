@@ -37,6 +37,11 @@ public final class BatonLockRegistryAutoConfiguration {
         LockListener unique = listener.getIfUnique();
         LockOptions options = unique == null ? LockOptions.DEFAULT : LockOptions.DEFAULT.withListener(unique);
         String root = BatonConfigurationException.checkedPath("baton.lock-registry.root", properties.root());
-        return new BatonLockRegistry(client, root, options, LockObservations.of(observations));
+        return new BatonLockRegistry(
+                client,
+                root,
+                options.withLayout(properties.layout()),
+                properties.keyMapping(),
+                LockObservations.of(observations));
     }
 }

@@ -18,13 +18,10 @@ public final class LockPath {
      * @param key the key, which must not be empty
      */
     public static String of(String root, String key) {
-        return (root.equals("/") ? "" : root) + "/" + nameOf(key);
+        return KeyMapping.ENCODED.pathOf(root, key);
     }
 
     static String nameOf(String key) {
-        if (key.isEmpty()) {
-            throw new IllegalArgumentException("the lock key is empty. Use a key whose toString() is not empty.");
-        }
         boolean onlyDots = key.equals(".") || key.equals("..");
         StringBuilder name = new StringBuilder(key.length());
         for (byte b : key.getBytes(StandardCharsets.UTF_8)) {

@@ -28,7 +28,9 @@ class FeaturesPageTest {
         Map<String, String> baton = regions("WithBaton.java");
         assertThat(baton).hasSizeGreaterThanOrEqualTo(11).containsOnlyKeys(redisson.keySet());
         String page = Files.readString(PAGE).replaceAll("(?m)^import .*\n\n?", "");
-        assertThat(Files.readString(GUIDE)).contains(block(shedLock.remove("provider")));
+        assertThat(Files.readString(GUIDE))
+                .contains(block(shedLock.remove("provider")))
+                .contains(block(regions("BothLockProviders.java").get("provider")));
         assertThat(baton.keySet()).containsAll(shedLock.keySet());
 
         baton.forEach((name, code) -> {

@@ -1,0 +1,30 @@
+package dev.baton.spring.lock;
+
+/** How a key becomes the path of its lock. All applications that share a root must use the same mapping. */
+public enum KeyMapping {
+    /** Accepts any key, and encodes it as a single path element; see {@link LockPath}. */
+    ENCODED,
+    /**
+     * Appends the key unchanged, like Spring Integration's {@code ZookeeperLockRegistry}. A slash in a key creates a
+     * nested path, and the lock rejects a key that does not form a valid path.
+     */
+    VERBATIM;
+
+    /** Returns the mapping for a root if none is configured. */
+    static KeyMapping defaultFor(String root) {
+        // The only reason to choose this root is to share its locks. Curator's namespace can precede it.
+        return root.endsWith("/SpringIntegration-LockRegistry") ? VERBATIM : ENCODED;
+    }
+
+    /**
+     * Returns the path for a key below a root.
+     *
+     * @throws IllegalArgumentException if the key is empty
+     */
+    public String pathOf(String root, String key) {
+        if (key.isEmpty()) {
+            throw new IllegalArgumentException("the lock key is empty. Use a key whose toString() is not empty.");
+        }
+        return (root.equals("/") ? "" : root) + "/" + (this == VERBATIM ? key : LockPath.nameOf(key));
+    }
+}
