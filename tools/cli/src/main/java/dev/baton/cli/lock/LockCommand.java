@@ -1,5 +1,6 @@
 package dev.baton.cli.lock;
 
+import dev.baton.recipes.lock.LockOptions;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.Interval;
@@ -39,6 +40,12 @@ public final class LockCommand implements Callable<Integer> {
             converter = Interval.Seconds.class,
             description = "How long to wait for the lock, such as 30s or 5m. Default: 60s.")
     private Duration maxWait = Duration.ofSeconds(60);
+
+    @Option(
+            names = "--layout",
+            paramLabel = "LAYOUT",
+            description = "The znode layout, for sharing the lock: curator, kazoo or curator_and_kazoo. Default: curator.")
+    private LockOptions.Layout layout = LockOptions.Layout.CURATOR;
 
     @Parameters(index = "0", paramLabel = "PATH")
     private String path = "";
@@ -84,7 +91,7 @@ public final class LockCommand implements Callable<Integer> {
     }
 
     private LockHandle acquire(BatonClient client) throws InterruptedException {
-        Mutex mutex = Mutex.on(client, path);
+        Mutex mutex = Mutex.on(client, path, LockOptions.DEFAULT.withLayout(layout));
         HolderReporter reporter = new HolderReporter(baton, client, path);
         reporter.start();
         try {

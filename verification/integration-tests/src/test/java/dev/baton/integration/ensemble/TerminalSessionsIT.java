@@ -1,5 +1,8 @@
 package dev.baton.integration.ensemble;
 
+import dev.baton.data.CreateMode;
+import dev.baton.client.DeleteOptions;
+import dev.baton.client.CreateOptions;
 import static dev.baton.testing.harness.EnsembleUnderTest.Part.APACHE;
 import static dev.baton.testing.harness.EnsembleUnderTest.Part.BATON;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -213,6 +216,13 @@ class TerminalSessionsIT {
         assertThat(terminal.run("lock", "/locks/stock", "--", "sh", "-c", "test $BATON_FENCING_TOKEN -gt 0 && exit 7"))
                 .isEmpty();
         assertThat(terminal.exitCode()).isEqualTo(7);
+        try (BatonClient kazoo = BatonClient.connect(ensemble.connectString())) {
+            kazoo.create("/python/4f2a__lock__", null, CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL).withParents());
+            assertThat(terminal.run("lock", "/python", "--", "true")).contains("layout of kazoo");
+            assertThat(terminal.run("lock", "--layout", "kazoo", "--wait", "1s", "/python", "--", "true"))
+                    .contains("Another client holds the lock");
+            kazoo.delete("/python", DeleteOptions.DEFAULT.withChildren());
+        }
     }
 
     private static void jobs(Terminal terminal, EnsembleUnderTest ensemble) {
