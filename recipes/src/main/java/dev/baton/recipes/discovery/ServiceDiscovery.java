@@ -47,7 +47,8 @@ public final class ServiceDiscovery {
 
     /** Returns the registry under a base path. Sends no request. */
     public static ServiceDiscovery on(BatonClient client, String base) {
-        return new ServiceDiscovery(client, Arguments.path(base), service -> ZnodePath.child(base, service));
+        return new ServiceDiscovery(
+                client, Arguments.path(base), service -> ZnodePath.child(base, ServiceInstance.relativePath(service)));
     }
 
     /**
@@ -249,7 +250,7 @@ public final class ServiceDiscovery {
     }
 
     private String path(String service) {
-        return Arguments.path(layout.apply(Arguments.name("service name", service)));
+        return Arguments.path(layout.apply(ServiceInstance.checkName(Arguments.notBlank("service name", service))));
     }
 
     private String path(String service, String id) {

@@ -63,9 +63,9 @@ public final class ServiceInstance {
 
         Builder() {}
 
-        /** Sets the name of the service. */
+        /** Sets the name of the service. As in Curator, it can be a path, such as {@code eu/shop}. */
         public Builder name(String newName) {
-            name = Arguments.name("service name", newName);
+            name = checkName(Arguments.notBlank("service name", newName));
             return this;
         }
 
@@ -99,7 +99,7 @@ public final class ServiceInstance {
     private ServiceInstance(Builder builder) {
         // Validate less strictly than the builder's setters, because instances registered by other clients may have a
         // blank host, for example.
-        name = Arguments.segment("service name", builder.name);
+        name = checkName(builder.name);
         id = Arguments.segment("instance id", builder.id);
         address = Objects.requireNonNull(builder.address, "an instance needs a host");
         port = checkPort("port", builder.port);
@@ -111,6 +111,19 @@ public final class ServiceInstance {
         state = Objects.requireNonNull(builder.state, "state");
         zone = Objects.requireNonNull(builder.zone, "zone");
         weight = Arguments.between("weight", builder.weight, 1, WEIGHT_MAX);
+    }
+
+    /** Accepts one or more path segments, with an optional leading slash. */
+    static String checkName(String name) {
+        for (String segment : relativePath(name).split("/", -1)) {
+            Arguments.segment("service name", segment);
+        }
+        return name;
+    }
+
+    /** Returns the default path of a service, relative to the registry. */
+    static String relativePath(String name) {
+        return name.startsWith("/") ? name.substring(1) : name;
     }
 
     private static @Nullable Integer checkPort(String what, @Nullable Integer port) {

@@ -93,7 +93,7 @@ class InstanceJsonTest {
     @Test
     void invalidDataCauseOnlyIoExceptions() {
         for (String wrong :
-                new String[] {"", "[]", "{}", "{\"name\":\"a\"", "127.0.0.1", "{\"name\":\"a/b\",\"id\":\"1\"}"}) {
+                new String[] {"", "[]", "{}", "{\"name\":\"a\"", "127.0.0.1", "{\"name\":\"a/../b\",\"id\":\"1\"}"}) {
             assertThatThrownBy(() -> InstanceJson.read(bytes(wrong))).isInstanceOf(IOException.class);
         }
         byte[] good = InstanceJson.write(FULL);
