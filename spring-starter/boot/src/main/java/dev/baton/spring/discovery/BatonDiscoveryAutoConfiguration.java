@@ -15,6 +15,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.client.ConditionalOnBlockingDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
@@ -64,16 +65,21 @@ public final class BatonDiscoveryAutoConfiguration {
     }
 
     @Bean
-    ServiceCatalog batonServiceCatalog(BatonClient client, ServiceDiscovery discovery, ApplicationContext context) {
-        return new ServiceCatalog(client, discovery, context);
+    ServiceCatalog batonServiceCatalog(
+            BatonClient client, ServiceDiscovery discovery, ServiceViews views, ApplicationContext context) {
+        ServiceCatalog catalog = new ServiceCatalog(client, discovery, context);
+        // A view can lag behind the catalog's watch, so that listeners of the first heartbeat still see old instances.
+        views.onChange(catalog::requestUpdate);
+        return catalog;
     }
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnBlockingDiscoveryEnabled
     static class BlockingConfiguration {
         @Bean
-        BatonDiscoveryClient batonDiscoveryClient(ServiceViews views, ServiceCatalog catalog) {
-            return new BatonDiscoveryClient(views, catalog);
+        BatonDiscoveryClient batonDiscoveryClient(
+                ServiceViews views, ServiceCatalog catalog, BatonDiscoveryProperties properties) {
+            return new BatonDiscoveryClient(views, catalog, properties.order());
         }
     }
 
@@ -83,8 +89,9 @@ public final class BatonDiscoveryAutoConfiguration {
     @ConditionalOnReactiveDiscoveryEnabled
     static class ReactiveConfiguration {
         @Bean
-        BatonReactiveDiscoveryClient batonReactiveDiscoveryClient(ServiceViews views, ServiceCatalog catalog) {
-            return new BatonReactiveDiscoveryClient(views, catalog);
+        BatonReactiveDiscoveryClient batonReactiveDiscoveryClient(
+                ServiceViews views, ServiceCatalog catalog, BatonDiscoveryProperties properties) {
+            return new BatonReactiveDiscoveryClient(views, catalog, properties.order());
         }
     }
 
@@ -104,25 +111,25 @@ public final class BatonDiscoveryAutoConfiguration {
         }
 
         @Configuration(proxyBeanMethods = false)
-        @ConditionalOnBooleanProperty(name = "baton.discovery.register", matchIfMissing = true)
         @ConditionalOnBooleanProperty(
                 name = "spring.cloud.service-registry.auto-registration.enabled",
                 matchIfMissing = true)
-        @ConditionalOnMissingBean(Registration.class)
         static class RegistrationConfiguration {
             @Bean
+            @ConditionalOnMissingBean(Registration.class)
             BatonRegistration batonRegistration(
                     BatonDiscoveryProperties properties, InetUtils network, Environment environment) {
                 return registration(properties, network, environment);
             }
 
             @Bean
+            @ConditionalOnSingleCandidate(BatonRegistration.class)
             RegistrationLifecycle batonRegistrationLifecycle(
                     ApplicationContext context,
                     BatonServiceRegistry registry,
                     BatonRegistration registration,
                     BatonDiscoveryProperties properties) {
-                return new RegistrationLifecycle(context, registry, registration, properties.drainTime());
+                return new RegistrationLifecycle(context, registry, registration, properties);
             }
         }
     }
@@ -132,15 +139,19 @@ public final class BatonDiscoveryAutoConfiguration {
         String name = or(properties.serviceName(), environment.getProperty("spring.application.name", "application"));
         String address = properties.address();
         Map<String, String> metadata = new HashMap<>(properties.metadata());
-        metadata.put("weight", String.valueOf(properties.weight()));
+        metadata.putIfAbsent(ZookeeperPayload.STATUS, properties.initialStatus());
         if (!properties.zone().isEmpty()) {
             metadata.put("zone", properties.zone());
         }
+        BatonConfigurationException.checked("baton.discovery.service-name", name, () -> ServiceInstance.builder(name));
         int port = Objects.requireNonNullElse(properties.port(), 0);
         ServiceInstance sample = BatonConfigurationException.checked(
                 "baton.discovery.port", port, () -> ServiceInstance.of(name, "sample", port));
-        BatonConfigurationException.checked(
-                "baton.discovery.weight", properties.weight(), () -> sample.withWeight(properties.weight()));
+        Integer weight = properties.weight();
+        if (weight != null) {
+            BatonConfigurationException.checked("baton.discovery.weight", weight, () -> sample.withWeight(weight));
+            metadata.put("weight", weight.toString());
+        }
         if (address != null) {
             BatonConfigurationException.checked(
                     "baton.discovery.address", address, () -> ServiceInstance.of(name, address, port));

@@ -1,5 +1,6 @@
 package dev.baton.spring.discovery;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -11,10 +12,12 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 public final class BatonDiscoveryClient implements DiscoveryClient {
     private final ServiceViews views;
     private final ServiceCatalog catalog;
+    private final int order;
 
-    BatonDiscoveryClient(ServiceViews views, ServiceCatalog catalog) {
+    BatonDiscoveryClient(ServiceViews views, ServiceCatalog catalog, int order) {
         this.views = views;
         this.catalog = catalog;
+        this.order = order;
     }
 
     @Override
@@ -24,15 +27,20 @@ public final class BatonDiscoveryClient implements DiscoveryClient {
 
     @Override
     public List<ServiceInstance> getInstances(String serviceId) {
-        return views.instances(serviceId).join();
+        return new ArrayList<>(views.instances(serviceId).join()); // callers sort or shuffle the result
     }
 
     @Override
     public List<String> getServices() {
-        return catalog.names();
+        return new ArrayList<>(catalog.names());
     }
 
     /** Does nothing: without a connection, this client still returns the last known instances. */
     @Override
     public void probe() {}
+
+    @Override
+    public int getOrder() {
+        return order;
+    }
 }

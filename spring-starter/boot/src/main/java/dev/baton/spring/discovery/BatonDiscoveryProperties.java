@@ -20,8 +20,12 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     registers only if this is set.
  * @param zone Zone in which this instance runs. Also published as the metadata entry that Spring Cloud LoadBalancer
  *     reads.
- * @param weight Share of requests relative to other instances, from 1 to 1000.
+ * @param weight Share of requests relative to other instances, from 1 to 1000. Set it on all instances of a service or
+ *     on none, because Spring Cloud LoadBalancer counts a missing weight as 1.
  * @param metadata Additional metadata that other applications can read.
+ * @param initialStatus Status with which this instance registers. With OUT_OF_SERVICE, it receives no requests until an
+ *     operator sets the status to UP.
+ * @param order Order of Baton among the discovery clients of the application. Lower values are asked first.
  * @param drainTime How long the instance stays registered as DRAINING during a graceful shutdown. The web server keeps
  *     serving requests in the meantime.
  * @param readTimeout Maximum time that the first lookup of a service waits for its instances.
@@ -37,8 +41,10 @@ public record BatonDiscoveryProperties(
         @Nullable String address,
         @Nullable Integer port,
         @DefaultValue("") String zone,
-        @DefaultValue("100") int weight,
+        @Nullable Integer weight,
         @DefaultValue Map<String, String> metadata,
+        @DefaultValue("UP") String initialStatus,
+        @DefaultValue("0") int order,
         @DefaultValue("1s") Duration drainTime,
         @DefaultValue("5s") Duration readTimeout,
         @Nullable Path lastKnownDir) {}

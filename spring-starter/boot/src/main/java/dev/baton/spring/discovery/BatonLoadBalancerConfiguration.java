@@ -1,11 +1,15 @@
 package dev.baton.spring.discovery;
 
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
+import org.springframework.cloud.loadbalancer.support.LoadBalancerEnvironmentPropertyUtils;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
  * Configures the load balancer of each service. If {@code spring.cloud.loadbalancer.configurations} selects one of
@@ -17,11 +21,17 @@ public final class BatonLoadBalancerConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(ServiceInstanceListSupplier.class)
-    @ConditionalOnProperty(
-            name = "spring.cloud.loadbalancer.configurations",
-            havingValue = "default",
-            matchIfMissing = true)
+    @Conditional(OnDefaultSupplier.class)
     BatonInstanceListSupplier batonInstanceListSupplier(Environment environment, ServiceViews views) {
         return new BatonInstanceListSupplier(LoadBalancerClientFactory.getName(environment), views);
+    }
+
+    /** Matches unless another supplier is selected, either for all services or for this one. */
+    static final class OnDefaultSupplier implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return LoadBalancerEnvironmentPropertyUtils.equalToOrMissingForClientOrDefault(
+                    context.getEnvironment(), "configurations", "default");
+        }
     }
 }

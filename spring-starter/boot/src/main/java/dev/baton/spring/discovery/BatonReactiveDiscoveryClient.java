@@ -10,10 +10,12 @@ import reactor.core.scheduler.Schedulers;
 public final class BatonReactiveDiscoveryClient implements ReactiveDiscoveryClient {
     private final ServiceViews views;
     private final ServiceCatalog catalog;
+    private final int order;
 
-    BatonReactiveDiscoveryClient(ServiceViews views, ServiceCatalog catalog) {
+    BatonReactiveDiscoveryClient(ServiceViews views, ServiceCatalog catalog, int order) {
         this.views = views;
         this.catalog = catalog;
+        this.order = order;
     }
 
     @Override
@@ -37,5 +39,10 @@ public final class BatonReactiveDiscoveryClient implements ReactiveDiscoveryClie
     @Override
     public Mono<Void> reactiveProbe() {
         return Mono.empty();
+    }
+
+    @Override
+    public int getOrder() {
+        return order;
     }
 }

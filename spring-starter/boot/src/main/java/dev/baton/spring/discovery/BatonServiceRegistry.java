@@ -5,7 +5,6 @@ import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceRegistration;
 import dev.baton.spring.recipes.RecipeSource;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,16 +25,14 @@ public final class BatonServiceRegistry implements ServiceRegistry<BatonRegistra
         this.discovery = discovery;
     }
 
-    /** Registers an instance that serves requests. */
+    /** Registers an instance, or publishes its current metadata if it is already registered. */
     @Override
     public void register(@Nullable BatonRegistration registration) {
         if (registration != null) {
-            register(registration, InstanceState.UP);
+            active.compute(
+                    registration,
+                    (key, known) -> known == null ? discovery.register(key.toInstance()) : publish(key, known));
         }
-    }
-
-    void register(BatonRegistration registration, InstanceState state) {
-        active.computeIfAbsent(registration, added -> discovery.register(added.toInstance(state)));
     }
 
     @Override
@@ -61,33 +58,45 @@ public final class BatonServiceRegistry implements ServiceRegistry<BatonRegistra
     }
 
     /**
-     * Sets whether an instance receives requests.
+     * Sets whether an instance receives requests. The status lasts until the next call, even if the application's
+     * readiness changes or the instance is registered again.
      *
-     * @param status {@code UP}, {@code STARTING}, or any other value to drain the instance
+     * @param status {@code UP} to receive requests whenever the application is ready, or any other value, such as
+     *     {@code OUT_OF_SERVICE}, to receive none
      */
     @Override
     public void setStatus(BatonRegistration registration, String status) {
-        InstanceState state = switch (status.toUpperCase(Locale.ROOT)) {
-            case "UP" -> InstanceState.UP;
-            case "STARTING" -> InstanceState.STARTING;
-            default -> InstanceState.DRAINING;
-        };
-        setState(registration, state);
+        registration.setStatus(status);
+        active.computeIfPresent(registration, BatonServiceRegistry::publish);
     }
 
-    void setState(BatonRegistration registration, InstanceState state) {
-        ServiceRegistration known = active.get(registration);
-        if (known != null) {
-            var unused = known.updateAsync(instance -> registration.withState(instance, state));
-        }
+    void setReady(BatonRegistration registration, boolean ready) {
+        registration.setReady(ready);
+        active.computeIfPresent(registration, (key, known) -> {
+            var unused = known.updateAsync(key::withReadiness);
+            return known;
+        });
     }
 
-    /** Returns {@code UP}, {@code STARTING} or {@code DRAINING}, or {@code UNKNOWN} for an unregistered instance. */
+    /** Runs under the map's lock for the registration, so an older state cannot overwrite a newer one or a drain. */
+    private static ServiceRegistration publish(BatonRegistration registration, ServiceRegistration known) {
+        var unused = known.updateAsync(instance -> registration.withState(instance, registration.state()));
+        return known;
+    }
+
+    /**
+     * Returns the status that was set, which is {@code UP} by default. Returns {@code STARTING} instead of {@code UP}
+     * while the application is not ready, and {@code UNKNOWN} for an unregistered instance.
+     */
     @Override
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the signature is dictated by Spring Cloud
     public <T> T getStatus(BatonRegistration registration) {
         return (T) Optional.ofNullable(active.get(registration))
-                .map(known -> known.instance().state().name())
+                .map(known -> {
+                    // The states differ if an operator has disabled the instance in its znode.
+                    InstanceState published = known.instance().state();
+                    return published == registration.state() ? registration.status() : published.name();
+                })
                 .orElse("UNKNOWN");
     }
 

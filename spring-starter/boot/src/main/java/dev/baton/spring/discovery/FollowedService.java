@@ -6,9 +6,8 @@ import dev.baton.recipes.discovery.ServiceView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import org.springframework.cloud.client.DefaultServiceInstance;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.cloud.client.ServiceInstance;
 
 /** A watched service, with its instances converted to Spring Cloud's type. Thread-safe. */
@@ -20,10 +19,19 @@ final class FollowedService implements AutoCloseable {
     /** Cached until the view has a new snapshot, because the load balancer asks on every request. */
     private record Converted(ServiceSnapshot snapshot, List<ServiceInstance> instances) {}
 
-    FollowedService(ServiceView view) {
+    FollowedService(ServiceView view, Runnable onChange) {
         this.view = view;
         this.ready = view.ready();
         this.latest = convert(view.snapshot());
+        AtomicBoolean hadInstances = new AtomicBoolean(!isUnknown());
+        view.addListener(snapshot -> {
+            // Finding an unknown name empty is no change. Otherwise a listener that looks up many such names would
+            // keep triggering itself, as their views are evicted and created again.
+            boolean hasInstances = !snapshot.instances().isEmpty();
+            if (hadInstances.getAndSet(hasInstances) || hasInstances) {
+                onChange.run();
+            }
+        });
     }
 
     /** Completes after the first read of all instances. */
@@ -52,7 +60,11 @@ final class FollowedService implements AutoCloseable {
         List<ServiceInstance> instances = new ArrayList<>();
         for (dev.baton.recipes.discovery.ServiceInstance instance : snapshot.instances()) {
             Map<String, String> metadata = ZookeeperPayload.metadata(instance.payload());
-            if (instance.state() == InstanceState.UP && ZookeeperPayload.isInService(metadata)) {
+            // Spring Cloud Zookeeper does not announce a shutdown, so stopping most instances of a service looks like
+            // a failure of the registry. The view would keep them for minutes.
+            boolean stopped = snapshot.suspectIds().contains(instance.id())
+                    && ZookeeperPayload.isFromSpringCloudZookeeper(instance);
+            if (!stopped && instance.state() == InstanceState.UP && ZookeeperPayload.isInService(metadata)) {
                 instances.add(toSpring(instance, metadata));
             }
         }
@@ -61,14 +73,14 @@ final class FollowedService implements AutoCloseable {
 
     private static ServiceInstance toSpring(
             dev.baton.recipes.discovery.ServiceInstance instance, Map<String, String> metadata) {
+        // Spring applications have metadata, which contains their weight if they have set one.
+        if (metadata.isEmpty()) {
+            metadata.put("weight", String.valueOf(instance.weight()));
+        }
         if (!instance.zone().isEmpty()) {
             metadata.put("zone", instance.zone());
         }
-        metadata.putIfAbsent("weight", String.valueOf(instance.weight()));
-        Integer secure = instance.sslPort();
-        int port = Objects.requireNonNullElse(secure == null ? instance.port() : secure, 0);
-        return new DefaultServiceInstance(
-                instance.id(), instance.name(), instance.host(), port, secure != null, metadata);
+        return new DiscoveredInstance(instance, metadata);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.baton.spring.discovery;
 
-import dev.baton.recipes.discovery.InstanceState;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +25,7 @@ import org.springframework.core.annotation.Order;
  * <ul>
  *   <li><b>The web server has started:</b> others see the instance as {@code STARTING}.
  *   <li><b>The application is ready:</b> the instance is {@code UP}. From then on, it tracks the application's
- *       readiness state.
+ *       readiness state, unless an operator has taken it out of service.
  *   <li><b>The context begins to close:</b> the instance is {@code DRAINING} for a while, and is then deregistered.
  *       Meanwhile the web server and all pools still work.
  * </ul>
@@ -46,25 +45,28 @@ final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifec
     private final BatonServiceRegistry registry;
     private final BatonRegistration registration;
     private final Duration drainTime;
-    private volatile boolean ready;
+    private final boolean register;
+    private final boolean usesWebServerPort;
     private volatile boolean running;
 
     RegistrationLifecycle(
             ApplicationContext context,
             BatonServiceRegistry registry,
             BatonRegistration registration,
-            Duration drainTime) {
+            BatonDiscoveryProperties properties) {
         this.context = context;
         this.registry = registry;
         this.registration = registration;
-        this.drainTime = drainTime;
-        this.ready = !context.containsLocalBean(OF_SPRING_APPLICATION);
+        this.drainTime = properties.drainTime();
+        this.register = properties.register();
+        this.usesWebServerPort = registration.getPort() == 0;
+        registration.setReady(!context.containsLocalBean(OF_SPRING_APPLICATION));
     }
 
     /** Runs after the start of the web server, because this class has the default phase, which is the last. */
     @Override
     public void start() {
-        if (registration.getPort() == 0) {
+        if (usesWebServerPort) {
             Integer port = webServerPort();
             if (port == null) {
                 LOG.debug("not registering this instance, because it has no web server and baton.discovery.port is"
@@ -75,7 +77,10 @@ final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifec
         }
         running = true;
         context.publishEvent(new InstancePreRegisteredEvent(this, registration));
-        registry.register(registration, ready ? InstanceState.UP : InstanceState.STARTING);
+        if (register) {
+            registry.register(registration);
+        }
+        // Published in any case, as in Spring Cloud Zookeeper: the discovery health indicators wait for it.
         context.publishEvent(new InstanceRegisteredEvent<>(this, registration));
     }
 
@@ -85,8 +90,7 @@ final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifec
 
     @EventListener
     void onReadiness(AvailabilityChangeEvent<ReadinessState> event) {
-        ready = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
-        registry.setState(registration, ready ? InstanceState.UP : InstanceState.STARTING);
+        registry.setReady(registration, event.getState() == ReadinessState.ACCEPTING_TRAFFIC);
     }
 
     @EventListener

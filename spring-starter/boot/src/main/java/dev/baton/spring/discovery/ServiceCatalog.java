@@ -18,8 +18,8 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Tracks the names of all services. While the application runs, it publishes a {@link HeartbeatEvent} when they change,
- * so that, for example, Spring Cloud Gateway updates its routes.
+ * Tracks the names of all services. While the application runs, it publishes a {@link HeartbeatEvent} when a service or
+ * an instance changes, so that, for example, Spring Cloud Gateway updates its routes.
  */
 final class ServiceCatalog implements SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceCatalog.class);
@@ -31,6 +31,7 @@ final class ServiceCatalog implements SmartLifecycle {
     private final ApplicationEventPublisher events;
     private volatile @Nullable CoalescedTask update;
     private @Nullable ListenerRegistration states; // only for start and stop, which never run concurrently
+    private long heartbeats; // confined to the update thread
     private long watchedSession; // confined to the update thread
     private volatile @Nullable List<String> names;
 
@@ -58,7 +59,8 @@ final class ServiceCatalog implements SmartLifecycle {
         }
     }
 
-    private void requestUpdate() {
+    /** Reads the names again and publishes a heartbeat, both in the background. */
+    void requestUpdate() {
         CoalescedTask running = update;
         if (running != null) {
             var unused = running.request();
@@ -72,12 +74,15 @@ final class ServiceCatalog implements SmartLifecycle {
     }
 
     private void update() {
-        watch();
-        List<String> before = names;
-        List<String> now = read();
-        if (!now.equals(before)) {
-            events.publishEvent(new HeartbeatEvent(this, now));
+        // A view also reports a lost connection. A read would then block until it times out, and delay a shutdown.
+        if (client.state().isConnected()) {
+            watch();
+            var unused = read();
+        } else if (names == null) {
+            return; // listeners that ask for the names would block in the same way
         }
+        // Listeners such as the gateway ignore a heartbeat that has the same value as the previous one.
+        events.publishEvent(new HeartbeatEvent(this, ++heartbeats));
     }
 
     /** Adds a watch in each new session. */
@@ -87,7 +92,8 @@ final class ServiceCatalog implements SmartLifecycle {
             return;
         }
         try {
-            client.addWatch(discovery.base(), AddWatchMode.PERSISTENT, event -> requestUpdate());
+            // The watch is recursive because a service that was never looked up, or is idle, has no view.
+            client.addWatch(discovery.base(), AddWatchMode.PERSISTENT_RECURSIVE, event -> requestUpdate());
             watchedSession = session;
         } catch (RequestInterruptedException e) {
             // An interrupt is not a failure of the registry, and its flag is still set.

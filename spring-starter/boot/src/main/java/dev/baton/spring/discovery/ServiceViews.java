@@ -3,6 +3,8 @@ package dev.baton.spring.discovery;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceViewOptions;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +38,7 @@ final class ServiceViews implements AutoCloseable {
     private final Duration readTimeout;
     private final @Nullable Path lastKnownDir;
     private final Duration idleTimeout;
+    private volatile Runnable listener = () -> {};
     private final Map<String, Entry> followed = new ConcurrentHashMap<>();
     private final AtomicBoolean timerStarted = new AtomicBoolean();
     private volatile boolean closed;
@@ -61,6 +64,11 @@ final class ServiceViews implements AutoCloseable {
         this.readTimeout = readTimeout;
         this.lastKnownDir = lastKnownDir;
         this.idleTimeout = idleTimeout;
+    }
+
+    /** Sets the listener that is called after the result of {@link #instances} has changed for some service. */
+    void onChange(Runnable listener) {
+        this.listener = listener;
     }
 
     /** Returns the instances that serve requests now. */
@@ -107,11 +115,12 @@ final class ServiceViews implements AutoCloseable {
         if (lastKnownDir != null) {
             options = options.withSnapshotFile(fileOf(lastKnownDir, service));
         }
-        return new FollowedService(discovery.view(service, options));
+        return new FollowedService(discovery.view(service, options), () -> listener.run());
     }
 
     private static Path fileOf(Path dir, String service) {
-        return dir.resolve(service + ".instances");
+        // A name can contain slashes, which must not lead out of the directory.
+        return dir.resolve(URLEncoder.encode(service, StandardCharsets.UTF_8) + ".instances");
     }
 
     private void evictRegularly() {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import dev.baton.recipes.discovery.InstanceState;
+import dev.baton.recipes.discovery.ServiceInstance;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -18,17 +18,16 @@ import org.jspecify.annotations.Nullable;
  * instance.
  */
 final class ZookeeperPayload {
-    private static final String STATUS = "instance_status";
+    static final String STATUS = "instance_status";
     private static final String UP = "UP";
-    private static final String OUT_OF_SERVICE = "OUT_OF_SERVICE";
     private static final String TYPE = "org.springframework.cloud.zookeeper.discovery.ZookeeperInstance";
     private static final JsonFactory JSON = new JsonFactory();
 
     private ZookeeperPayload() {}
 
-    static String write(String id, String name, Map<String, String> metadata, InstanceState state) {
+    static String write(String id, String name, Map<String, String> metadata, String status) {
         Map<String, String> all = new TreeMap<>(metadata);
-        all.put(STATUS, state == InstanceState.UP ? UP : OUT_OF_SERVICE);
+        all.put(STATUS, status);
         StringWriter text = new StringWriter();
         try (JsonGenerator out = JSON.createGenerator(text)) {
             out.writeStartObject();
@@ -49,7 +48,22 @@ final class ZookeeperPayload {
 
     /** Returns whether the metadata allows a load balancer to use the instance. */
     static boolean isInService(Map<String, String> metadata) {
-        return UP.equalsIgnoreCase(metadata.getOrDefault(STATUS, UP));
+        return UP.equalsIgnoreCase(status(metadata));
+    }
+
+    /** Returns the status in the metadata. A missing or blank one means {@code UP}. */
+    static String status(Map<String, String> metadata) {
+        String status = metadata.getOrDefault(STATUS, UP);
+        return status.isBlank() ? UP : status;
+    }
+
+    /** Recognizes Spring Cloud Zookeeper by the id in its payload, which is the context's and not the instance's. */
+    static boolean isFromSpringCloudZookeeper(ServiceInstance instance) {
+        String payload = instance.payload();
+        Map<String, String> metadata = metadata(payload);
+        return payload != null
+                && payload.contains(TYPE)
+                && !payload.equals(write(instance.id(), instance.name(), metadata, status(metadata)));
     }
 
     /** Returns the metadata of a payload. The result is empty if the payload has another format. */

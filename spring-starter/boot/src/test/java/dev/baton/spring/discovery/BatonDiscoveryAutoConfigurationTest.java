@@ -66,10 +66,21 @@ class BatonDiscoveryAutoConfigurationTest {
                         .doesNotHaveBean(ReactiveDiscoveryClient.class));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"baton.discovery.register", "spring.cloud.service-registry.auto-registration.enabled"})
-    void aPropertyDisablesTheRegistrationOnly(String property) {
-        runner.withPropertyValues(property + "=false")
+    @Test
+    void anApplicationThatDoesNotRegisterCanStillInjectItsRegistration() {
+        runner.withPropertyValues("baton.discovery.register=false", "baton.discovery.port=80")
+                .run(context -> {
+                    assertThat(context)
+                            .hasSingleBean(BatonDiscoveryClient.class)
+                            .hasSingleBean(Registration.class);
+                    assertThat(context.getBean(BatonServiceRegistry.class).recipes())
+                            .isEmpty();
+                });
+    }
+
+    @Test
+    void aPropertyDisablesTheRegistrationOnly() {
+        runner.withPropertyValues("spring.cloud.service-registry.auto-registration.enabled=false")
                 .run(context -> assertThat(context)
                         .hasSingleBean(BatonDiscoveryClient.class)
                         .hasSingleBean(BatonServiceRegistry.class)
@@ -148,6 +159,13 @@ class BatonDiscoveryAutoConfigurationTest {
                         .isNotInstanceOf(BatonInstanceListSupplier.class));
     }
 
+    @Test
+    void anotherSupplierCanBeSelectedForOneService() {
+        runner.withPropertyValues("spring.cloud.loadbalancer.clients.orders.configurations=zone-preference")
+                .run(context -> assertThat(supplier(context.getBean(LoadBalancerClientFactory.class)))
+                        .isNotInstanceOf(BatonInstanceListSupplier.class));
+    }
+
     /** With Spring Retry on the class path, Spring Cloud wraps the supplier. */
     private static ServiceInstanceListSupplier supplier(LoadBalancerClientFactory factory) {
         ServiceInstanceListSupplier found = factory.getInstance("orders", ServiceInstanceListSupplier.class);
@@ -155,7 +173,7 @@ class BatonDiscoveryAutoConfigurationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"root=/services/", "root=services", "weight=0", "port=70000"})
+    @ValueSource(strings = {"root=/services/", "root=services", "weight=0", "port=70000", "service-name=a//b"})
     void theStartNamesAPropertyWithAWrongValue(String property) {
         runner.withPropertyValues("baton.discovery." + property)
                 .run(context -> assertThat(context)
@@ -182,7 +200,10 @@ class BatonDiscoveryAutoConfigurationTest {
                     assertThat(registration.getUri()).hasToString("https://10.0.0.7:8443");
                     assertThat(registration.getMetadata())
                             .containsOnly(
-                                    Map.entry("team", "blue"), Map.entry("zone", "eu-1a"), Map.entry("weight", "50"));
+                                    Map.entry("team", "blue"),
+                                    Map.entry("zone", "eu-1a"),
+                                    Map.entry("weight", "50"),
+                                    Map.entry("instance_status", "UP"));
                 });
     }
 }

@@ -1,6 +1,7 @@
 package dev.baton.spring.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
@@ -9,17 +10,21 @@ import dev.baton.recipes.discovery.InstanceState;
 import dev.baton.recipes.discovery.ServiceDiscovery;
 import dev.baton.recipes.discovery.ServiceInstance;
 import dev.baton.recipes.discovery.ServiceRegistration;
+import dev.baton.recipes.discovery.ServiceType;
 import dev.baton.recipes.discovery.ServiceView;
 import dev.baton.spring.TestServer;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,12 +36,15 @@ import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
+import org.springframework.cloud.client.discovery.event.HeartbeatMonitor;
 import org.springframework.cloud.client.loadbalancer.CompletionContext;
 import org.springframework.cloud.client.loadbalancer.DefaultRequest;
 import org.springframework.cloud.client.loadbalancer.DefaultResponse;
@@ -57,6 +65,7 @@ import reactor.core.publisher.Mono;
 @Timeout(180)
 class ServiceDiscoveryTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String NO_DRAIN = "baton.discovery.drain-time=0s";
 
     @TempDir
     private Path dir;
@@ -112,10 +121,10 @@ class ServiceDiscoveryTest {
         }
 
         @Bean
-        ApplicationListener<HeartbeatEvent> heartbeatListener(Set<String> heartbeats) {
+        ApplicationListener<HeartbeatEvent> heartbeatListener(Set<String> heartbeats, DiscoveryClient discovery) {
             return event -> {
                 synchronized (heartbeats) {
-                    heartbeats.add(String.valueOf(event.getValue()));
+                    heartbeats.add(String.valueOf(discovery.getServices()));
                 }
             };
         }
@@ -279,12 +288,141 @@ class ServiceDiscoveryTest {
             BatonServiceRegistry registry = application.getBean(BatonServiceRegistry.class);
             BatonRegistration registration = application.getBean(BatonRegistration.class);
             registry.setStatus(registration, "OUT_OF_SERVICE");
-            assertThat(registry.<String>getStatus(registration)).isEqualTo("DRAINING");
+            assertThat(registry.<String>getStatus(registration)).isEqualTo("OUT_OF_SERVICE");
             registry.setStatus(registration, "up");
             assertThat(registry.<String>getStatus(registration)).isEqualTo("UP");
             assertThat(registry.recipes()).hasSize(1);
             registry.deregister(registration);
             assertThat(registry.<String>getStatus(registration)).isEqualTo("UNKNOWN");
         }
+    }
+
+    @Test
+    void eachChangeOfTheUsableInstancesCausesAHeartbeat() {
+        try (ConfigurableApplicationContext application = run("gateway", "gateway-1", 8080, NO_DRAIN)) {
+            DiscoveryClient discovery = application.getBean(DiscoveryClient.class);
+            HeartbeatMonitor monitor = new HeartbeatMonitor();
+            AtomicInteger routes = new AtomicInteger(-1);
+            application.addApplicationListener(event -> {
+                if (event instanceof HeartbeatEvent heartbeat && monitor.update(heartbeat.getValue())) {
+                    routes.set(discovery.getInstances("stock").size());
+                }
+            });
+            ServiceRegistration stock = ServiceDiscovery.on(client, "/services")
+                    .register(ServiceInstance.of("stock", "host", 80).withState(InstanceState.STARTING));
+            await().atMost(PATIENCE).until(() -> discovery.getServices().contains("stock") && routes.get() == 0);
+
+            stock.setState(InstanceState.UP);
+            await().atMost(PATIENCE).until(() -> routes.get() == 1);
+            stock.close();
+            await().atMost(PATIENCE).until(() -> routes.get() == 0);
+        }
+    }
+
+    @Test
+    void onlyAnOperatorPutsAnInstanceBackIntoService() {
+        try (ConfigurableApplicationContext application = run("orders", "orders-1", 8080, NO_DRAIN)) {
+            BatonServiceRegistry registry = application.getBean(BatonServiceRegistry.class);
+            BatonRegistration registration = application.getBean(BatonRegistration.class);
+            registry.setStatus(registration, "OUT_OF_SERVICE");
+
+            AvailabilityChangeEvent.publish(application, ReadinessState.REFUSING_TRAFFIC);
+            AvailabilityChangeEvent.publish(application, ReadinessState.ACCEPTING_TRAFFIC);
+            assertThat(registry.<String>getStatus(registration)).isEqualTo("OUT_OF_SERVICE");
+            awaitPublished(InstanceState.DRAINING, "OUT_OF_SERVICE");
+
+            long expired = application.getBean(BatonClient.class).sessionId();
+            server.expireSession(expired);
+            await().atMost(PATIENCE)
+                    .until(() -> client.exists("/services/orders/orders-1")
+                            .filter(stat -> stat.ephemeralOwner() != expired)
+                            .isPresent());
+            awaitPublished(InstanceState.DRAINING, "OUT_OF_SERVICE");
+
+            application.stop();
+            application.start();
+            awaitPublished(InstanceState.DRAINING, "OUT_OF_SERVICE");
+
+            AvailabilityChangeEvent.publish(application, ReadinessState.REFUSING_TRAFFIC);
+            registry.setStatus(registration, "UP");
+            awaitPublished(InstanceState.STARTING, "STARTING");
+            AvailabilityChangeEvent.publish(application, ReadinessState.ACCEPTING_TRAFFIC);
+            awaitPublished(InstanceState.UP, "UP");
+        }
+    }
+
+    @Test
+    void aStatusThatAnOperatorWritesToTheZnodeSurvivesAChangeOfReadiness() {
+        try (ConfigurableApplicationContext application = run("orders", "orders-1", 8080, NO_DRAIN)) {
+            awaitPublished(InstanceState.UP, "UP");
+            String path = "/services/orders/orders-1";
+            String json = new String(client.getData(path).data(), StandardCharsets.UTF_8);
+            client.setData(
+                    path,
+                    json.replace("status\":\"UP", "status\":\"OUT_OF_SERVICE").getBytes(StandardCharsets.UTF_8));
+            ServiceRegistration registration = (ServiceRegistration) application
+                    .getBean(BatonServiceRegistry.class)
+                    .recipes()
+                    .findAny()
+                    .orElseThrow();
+            await().atMost(PATIENCE)
+                    .until(() -> registration.instance().payload().contains("OUT_OF_SERVICE"));
+
+            AvailabilityChangeEvent.publish(application, ReadinessState.REFUSING_TRAFFIC);
+            awaitPublished(InstanceState.STARTING, "OUT_OF_SERVICE");
+            AvailabilityChangeEvent.publish(application, ReadinessState.ACCEPTING_TRAFFIC);
+            awaitPublished(InstanceState.UP, "OUT_OF_SERVICE");
+        }
+    }
+
+    private void awaitPublished(InstanceState state, String status) {
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(
+                                ServiceDiscovery.on(client, "/services").queryForInstances("orders"))
+                        .singleElement()
+                        .satisfies(instance -> {
+                            assertThat(instance.state()).isEqualTo(state);
+                            assertThat(ZookeeperPayload.metadata(instance.payload()))
+                                    .containsEntry("instance_status", status);
+                        }));
+    }
+
+    @Test
+    void aServiceNameCanBeAPath() {
+        Path copies = dir.resolve("copies");
+        try (ConfigurableApplicationContext application =
+                run("/eu/orders", "orders-1", 8080, NO_DRAIN, "baton.discovery.last-known-dir=" + copies)) {
+            DiscoveryClient discovery = application.getBean(DiscoveryClient.class);
+            await().atMost(PATIENCE)
+                    .until(() -> discovery.getInstances("/eu/orders").size() == 1);
+            assertThat(client.exists("/services/eu/orders/orders-1")).isPresent();
+            await().atMost(PATIENCE)
+                    .until(() ->
+                            copies.resolve("%2Feu%2Forders.instances").toFile().isFile());
+            assertThatIllegalArgumentException().isThrownBy(() -> discovery.getInstances("../config"));
+        }
+    }
+
+    @Test
+    void instancesOfBatonStayUsableIfAllOfThemVanish() {
+        try (ConfigurableApplicationContext application = run("orders", "orders-1", 8080, NO_DRAIN)) {
+            DiscoveryClient discovery = application.getBean(DiscoveryClient.class);
+            BatonServiceRegistry registry = application.getBean(BatonServiceRegistry.class);
+            List<String> ids = List.of("a", "b", "c");
+            for (String id : ids) {
+                ServiceDiscovery.on(client, "/services")
+                        .put(stock(id).toInstance().withType(ServiceType.STATIC));
+            }
+            await().atMost(PATIENCE).until(() -> discovery.getInstances("stock").size() == 3);
+
+            ids.forEach(id -> client.delete("/services/stock/" + id));
+            registry.register(stock("d"));
+
+            await().atMost(PATIENCE).until(() -> discovery.getInstances("stock").size() == 4);
+        }
+    }
+
+    private static BatonRegistration stock(String id) {
+        return new BatonRegistration("stock", id, "host", 80, false, Map.of("city", "Köln"));
     }
 }

@@ -1,0 +1,32 @@
+package dev.baton.spring.discovery;
+
+import dev.baton.recipes.discovery.ServiceInstance;
+import java.net.URI;
+import java.util.Map;
+import java.util.Objects;
+import org.springframework.cloud.client.DefaultServiceInstance;
+
+/** A registered instance as Spring Cloud's type. Its URI follows the template that the instance has registered. */
+final class DiscoveredInstance extends DefaultServiceInstance {
+    private final ServiceInstance instance;
+
+    DiscoveredInstance(ServiceInstance instance, Map<String, String> metadata) {
+        super(instance.id(), instance.name(), instance.host(), portOf(instance), instance.sslPort() != null, metadata);
+        this.instance = instance;
+    }
+
+    private static int portOf(ServiceInstance instance) {
+        Integer secure = instance.sslPort();
+        return Objects.requireNonNullElse(secure == null ? instance.port() : secure, 0);
+    }
+
+    @Override
+    public URI getUri() {
+        URI uri = instance.uri();
+        // Spring Cloud Zookeeper's default template combines https with the plain port, which cannot work.
+        boolean wrongPort = "https".equals(uri.getScheme())
+                && uri.getPort() != getPort()
+                && uri.getPort() == Objects.requireNonNullElse(instance.port(), -1);
+        return wrongPort ? super.getUri() : uri;
+    }
+}
