@@ -10,9 +10,9 @@ final class BatonConfigLoader implements ConfigDataLoader<BatonConfigResource> {
     @Override
     public ConfigData load(ConfigDataLoaderContext context, BatonConfigResource resource) {
         BatonPropertySource source = resource.read();
-        if (source.values().isEmpty() && StartupReader.isSpringCloudRefresh()) {
+        if (source.values().isEmpty() && !resource.wasFound() && StartupReader.isSpringCloudRefresh()) {
             // The source may be empty because of an error, and would replace the values in use. Spring Cloud keeps the
-            // sources that are left out here, and ConfigFollower applies real deletions.
+            // sources that are left out here, and ConfigFollower applies the deletion of a whole subtree.
             return ConfigData.EMPTY;
         }
         // These options give each source the same precedence as with Spring Cloud Zookeeper. In particular, a

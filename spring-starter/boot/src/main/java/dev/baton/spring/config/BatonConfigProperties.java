@@ -17,6 +17,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param defaultContext Name of the configuration that all applications share.
  * @param profileSeparator Separator between the application name and a profile.
  * @param readTimeout Maximum time that startup waits for the configuration.
+ * @param watch Whether changes are applied automatically. If not, they take effect at the next restart or call of the
+ *     refresh endpoint.
  * @param refreshPause Minimum interval between refreshes. Changes within this interval are combined into one refresh.
  * @param lastKnownDir Directory for local copies of the configuration, which let the application start while no server
  *     is available. The copies are plain text, so protect the directory as you would the configuration.
@@ -31,6 +33,7 @@ public record BatonConfigProperties(
         @DefaultValue("application") String defaultContext,
         @DefaultValue(",") String profileSeparator,
         @DefaultValue("5s") Duration readTimeout,
+        @DefaultValue("true") boolean watch,
         @DefaultValue("500ms") Duration refreshPause,
         @Nullable Path lastKnownDir,
         @Nullable String instanceId,

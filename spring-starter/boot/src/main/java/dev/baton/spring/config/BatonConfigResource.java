@@ -25,6 +25,10 @@ final class BatonConfigResource extends ConfigDataResource {
         return reader.read(source);
     }
 
+    boolean wasFound() {
+        return reader.wasFound(source);
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof BatonConfigResource that && source.equals(that.source);

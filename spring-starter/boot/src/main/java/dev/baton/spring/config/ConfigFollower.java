@@ -49,6 +49,10 @@ final class ConfigFollower implements SmartLifecycle {
 
     @Override
     public void start() {
+        boolean incomplete = environment.current().stream().anyMatch(source -> !source.isComplete());
+        if (!properties.watch() && !incomplete) {
+            return;
+        }
         CoalescedTask task =
                 new CoalescedTask("baton-config-refresh", GATHER, properties.refreshPause(), this::refresh);
         refresh = task;
@@ -59,8 +63,11 @@ final class ConfigFollower implements SmartLifecycle {
         if (!followed.isEmpty()) {
             var unused = task.request(); // a source may have requested a refresh before it was added to the map
         }
-        if (environment.current().stream().anyMatch(source -> !source.isComplete())) {
+        if (incomplete) {
             awaitFirst(task);
+        }
+        if (!properties.watch()) {
+            stop();
         }
     }
 
@@ -94,9 +101,17 @@ final class ConfigFollower implements SmartLifecycle {
     }
 
     private void refresh() {
+        // Otherwise a manual refresh could overwrite this one with the properties that it has read earlier.
+        synchronized (environment.monitor()) {
+            applyLatest();
+        }
+    }
+
+    private void applyLatest() {
         Map<ConfigSource, Map<String, String>> latest = new HashMap<>();
-        List<BatonPropertySource> before = environment.current();
-        for (BatonPropertySource source : before) {
+        List<BatonPropertySource> sources = environment.current();
+        List<Map<String, String>> before = valuesOf(sources);
+        for (BatonPropertySource source : sources) {
             FollowedSource one = followed.get(source.from());
             Reading reading =
                     one == null ? FollowedSource.UNKNOWN : one.latest().after(source.values());
@@ -126,9 +141,9 @@ final class ConfigFollower implements SmartLifecycle {
     }
 
     /** Saves the values in use, which excludes those that a bean has rejected. */
-    private void saveCopies(List<BatonPropertySource> before, Set<ConfigSource> read) {
+    private void saveCopies(List<Map<String, String>> before, Set<ConfigSource> read) {
         List<BatonPropertySource> now = environment.current();
-        boolean changed = !valuesOf(now).equals(valuesOf(before));
+        boolean changed = !valuesOf(now).equals(before);
         // a completely empty configuration is probably an accident, so keep the previous copies
         if (changed && now.stream().anyMatch(source -> !source.values().isEmpty())) {
             now.stream()

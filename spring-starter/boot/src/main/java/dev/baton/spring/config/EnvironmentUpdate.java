@@ -7,26 +7,28 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.MutablePropertySources;
 
 /** Replaces the imported properties in the environment, and calls the listeners once for all sources. */
 final class EnvironmentUpdate {
-    private final MutablePropertySources environment;
+    private final ConfigurableEnvironment environment;
     private final List<RefreshListener> listeners;
 
     EnvironmentUpdate(ConfigurableEnvironment environment, List<RefreshListener> listeners) {
-        this.environment = environment.getPropertySources();
+        this.environment = environment;
         this.listeners = listeners;
     }
 
     /** Returns the sources that the application has imported, with their current properties. */
     List<BatonPropertySource> current() {
-        return environment.stream()
-                .filter(BatonPropertySource.class::isInstance)
-                .map(BatonPropertySource.class::cast)
-                .toList();
+        return BatonPropertySource.in(environment);
+    }
+
+    /** Returns the monitor to hold while reading and applying new properties. */
+    Object monitor() {
+        return listeners.isEmpty() ? this : listeners.get(0).monitor();
     }
 
     /**
@@ -37,24 +39,28 @@ final class EnvironmentUpdate {
      * @throws RefusedChangeException if a property keeps its old value
      */
     Set<String> apply(Map<ConfigSource, Map<String, String>> latest) {
-        Map<BatonPropertySource, Map<String, String>> changes = new HashMap<>();
+        Map<BatonPropertySource, Map<String, String>> before = new HashMap<>();
         Set<String> keys = new TreeSet<>();
-        for (BatonPropertySource before : current()) {
-            Map<String, String> values = latest.getOrDefault(before.from(), before.values());
-            if (!values.equals(before.values())) {
-                changes.put(before, values);
-                keys.addAll(changedKeys(before.values(), values));
+        for (BatonPropertySource source : current()) {
+            Map<String, String> values = latest.getOrDefault(source.from(), source.values());
+            if (!values.equals(source.values())) {
+                before.put(source, source.values());
+                keys.addAll(changedKeys(source.values(), values));
+                update(source, values);
             }
         }
-        changes.forEach((before, values) ->
-                environment.replace(before.getName(), new BatonPropertySource(before.from(), values, true)));
         if (!keys.isEmpty()) {
-            callListeners(keys, changes.keySet());
+            callListeners(keys, before);
         }
         return keys;
     }
 
-    private void callListeners(Set<String> keys, Set<BatonPropertySource> before) {
+    private void update(BatonPropertySource source, Map<String, String> values) {
+        source.update(values);
+        ConfigurationPropertyCaching.get(environment).clear(); // the binder may have cached the property names
+    }
+
+    private void callListeners(Set<String> keys, Map<BatonPropertySource, Map<String, String>> before) {
         Map<String, String> refused = new TreeMap<>();
         while (true) {
             try {
@@ -79,12 +85,12 @@ final class EnvironmentUpdate {
     }
 
     /** Restores the old value of a property and returns the path of its source. */
-    private String restore(String key, Set<BatonPropertySource> before) {
+    private String restore(String key, Map<BatonPropertySource, Map<String, String>> before) {
         String path = "";
-        for (BatonPropertySource old : before) {
-            BatonPropertySource now = (BatonPropertySource) Objects.requireNonNull(environment.get(old.getName()));
+        for (var old : before.entrySet()) {
+            BatonPropertySource now = old.getKey();
             Map<String, String> values = new TreeMap<>(now.values());
-            String value = old.values().get(key);
+            String value = old.getValue().get(key);
             if (value == null) {
                 values.remove(key);
             } else {
@@ -92,7 +98,7 @@ final class EnvironmentUpdate {
             }
             if (!values.equals(now.values())) {
                 path = now.from().path();
-                environment.replace(now.getName(), new BatonPropertySource(now.from(), values, true));
+                update(now, values);
             }
         }
         return path;

@@ -3,7 +3,6 @@ package dev.baton.spring.config;
 import java.util.Set;
 
 /** Propagates property changes to beans. */
-@FunctionalInterface
 interface RefreshListener {
     /**
      * Applies a change of the environment.
@@ -11,4 +10,7 @@ interface RefreshListener {
      * @param keys the names of all properties that were added, changed or removed
      */
     void onChange(Set<String> keys);
+
+    /** Returns the monitor that other code holds while it refreshes the environment. */
+    Object monitor();
 }

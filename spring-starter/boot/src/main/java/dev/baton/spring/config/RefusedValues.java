@@ -11,7 +11,7 @@ import org.springframework.boot.context.properties.bind.validation.BindValidatio
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.validation.FieldError;
 
-/** Finds the properties whose values a bean rejected during type conversion or validation. */
+/** Finds the properties whose values were rejected during decryption, type conversion or validation. */
 final class RefusedValues {
     private RefusedValues() {}
 
@@ -35,7 +35,8 @@ final class RefusedValues {
         Set<String> below = new TreeSet<>();
         for (String key : keys) {
             ConfigurationPropertyName name = ConfigurationPropertyName.adapt(key, '.');
-            if (refused.contains(name)) {
+            // Spring Cloud names a {cipher} value that it cannot decrypt only in the message.
+            if (refused.contains(name) || ("Cannot decrypt: key=" + key).equals(failure.getMessage())) {
                 exact.add(key);
             } else if (isBelow(bean, name)) {
                 below.add(key);

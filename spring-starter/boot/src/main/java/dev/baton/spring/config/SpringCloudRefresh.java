@@ -2,6 +2,7 @@ package dev.baton.spring.config;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -13,6 +14,7 @@ import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
@@ -25,11 +27,13 @@ import org.springframework.util.StringUtils;
  */
 final class SpringCloudRefresh implements RefreshListener {
     private static final Logger LOG = LoggerFactory.getLogger(SpringCloudRefresh.class);
+    private static final String EXCLUSIONS = "baton immutable beans";
     private static final String EXCLUDED = "spring.cloud.refresh.never-refreshable";
     private static final String EXCLUDED_BY_DEFAULT = "com.zaxxer.hikari.HikariDataSource";
 
     private final ConfigurableApplicationContext context;
     private final RefreshScope scope;
+    private final Object monitor;
 
     /** The immutable beans by property prefix. Confined to the refresh thread. */
     private @Nullable Map<ConfigurationPropertyName, String> immutable;
@@ -37,11 +41,19 @@ final class SpringCloudRefresh implements RefreshListener {
     SpringCloudRefresh(ConfigurableApplicationContext context, RefreshScope scope) {
         this.context = context;
         this.scope = scope;
+        this.monitor = Objects.requireNonNullElse(
+                context.getBeanProvider(ContextRefresher.class).getIfUnique(), this);
+    }
+
+    @Override
+    public Object monitor() {
+        return monitor;
     }
 
     @Override
     public void onChange(Set<String> keys) {
-        if (immutable == null) {
+        CipherValues.decrypt(context);
+        if (immutable == null || keys.contains(EXCLUDED)) {
             immutable = excludeImmutableBeans();
         }
         for (String key : keys) {
@@ -56,6 +68,8 @@ final class SpringCloudRefresh implements RefreshListener {
      * a stack trace for each of them at each refresh.
      */
     private Map<ConfigurationPropertyName, String> excludeImmutableBeans() {
+        MutablePropertySources sources = context.getEnvironment().getPropertySources();
+        sources.remove(EXCLUSIONS); // it hides the application's value
         Map<ConfigurationPropertyName, String> found = new HashMap<>();
         Set<String> types = new TreeSet<>(StringUtils.commaDelimitedListToSet(
                 context.getEnvironment().getProperty(EXCLUDED, EXCLUDED_BY_DEFAULT)));
@@ -68,17 +82,16 @@ final class SpringCloudRefresh implements RefreshListener {
                 found.put(ConfigurationPropertyName.adapt(bean.getAnnotation().prefix(), '.'), type);
             }
         }
-        MutablePropertySources sources = context.getEnvironment().getPropertySources();
         sources.addFirst(new MapPropertySource(
-                "baton immutable beans", Map.of(EXCLUDED, StringUtils.collectionToCommaDelimitedString(types))));
+                EXCLUSIONS, Map.of(EXCLUDED, StringUtils.collectionToCommaDelimitedString(types))));
         return found;
     }
 
     private void warnIfBelow(ConfigurationPropertyName prefix, String bean, String key) {
         if (prefix.isAncestorOf(ConfigurationPropertyName.adapt(key, '.'))) {
-            String paths = context.getEnvironment().getPropertySources().stream()
-                    .filter(source -> source instanceof BatonPropertySource && source.containsProperty(key))
-                    .map(source -> ((BatonPropertySource) source).from().path())
+            String paths = BatonPropertySource.in(context.getEnvironment()).stream()
+                    .filter(source -> source.containsProperty(key))
+                    .map(source -> source.from().path())
                     .collect(Collectors.joining(", "));
             LOG.warn(
                     "a property has changed, but its bean has no setters and keeps the old value until the"

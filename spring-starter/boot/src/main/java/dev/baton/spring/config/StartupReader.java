@@ -96,6 +96,11 @@ final class StartupReader {
         return new BatonPropertySource(source, valuesOf(source, all), true);
     }
 
+    /** Returns whether {@link #read} found the source on a server, so that it is empty only if someone emptied it. */
+    boolean wasFound(ConfigSource source) {
+        return readings != null && readings.get(source) instanceof Reading.Found found && !found.neverFilled();
+    }
+
     private static boolean isEmpty(Map<ConfigSource, Reading> all) {
         return all.values().stream()
                 .allMatch(reading -> reading instanceof Reading.Missing

@@ -16,6 +16,7 @@ import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,22 +28,34 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
+import org.springframework.security.crypto.encrypt.TextEncryptor;
 
 /** Starts applications that import their configuration from a server. */
 @Timeout(180)
@@ -366,5 +379,110 @@ class ConfigImportTest {
                         .isNull();
             }
         }
+    }
+
+    /** Wraps the imported sources as Jasypt does, and decodes their values to upper case. */
+    static class Wrapping implements BeanFactoryPostProcessor {
+        @Override
+        public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+            MutablePropertySources sources =
+                    beans.getBean(ConfigurableEnvironment.class).getPropertySources();
+            for (PropertySource<?> source : sources) {
+                if (source instanceof BatonPropertySource imported) {
+                    sources.replace(source.getName(), new MapPropertySource(source.getName(), imported.getSource()) {
+                        @Override
+                        public Object getProperty(String name) {
+                            return imported.getProperty(name) instanceof String text
+                                    ? text.toUpperCase(Locale.ROOT)
+                                    : null;
+                        }
+                    });
+                }
+            }
+        }
+    }
+
+    @Test
+    void aChangeArrivesThroughTheWrapperOfItsSource() {
+        put("/config/orders/shop.tax", "19");
+        try (ConfigurableApplicationContext application =
+                run("baton:", "spring.main.sources=" + Wrapping.class.getName())) {
+            ConfigurationPropertyCaching.get(application.getEnvironment()).enable();
+            Shop shop = application.getBean(Shop.class);
+            put("/config/orders/shop.tax", "rejected");
+            put("/config/orders/shop.name", "berlin");
+            await().atMost(PATIENCE).until(() -> "BERLIN".equals(shop.getName()) && shop.getTax() == 19);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aChangedCipherValueIsDecrypted(boolean bootstrap, CapturedOutput output) {
+        TextEncryptor encryptor = new EncryptorFactory().create("example");
+        put("/config/orders/shop.name", "{cipher}" + encryptor.encrypt("first"));
+        try (ConfigurableApplicationContext application =
+                run("baton:", "encrypt.key=example", "spring.cloud.bootstrap.enabled=" + bootstrap)) {
+            Shop shop = application.getBean(Shop.class);
+            put("/config/orders/shop.name", "{cipher}" + encryptor.encrypt("second"));
+            await().atMost(PATIENCE).until(() -> "second".equals(shop.getName()));
+
+            put("/config/orders/shop.name", "{cipher}damaged");
+            put("/config/orders/shop.tax", "7");
+            await().atMost(PATIENCE).until(() -> shop.getTax() == 7 && "second".equals(shop.getName()));
+            await().atMost(PATIENCE).until(() -> output.getAll().contains("keep their old values: {shop.name="));
+
+            put("/config/orders/shop.name", "plain");
+            await().atMost(PATIENCE).until(() -> "plain".equals(shop.getName()));
+        }
+    }
+
+    @Test
+    void withoutTheWatchOnlyAManualRefreshAppliesChanges() {
+        put("/config/orders/shop.tax", "19");
+        try (ConfigurableApplicationContext application = run("baton:", "baton.config.watch=false")) {
+            assertThat(application.getBean(ConfigFollower.class).isRunning()).isFalse();
+            client.delete("/config/orders/shop.tax");
+            assertThat(application.getBean(ContextRefresher.class).refresh()).contains("shop.tax");
+            assertThat(property(application, "shop.tax")).isNull();
+        }
+    }
+
+    @Test
+    void anAutomaticRefreshExcludesManualOnes() {
+        try (ConfigurableApplicationContext application = run("baton:")) {
+            CompletableFuture<Boolean> exclusive = new CompletableFuture<>();
+            application.addApplicationListener(event -> {
+                if (event instanceof EnvironmentChangeEvent) {
+                    exclusive.complete(Thread.holdsLock(application.getBean(ContextRefresher.class)));
+                }
+            });
+            put("/config/orders/shop.tax", "19");
+            assertThat(exclusive).succeedsWithin(PATIENCE).isEqualTo(true);
+        }
+    }
+
+    @Test
+    void startupNamesTheLeftoversOfSpringCloudZookeeper(CapturedOutput output) {
+        run(
+                        "optional:zookeeper:",
+                        "spring.cloud.bootstrap.enabled=true",
+                        "spring.cloud.config.discovery.enabled=true",
+                        "spring.cloud.zookeeper.connect-string=already-replaced:2181",
+                        "spring.cloud.zookeeper.config.defaultContext=apps",
+                        "spring.cloud.zookeeper.dependencies.stock.path=/eu/stock",
+                        "spring.cloud.zookeeper.discovery.metadata.token=top-secret",
+                        "SPRING_CLOUD_ZOOKEEPER_DISCOVERY_INSTANCE_HOST=shop")
+                .close();
+
+        assertThat(output)
+                .containsOnlyOnce("config.defaultContext: set baton.config.default-context")
+                .contains(
+                        "DISCOVERY_INSTANCE_HOST: set baton.discovery.address",
+                        "metadata.token: set baton.discovery.metadata.token",
+                        "dependencies.stock.path: it has no equivalent",
+                        "spring.config.import: replace zookeeper: with baton:",
+                        "spring.cloud.config.discovery.enabled: set spring.cloud.config.uri",
+                        "the bootstrap context: add spring.config.import=baton:")
+                .doesNotContain("zookeeper.connect-string", "top-secret");
     }
 }

@@ -1,0 +1,139 @@
+package dev.baton.spring.config;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Warns about settings that worked with Spring Cloud Zookeeper and have no effect with Baton. They do not fail startup,
+ * because migrated applications can share their configuration with others that still need them.
+ */
+final class MigrationCheck implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+    private static final Logger LOG = LoggerFactory.getLogger(MigrationCheck.class);
+    private static final String PREFIX = "spring.cloud.zookeeper.";
+    private static final String METADATA = PREFIX + "discovery.metadata";
+    private static final String BOOTSTRAP = "bootstrap";
+
+    /** The properties that only change their prefix. */
+    private static final List<String> KEPT = List.of(
+            "enabled",
+            "connect-string",
+            "session-timeout",
+            "config.enabled",
+            "config.root",
+            "config.name",
+            "config.default-context",
+            "config.profile-separator",
+            "discovery.enabled",
+            "discovery.root",
+            "discovery.register",
+            "discovery.instance-id",
+            "discovery.initial-status",
+            "discovery.order");
+
+    private static final Map<String, String> RENAMED = Map.of(
+            PREFIX + "connection-timeout",
+            "baton.connect-timeout",
+            PREFIX + "base-sleep-time-ms",
+            "baton.backoff.min",
+            PREFIX + "max-sleep-ms",
+            "baton.backoff.max",
+            PREFIX + "block-until-connected-wait",
+            "baton.startup-timeout",
+            PREFIX + "block-until-connected-unit",
+            "baton.startup-timeout",
+            PREFIX + "config.watcher.enabled",
+            "baton.config.watch",
+            PREFIX + "discovery.instance-host",
+            "baton.discovery.address",
+            PREFIX + "discovery.instance-port",
+            "baton.discovery.port",
+            "management.health.zookeeper.enabled",
+            "management.health.baton.enabled");
+
+    @Override
+    public void initialize(ConfigurableApplicationContext context) {
+        ConfigurableEnvironment environment = context.getEnvironment();
+        boolean stillInUse = ClassUtils.isPresent(
+                "org.springframework.cloud.zookeeper.ZookeeperProperties", context.getClassLoader());
+        // The bootstrap context passes its properties on to the application's context, which is checked later.
+        if (stillInUse
+                || environment.getPropertySources().contains(BOOTSTRAP)
+                || !environment.getProperty("baton.enabled", Boolean.class, true)) {
+            return;
+        }
+        Set<String> problems = new TreeSet<>();
+        for (PropertySource<?> source : environment.getPropertySources()) {
+            if (source instanceof EnumerablePropertySource<?> enumerable) {
+                for (String name : enumerable.getPropertyNames()) {
+                    remedy(name, source, environment).ifPresent(remedy -> problems.add(name + ": " + remedy));
+                }
+            }
+        }
+        ApplicationContext parent = context.getParent();
+        if (parent != null
+                && BOOTSTRAP.equals(parent.getId())
+                && environment.getProperty("baton.config.enabled", Boolean.class, true)
+                && BatonPropertySource.in(environment).isEmpty()) {
+            problems.add("the bootstrap context: add spring.config.import=baton: to application.yaml, or set"
+                    + " baton.config.enabled=false if the ensemble holds no configuration for this application");
+        }
+        problems.forEach(problem -> LOG.warn("unlike Spring Cloud Zookeeper, Baton ignores {}", problem));
+    }
+
+    /** Returns what to do about a property, or nothing if it is fine. Never includes the value, which may be secret. */
+    private static Optional<String> remedy(String name, PropertySource<?> source, ConfigurableEnvironment environment) {
+        String key = uniform(name);
+        if (key.startsWith("springconfigimport")
+                && String.valueOf(source.getProperty(name)).matches("(.*[,;\\s])?(optional:)?zookeeper:.*")) {
+            return Optional.of("replace zookeeper: with baton:");
+        }
+        if (key.equals("springcloudconfigdiscoveryenabled")
+                && Boolean.parseBoolean(String.valueOf(source.getProperty(name)))) {
+            return Optional.of("set spring.cloud.config.uri, unless another registry finds the Config Server");
+        }
+        if (!key.startsWith("springcloudzookeeper") && !key.startsWith("managementhealthzookeeper")) {
+            return Optional.empty();
+        }
+        Optional<String> replacement = replacement(name);
+        if (replacement.isEmpty()) {
+            return Optional.of(
+                    "it has no equivalent; see \"Migrate from Spring Cloud Zookeeper\" in the documentation");
+        }
+        return replacement.filter(other -> !environment.containsProperty(other)).map(other -> "set " + other);
+    }
+
+    private static Optional<String> replacement(String name) {
+        String key = uniform(name);
+        if (key.startsWith(uniform(METADATA))) {
+            String dotted =
+                    name.contains(".") ? name : name.toLowerCase(Locale.ROOT).replace('_', '.');
+            return Optional.of(dotted.replace(PREFIX, "baton."));
+        }
+        return KEPT.stream()
+                .filter(kept -> key.equals(uniform(PREFIX + kept)))
+                .map(kept -> "baton." + kept)
+                .findAny()
+                .or(() -> RENAMED.entrySet().stream()
+                        .filter(renamed -> key.equals(uniform(renamed.getKey())))
+                        .map(Map.Entry::getValue)
+                        .findAny());
+    }
+
+    /** Removes the differences between kebab case, camel case and the names of environment variables. */
+    private static String uniform(String name) {
+        return name.toLowerCase(Locale.ROOT).replace(".", "").replace("-", "").replace("_", "");
+    }
+}
