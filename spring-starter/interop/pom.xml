@@ -21,6 +21,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <baton.module.name>dev.baton.spring.interop</baton.module.name>
     <spring-cloud.version>5.0.2</spring-cloud.version>
+    <spring-cloud-gateway.version>5.0.5</spring-cloud-gateway.version>
+    <jasypt.version>4.0.4</jasypt.version>
     <spring-cloud-zookeeper.version>5.0.1</spring-cloud-zookeeper.version>
     <redisson.version>4.8.0</redisson.version>
     <shedlock.version>7.10.1</shedlock.version>
@@ -140,6 +142,29 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- For StarterComparisonTest. AddOns hides Gateway and Jasypt from the other tests. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-actuator</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-webflux</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-gateway-server-webflux</artifactId>
+      <version>${spring-cloud-gateway.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.github.ulisesbocchio</groupId>
+      <artifactId>jasypt-spring-boot-starter</artifactId>
+      <version>${jasypt.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
