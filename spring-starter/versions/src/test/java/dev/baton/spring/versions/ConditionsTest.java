@@ -3,6 +3,7 @@ package dev.baton.spring.versions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.client.BatonClient;
+import dev.baton.spring.discovery.BatonRegistration;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
@@ -33,6 +34,7 @@ import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.commons.util.UtilAutoConfiguration;
 import org.springframework.context.LifecycleProcessor;
 import org.springframework.context.annotation.Bean;
@@ -126,6 +128,8 @@ class ConditionsTest {
                                 source,
                                 "without " + type,
                                 runner -> runner.withClassLoader(new FilteredClassLoader(type)))));
+            } else if (one instanceof ConditionalOnSingleCandidate only && only.value() == BatonRegistration.class) {
+                found.add(new Unmet(source, kind, withBean("foreign", Registration.class.getName())));
             } else if (one instanceof ConditionalOnBean || one instanceof ConditionalOnSingleCandidate) {
                 boolean client = values(one, "value").contains(BatonClient.class.getName());
                 String property = client ? "baton.enabled" : "spring.cloud.refresh.enabled";
