@@ -1,13 +1,19 @@
 package dev.baton.spring.autoconfigure;
 
 import dev.baton.client.BatonClient;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.ssl.PropertiesSslBundle;
 import org.springframework.boot.autoconfigure.ssl.SslProperties;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.BoundPropertiesTrackingBindHandler;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 
 /** Creates a client from the properties alone, before any beans exist. */
@@ -17,10 +23,17 @@ public final class StartupClient {
 
     private final BatonProperties properties;
     private final BatonConnectionDetails details;
+    private final Set<String> encrypted = new TreeSet<>();
 
     /** Binds the properties without contacting a server. */
     public StartupClient(Binder binder) {
-        properties = binder.bindOrCreate("baton", BatonProperties.class);
+        BindHandler findEncrypted = new BoundPropertiesTrackingBindHandler(property -> {
+            String value = property.getValue().toString();
+            if (value.startsWith("{cipher}") || value.startsWith("ENC(")) {
+                encrypted.add(property.getName().toString());
+            }
+        });
+        properties = binder.bindOrCreate("baton", Bindable.of(BatonProperties.class), findEncrypted);
         DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry();
         SslProperties.Bundles configured =
                 binder.bindOrCreate("spring.ssl", SslProperties.class).getBundle();
@@ -48,6 +61,11 @@ public final class StartupClient {
     /** Returns whether the server of a test overrides the connection properties. */
     public boolean usesTestServer() {
         return !(details instanceof PropertiesBatonConnectionDetails);
+    }
+
+    /** Returns the names of the connection properties that Spring Cloud or Jasypt decrypts only later. */
+    public Set<String> encryptedProperties() {
+        return Collections.unmodifiableSet(encrypted);
     }
 
     /** Returns the addresses of the servers. */

@@ -9,10 +9,13 @@ import dev.baton.spring.autoconfigure.BatonConnectionDetails;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactoryInitializer;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -24,10 +27,14 @@ import org.springframework.util.ClassUtils;
  *
  * <p>The address comes from a bean, so the check runs as soon as beans can be created, and before the application's.
  */
-final class ImportedServersCheck implements BeanFactoryInitializer<ListableBeanFactory>, BeanPostProcessor {
+final class ImportedServersCheck
+        implements BeanFactoryInitializer<ListableBeanFactory>, BeanPostProcessor, DisposableBean {
     /** Null without a web server, which is a separate module in Spring Boot 4. */
     private static final @Nullable Class<?> WEB_SERVER_FACTORY =
             find("org.springframework.boot.web.server.WebServerFactory");
+
+    /** The connect strings that the running applications have imported from. */
+    private static final Map<ImportedServersCheck, List<String>> IN_USE = new ConcurrentHashMap<>();
 
     private final ListableBeanFactory beans;
     private final ConfigurableEnvironment environment;
@@ -53,12 +60,27 @@ final class ImportedServersCheck implements BeanFactoryInitializer<ListableBeanF
 
     @Override
     public void initialize(ListableBeanFactory unused) {
-        for (BatonPropertySource source : new EnvironmentUpdate(environment, List.of()).current()) {
-            // An incomplete source has not been read yet, and the application's client will read it.
-            if (source.isComplete()) {
-                check(Address.parse(source.from().connectString()));
-            }
-        }
+        List<String> imported = BatonPropertySource.in(environment).stream()
+                // An incomplete source has not been read yet, and the application's client will read it.
+                .filter(BatonPropertySource::isComplete)
+                .map(source -> source.from().connectString())
+                .distinct()
+                .toList();
+        imported.forEach(connectString -> check(Address.parse(connectString)));
+        IN_USE.put(this, imported);
+    }
+
+    @Override
+    public void destroy() {
+        IN_USE.remove(this);
+    }
+
+    /**
+     * Returns whether Spring Cloud's refresh may read from these servers. It repeats the import in a new environment,
+     * which has no link to the application and lacks the properties that a test has added.
+     */
+    static boolean mayRefreshFrom(String connectString) {
+        return IN_USE.isEmpty() || IN_USE.values().stream().anyMatch(imported -> imported.contains(connectString));
     }
 
     private void check(Address imported) {

@@ -79,6 +79,11 @@ final class StartupReader {
             // An embedded server starts later, with the beans. ConfigFollower then waits for the properties.
             return new BatonPropertySource(source, Map.of(), !enabled);
         }
+        if (isSpringCloudRefresh() && !ImportedServersCheck.mayRefreshFrom(source.connectString())) {
+            log.warn("keeping the current properties from " + source.path()
+                    + ": the refresh has a different baton.connect-string than the application started with");
+            return new BatonPropertySource(source, Map.of(), true);
+        }
         Map<ConfigSource, Reading> all = readings;
         if (all == null) {
             all = readAll();
@@ -180,6 +185,10 @@ final class StartupReader {
     }
 
     private Map<ConfigSource, Reading> readAll() {
+        if (!startup.encryptedProperties().isEmpty()) {
+            log.warn("spring.config.import cannot decrypt " + startup.encryptedProperties()
+                    + ", and uses the values as they are. Pass the plain text in environment variables instead");
+        }
         try (BatonClient client = startup.connect()) {
             Map<ConfigSource, CompletableFuture<Reading>> reads = new HashMap<>();
             sources.forEach(source -> reads.put(source, read(client, source).exceptionally(Reading::of)));

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,7 +25,14 @@ import org.springframework.boot.Banner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.env.StandardEnvironment;
 
 /** The properties name the production servers, and a bean connects the application somewhere else. */
 @Timeout(120)
@@ -39,6 +47,7 @@ class ImportedServersCheckTest {
 
     @BeforeAll
     static void start(@TempDir Path dir) {
+        System.setProperty(LoggingSystem.SYSTEM_PROPERTY, LoggingSystem.NONE);
         server = TestServer.start(dir);
         try (BatonClient client = BatonClient.connect(server.connectString())) {
             client.create("/prod/config/shop/db", "prod-db".getBytes(UTF_8), CreateOptions.DEFAULT.withParents());
@@ -48,6 +57,7 @@ class ImportedServersCheckTest {
     @AfterAll
     static void stop() {
         server.close();
+        System.clearProperty(LoggingSystem.SYSTEM_PROPERTY);
     }
 
     @ParameterizedTest
@@ -77,6 +87,34 @@ class ImportedServersCheckTest {
         assertThat(opened).containsExactly("prod-db");
     }
 
+    /** Spring Cloud repeats the import in a new environment, which has none of the properties that a test has added. */
+    @Test
+    void aManualRefreshDoesNotFallBackToTheServersInTheFiles() {
+        StandardEnvironment environment = new StandardEnvironment();
+        TestPropertyValues.of("baton.connect-string=" + server.connectString()).applyTo(environment);
+        try (var shop = application()
+                .sources(RefreshAutoConfiguration.class)
+                .environment(environment)
+                .run()) {
+            shop.getBean(ContextRefresher.class).refresh();
+
+            assertThat(environment.getProperty("db")).isNull();
+        }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void encryptedCredentialsOfTheImportCauseAWarning(CapturedOutput output) {
+        application()
+                .run(
+                        "--baton.auth[0].scheme=digest",
+                        "--baton.auth[0].credentials={cipher}0123",
+                        "--spring.cloud.decrypt-environment-post-processor.enabled=false")
+                .close();
+
+        assertThat(output).contains("cannot decrypt [baton.auth[0].credentials]");
+    }
+
     @Test
     void aTestCanTurnTheImportOff() {
         runWithDetails("127.0.0.1:PORT/test", "--baton.config.enabled=false");
@@ -96,14 +134,18 @@ class ImportedServersCheckTest {
         run(BatonConnectionDetails.class, () -> details, arguments);
     }
 
-    private <T> void run(Class<T> type, Supplier<T> bean, String... arguments) {
-        new SpringApplicationBuilder(Shop.class)
+    private static SpringApplicationBuilder application() {
+        return new SpringApplicationBuilder(Shop.class)
                 .web(WebApplicationType.NONE)
                 .bannerMode(Banner.Mode.OFF)
                 .properties(
                         "spring.application.name=shop",
                         "spring.config.import=baton:",
-                        "baton.connect-string=" + server.connectString() + "/prod")
+                        "baton.connect-string=" + server.connectString() + "/prod");
+    }
+
+    private <T> void run(Class<T> type, Supplier<T> bean, String... arguments) {
+        application()
                 .initializers((GenericApplicationContext context) -> {
                     context.registerBean(
                             Boolean.class,

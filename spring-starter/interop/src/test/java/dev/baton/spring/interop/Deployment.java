@@ -4,9 +4,12 @@ import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
 import dev.baton.testing.EmbeddedBaton;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.zookeeper.server.embedded.ZooKeeperServerEmbedded;
 import org.springframework.boot.bootstrap.BootstrapContext;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.logging.LoggingSystem;
@@ -14,17 +17,42 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** A server and the applications of one scenario. */
 final class Deployment implements AutoCloseable {
-    private final EmbeddedBaton server = EmbeddedBaton.start();
-    private final BatonClient client = BatonClient.connect(server.connectString());
+    private final String connectString;
+    private final Runnable stopServer;
+    private final BatonClient client;
     private final List<ConfigurableApplicationContext> applications = new CopyOnWriteArrayList<>();
     private final List<BootstrapContext> imports = new CopyOnWriteArrayList<>();
 
     Deployment() {
+        this(EmbeddedBaton.start());
+    }
+
+    private Deployment(EmbeddedBaton server) {
+        this(server.connectString(), server::close);
+    }
+
+    private Deployment(String connectString, Runnable stopServer) {
+        this.connectString = connectString;
+        this.stopServer = stopServer;
+        this.client = BatonClient.connect(connectString);
         System.setProperty(LoggingSystem.SYSTEM_PROPERTY, LoggingSystem.NONE);
     }
 
+    static Deployment onApacheZooKeeper(Path dir) throws Exception {
+        Properties configuration = new Properties();
+        configuration.setProperty("clientPort", "0");
+        configuration.setProperty("clientPortAddress", "127.0.0.1");
+        configuration.setProperty("admin.enableServer", "false");
+        ZooKeeperServerEmbedded server = ZooKeeperServerEmbedded.builder()
+                .baseDir(dir)
+                .configuration(configuration)
+                .build();
+        server.start();
+        return new Deployment(server.getConnectionString(), server::close);
+    }
+
     String connectString() {
-        return server.connectString();
+        return connectString;
     }
 
     BatonClient client() {
@@ -63,14 +91,14 @@ final class Deployment implements AutoCloseable {
 
     @Override
     public void close() {
-        try (server;
-                client) {
+        try (client) {
             applications.forEach(ConfigurableApplicationContext::close);
             // Spring Cloud Zookeeper never closes the client of its import.
             imports.stream()
                     .filter(one -> one.isRegistered(CuratorFramework.class))
                     .forEach(one -> one.get(CuratorFramework.class).close());
         } finally {
+            stopServer.run();
             System.clearProperty(LoggingSystem.SYSTEM_PROPERTY);
         }
     }

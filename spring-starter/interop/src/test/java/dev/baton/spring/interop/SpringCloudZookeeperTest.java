@@ -5,23 +5,17 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.client.BatonClient;
 import dev.baton.client.CreateOptions;
-import dev.baton.testing.EmbeddedBaton;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Properties;
-import org.apache.zookeeper.server.embedded.ZooKeeperServerEmbedded;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.Banner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.loadbalancer.LoadBalanced;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -44,16 +38,6 @@ class SpringCloudZookeeperTest {
 
     @TempDir
     private static Path files;
-
-    @BeforeAll
-    static void keepLogConfiguration() {
-        System.setProperty(LoggingSystem.SYSTEM_PROPERTY, LoggingSystem.NONE);
-    }
-
-    @AfterAll
-    static void forgetLogConfiguration() {
-        System.clearProperty(LoggingSystem.SYSTEM_PROPERTY);
-    }
 
     /** The same code for both applications. */
     @Configuration(proxyBeanMethods = false)
@@ -81,23 +65,15 @@ class SpringCloudZookeeperTest {
 
     @Test
     void bothApplicationsWorkTogetherOnBaton() throws Exception {
-        try (EmbeddedBaton server = EmbeddedBaton.start()) {
+        try (Deployment server = new Deployment()) {
             applicationsWorkTogether(server.connectString());
         }
     }
 
     @Test
     void bothApplicationsWorkTogetherOnApacheZooKeeper(@TempDir Path dir) throws Exception {
-        Properties configuration = new Properties();
-        configuration.setProperty("clientPort", "0");
-        configuration.setProperty("clientPortAddress", "127.0.0.1");
-        configuration.setProperty("admin.enableServer", "false");
-        try (ZooKeeperServerEmbedded server = ZooKeeperServerEmbedded.builder()
-                .baseDir(dir)
-                .configuration(configuration)
-                .build()) {
-            server.start();
-            applicationsWorkTogether(server.getConnectionString());
+        try (Deployment server = Deployment.onApacheZooKeeper(dir)) {
+            applicationsWorkTogether(server.connectString());
         }
     }
 

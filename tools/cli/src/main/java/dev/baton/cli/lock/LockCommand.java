@@ -1,11 +1,11 @@
 package dev.baton.cli.lock;
 
-import dev.baton.recipes.lock.LockOptions;
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.Interval;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.lock.LockHandle;
+import dev.baton.recipes.lock.LockOptions;
 import dev.baton.recipes.lock.LockTimeoutException;
 import dev.baton.recipes.lock.Mutex;
 import java.io.IOException;
@@ -44,7 +44,8 @@ public final class LockCommand implements Callable<Integer> {
     @Option(
             names = "--layout",
             paramLabel = "LAYOUT",
-            description = "The znode layout, for sharing the lock: curator, kazoo or curator_and_kazoo. Default: curator.")
+            description =
+                    "The znode layout, for sharing the lock: curator, kazoo or curator_and_kazoo. Default: curator.")
     private LockOptions.Layout layout = LockOptions.Layout.CURATOR;
 
     @Parameters(index = "0", paramLabel = "PATH")

@@ -1,8 +1,5 @@
 package dev.baton.integration.ensemble;
 
-import dev.baton.data.CreateMode;
-import dev.baton.client.DeleteOptions;
-import dev.baton.client.CreateOptions;
 import static dev.baton.testing.harness.EnsembleUnderTest.Part.APACHE;
 import static dev.baton.testing.harness.EnsembleUnderTest.Part.BATON;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,7 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.baton.cli.ExitCode;
 import dev.baton.client.BatonClient;
+import dev.baton.client.CreateOptions;
 import dev.baton.client.DataCodec;
+import dev.baton.client.DeleteOptions;
+import dev.baton.data.CreateMode;
 import dev.baton.integration.harness.Terminal;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
@@ -217,7 +217,10 @@ class TerminalSessionsIT {
                 .isEmpty();
         assertThat(terminal.exitCode()).isEqualTo(7);
         try (BatonClient kazoo = BatonClient.connect(ensemble.connectString())) {
-            kazoo.create("/python/4f2a__lock__", null, CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL).withParents());
+            kazoo.create(
+                    "/python/4f2a__lock__",
+                    null,
+                    CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL).withParents());
             assertThat(terminal.run("lock", "/python", "--", "true")).contains("layout of kazoo");
             assertThat(terminal.run("lock", "--layout", "kazoo", "--wait", "1s", "/python", "--", "true"))
                     .contains("Another client holds the lock");
