@@ -1,6 +1,5 @@
 package dev.baton.simulation.hosted;
 
-import dev.baton.client.transport.ApplicationThreads;
 import dev.baton.simulation.instrument.SimulatedJdk;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -63,10 +62,6 @@ public final class BlockingCalls {
                 SimulatedJdk.afterNanos(unit.toNanos(time), () -> future.completeExceptionally(new TimeoutException()));
         future.whenComplete((value, error) -> timer.cancel(false));
         return future;
-    }
-
-    public static Thread newThread(ApplicationThreads application, String name, Runnable work) {
-        return new CooperativeThread(work, name);
     }
 
     public static CompletableFuture<Void> runAsync(Runnable work) {

@@ -93,6 +93,11 @@ final class HostedClientRuntime implements HostEnvironment {
     }
 
     @Override
+    public Thread newThread(String name, Runnable work) {
+        return new CooperativeThread(work, name);
+    }
+
+    @Override
     public void after(long nanos, Runnable action) {
         stage.context().events().after(nanos, () -> scheduler.run(action));
     }

@@ -25,7 +25,6 @@ public final class Replacements {
         CONCURRENT + "Executors.newCachedThreadPool",
         CONCURRENT + "Executors.newFixedThreadPool",
         CONCURRENT + "Executors.newSingleThreadExecutor",
-        "dev/baton/client/transport/BackgroundThreads.newThread",
         "java/lang/Thread.getId",
         "java/lang/Thread.join",
         "java/lang/Thread.sleep",

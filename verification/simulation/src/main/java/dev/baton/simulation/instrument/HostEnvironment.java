@@ -12,6 +12,11 @@ public interface HostEnvironment {
     /** Runs an action after a delay. The action may block. */
     void after(long nanos, Runnable action);
 
+    /** Creates a thread for a leader task or a queue consumer, without starting it. */
+    default Thread newThread(String name, Runnable work) {
+        throw new UnsupportedOperationException("only a hosted test can run the thread " + name);
+    }
+
     /** Returns the possible mean delays of a client's callback thread. Each client draws one of them. */
     List<Long> callbackDelays(SimClient client);
 

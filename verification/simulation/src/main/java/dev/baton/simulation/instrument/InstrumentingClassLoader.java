@@ -41,6 +41,7 @@ public final class InstrumentingClassLoader extends ClassLoader {
                     "java/util/concurrent/CompletableFuture.delayedExecutor",
                     "dev/baton/client/transport/BackgroundThreads.afterNanos",
                     "dev/baton/client/transport/BackgroundThreads.background",
+                    "dev/baton/client/transport/BackgroundThreads.newThread",
                     "dev/baton/recipes/lock/LockOwner.hostName")
             .stream()
             .collect(Collectors.toUnmodifiableMap(call -> call, call -> HOME + "SimulatedJdk"));

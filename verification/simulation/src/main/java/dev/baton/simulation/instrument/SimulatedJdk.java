@@ -116,6 +116,10 @@ public final class SimulatedJdk {
         return timer;
     }
 
+    public static Thread newThread(ApplicationThreads application, String name, Runnable work) {
+        return host().newThread(name, work);
+    }
+
     public static void background(ApplicationThreads application, Runnable action) {
         background(action);
     }
