@@ -18,13 +18,13 @@ import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.election.Notification;
 import java.net.InetAddress;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -85,7 +85,7 @@ public final class PeerNetwork implements PeerConnections {
     private final ElectionPort election;
     private final QuorumPort quorum;
     private final RefusalLogLimiter refusalLog = new RefusalLogLimiter();
-    private final Map<PeerRefusalReason, Long> refusalCounts = new EnumMap<>(PeerRefusalReason.class);
+    private final Map<PeerRefusalReason, Long> refusalCounts = new ConcurrentHashMap<>();
 
     /** The settings at startup, with the members from this server's configuration file. */
     private final PeerSettings startSettings;
@@ -253,7 +253,7 @@ public final class PeerNetwork implements PeerConnections {
         quorum.snapshotReceived(receiver, ok);
     }
 
-    /** Returns how many connections have been closed for this reason since startup. */
+    /** Returns how many connections have been closed for this reason since startup. Any thread may call this. */
     public long refusedCount(PeerRefusalReason reason) {
         return refusalCounts.getOrDefault(reason, 0L);
     }
