@@ -136,8 +136,18 @@ final class InstanceJson {
      * @throws IOException if the data is not a valid instance
      */
     static Entry readEntry(byte[] json) throws IOException {
-        Builder builder = new Builder();
+        return readEntry(json, new Switches());
+    }
+
+    /** Returns whether Baton has written an instance, as opposed to Curator or a library that builds on it. */
+    static boolean hasExtensions(byte[] json) throws IOException {
         Switches switches = new Switches();
+        readEntry(json, switches);
+        return !switches.state.isEmpty();
+    }
+
+    private static Entry readEntry(byte[] json, Switches switches) throws IOException {
+        Builder builder = new Builder();
         try (JsonParser in = FACTORY.createParser(json)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException("not a JSON object");

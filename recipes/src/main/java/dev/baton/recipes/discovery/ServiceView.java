@@ -73,8 +73,9 @@ public final class ServiceView implements AutoCloseable {
     private volatile ServiceSnapshot latest = ServiceSnapshot.NONE;
     private volatile boolean closed;
 
+    /** @param announcesClose whether the owner of the instance marks a deliberate close, which only Baton does */
     private record Parsed(
-            ChildrenSnapshots.Entry entry, @Nullable ServiceInstance instance) {}
+            ChildrenSnapshots.Entry entry, @Nullable ServiceInstance instance, boolean announcesClose) {}
 
     ServiceView(BatonClient client, String service, String path, ServiceViewOptions options) {
         this.context = RecipeContext.of(client);
@@ -221,7 +222,7 @@ public final class ServiceView implements AutoCloseable {
 
     private void onSnapshot(ChildrenSnapshots.Snapshot snapshot) {
         current = snapshot.current();
-        Set<String> departed = idsOf(snapshot.departed());
+        Set<String> departed = idsThatMayLeave(snapshot.departed());
         guard.update(instancesOf(snapshot), departed, System.nanoTime());
         publish();
         LastKnownFile target = file;
@@ -230,14 +231,17 @@ public final class ServiceView implements AutoCloseable {
         }
     }
 
-    private Set<String> idsOf(Set<String> names) {
+    /**
+     * Returns the instances whose disappearance does not suggest a failure of the registry. That includes all of
+     * Curator's, or callers would keep using the stopped instances of a rolling deployment for minutes.
+     */
+    private Set<String> idsThatMayLeave(Set<String> closedNames) {
         Set<String> ids = new HashSet<>();
-        for (String name : names) {
-            Parsed former = parsed.get(name);
-            if (former != null && former.instance() != null) {
+        parsed.forEach((name, former) -> {
+            if (former.instance() != null && (closedNames.contains(name) || !former.announcesClose())) {
                 ids.add(former.instance().id());
             }
-        }
+        });
         return ids;
     }
 
@@ -257,13 +261,13 @@ public final class ServiceView implements AutoCloseable {
 
     private Parsed parse(ChildrenSnapshots.Entry entry) {
         try {
-            return new Parsed(entry, InstanceJson.read(entry.data()));
+            return new Parsed(entry, InstanceJson.read(entry.data()), InstanceJson.hasExtensions(entry.data()));
         } catch (IOException e) {
             LOG.warn(
                     "ignoring a znode that contains no valid instance path={} reason={}",
                     ZnodePath.child(path, entry.name()),
                     String.valueOf(e.getMessage()));
-            return new Parsed(entry, null);
+            return new Parsed(entry, null, false);
         }
     }
 

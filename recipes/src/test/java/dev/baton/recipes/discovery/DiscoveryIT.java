@@ -10,6 +10,7 @@ import dev.baton.client.CreateOptions;
 import dev.baton.client.RecipeContext;
 import dev.baton.client.error.ClientClosedException;
 import dev.baton.data.Acl;
+import dev.baton.data.CreateMode;
 import dev.baton.recipes.RecipeSuite;
 import dev.baton.testing.FaultProxy;
 import dev.baton.testing.FaultProxy.Direction;
@@ -335,6 +336,32 @@ class DiscoveryIT extends RecipeSuite {
         await().atMost(LIMIT).until(() -> late.snapshot().current());
         awaitUp(late, "a", "b", "c", "d");
         assertThat(late.snapshot().suspectIds()).containsExactly("a", "c", "d");
+    }
+
+    /** Curator only deletes the znode, so a rolling deployment looks the same as a failure of the registry. */
+    @ParameterizedTest
+    @OnBackEnds
+    void instancesOfCuratorDoNotBecomeSuspects(BackEnd kind) throws Exception {
+        BatonClient curator = client(kind);
+        for (String id : List.of("a", "b", "c")) {
+            String json = "{\"name\":\"orders\",\"id\":\"" + id + "\",\"address\":\"host\",\"port\":80}";
+            curator.create(
+                    service() + "/" + id,
+                    bytes(json),
+                    CreateOptions.of(CreateMode.EPHEMERAL).withParents());
+        }
+        ServiceView view = closing(ServiceDiscovery.on(client(kind), path).view("orders"));
+        awaitUp(view, "a", "b", "c");
+
+        curator.close();
+        awaitChildren(kind, service(), 0);
+        get(ServiceDiscovery.on(client(kind), path).register(instance("new")).registered());
+
+        await().atMost(LIMIT)
+                .until(() ->
+                        view.snapshot().up().stream().anyMatch(one -> one.id().equals("new")));
+        assertThat(view.snapshot().suspectIds()).isEmpty();
+        awaitUp(view, "new");
     }
 
     /** With the defaults, one of four instances does not become a suspect. */

@@ -60,11 +60,7 @@ final class FollowedService implements AutoCloseable {
         List<ServiceInstance> instances = new ArrayList<>();
         for (dev.baton.recipes.discovery.ServiceInstance instance : snapshot.instances()) {
             Map<String, String> metadata = ZookeeperPayload.metadata(instance.payload());
-            // Spring Cloud Zookeeper does not announce a shutdown, so stopping most instances of a service looks like
-            // a failure of the registry. The view would keep them for minutes.
-            boolean stopped = snapshot.suspectIds().contains(instance.id())
-                    && ZookeeperPayload.isFromSpringCloudZookeeper(instance);
-            if (!stopped && instance.state() == InstanceState.UP && ZookeeperPayload.isInService(metadata)) {
+            if (instance.state() == InstanceState.UP && ZookeeperPayload.isInService(metadata)) {
                 instances.add(toSpring(instance, metadata));
             }
         }

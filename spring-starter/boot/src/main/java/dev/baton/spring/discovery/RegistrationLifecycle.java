@@ -15,6 +15,7 @@ import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
@@ -49,6 +50,11 @@ final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifec
     private final boolean usesWebServerPort;
     private volatile boolean running;
 
+    /** Whether this context has started without a web server. A child context may still start one. */
+    private volatile boolean awaitingPort;
+
+    private volatile @Nullable ApplicationContext childWithServer;
+
     RegistrationLifecycle(
             ApplicationContext context,
             BatonServiceRegistry registry,
@@ -68,6 +74,7 @@ final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifec
     public void start() {
         if (usesWebServerPort) {
             Integer port = webServerPort();
+            awaitingPort = port == null;
             if (port == null) {
                 LOG.debug("not registering this instance, because it has no web server and baton.discovery.port is"
                         + " not set");
@@ -88,6 +95,16 @@ final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifec
         return context.getEnvironment().getProperty("local.server.port", Integer.class);
     }
 
+    /** A child context shares this context's registry, and Spring Boot publishes the child's port to its parents. */
+    @EventListener
+    void onChildStarted(ContextRefreshedEvent event) {
+        if (awaitingPort && webServerPort() != null) {
+            childWithServer = event.getApplicationContext();
+            registration.setReady(!event.getApplicationContext().containsLocalBean(OF_SPRING_APPLICATION));
+            start();
+        }
+    }
+
     @EventListener
     void onReadiness(AvailabilityChangeEvent<ReadinessState> event) {
         registry.setReady(registration, event.getState() == ReadinessState.ACCEPTING_TRAFFIC);
@@ -96,7 +113,7 @@ final class RegistrationLifecycle implements AutoServiceRegistration, SmartLifec
     @EventListener
     @Order(Ordered.HIGHEST_PRECEDENCE)
     void onClosed(ContextClosedEvent event) {
-        if (event.getApplicationContext() == context) {
+        if (event.getApplicationContext() == context || event.getApplicationContext() == childWithServer) {
             stop();
         }
     }

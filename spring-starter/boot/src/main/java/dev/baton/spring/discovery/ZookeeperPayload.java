@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import dev.baton.recipes.discovery.ServiceInstance;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -55,15 +54,6 @@ final class ZookeeperPayload {
     static String status(Map<String, String> metadata) {
         String status = metadata.getOrDefault(STATUS, UP);
         return status.isBlank() ? UP : status;
-    }
-
-    /** Recognizes Spring Cloud Zookeeper by the id in its payload, which is the context's and not the instance's. */
-    static boolean isFromSpringCloudZookeeper(ServiceInstance instance) {
-        String payload = instance.payload();
-        Map<String, String> metadata = metadata(payload);
-        return payload != null
-                && payload.contains(TYPE)
-                && !payload.equals(write(instance.id(), instance.name(), metadata, status(metadata)));
     }
 
     /** Returns the metadata of a payload. The result is empty if the payload has another format. */
