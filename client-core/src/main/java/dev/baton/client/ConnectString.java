@@ -66,11 +66,11 @@ record ConnectString(List<ServerAddress> servers, String chroot) {
         if (colon < 0) {
             return new ServerAddress(host(item, whole), DEFAULT_PORT);
         }
-        if (colon == 0) {
-            throw wrong(whole, "the host is missing in '" + item + "'");
-        }
         if (item.indexOf(':', colon + 1) >= 0) {
             throw wrong(whole, "an IPv6 address needs brackets, as in [::1]:2181; got '" + item + "'");
+        }
+        if (colon == 0) {
+            throw wrong(whole, "the host is missing in '" + item + "'");
         }
         return new ServerAddress(host(item.substring(0, colon), whole), port(item.substring(colon + 1), whole));
     }

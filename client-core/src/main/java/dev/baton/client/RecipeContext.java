@@ -447,6 +447,11 @@ public final class RecipeContext {
         return BackgroundThreads.newThread(application, name, task);
     }
 
+    /** Returns the context class loader of the client's creator, for user code that runs on other threads. */
+    public @Nullable ClassLoader classLoader() {
+        return application.loader();
+    }
+
     /** Returns a new executor that runs tasks on worker threads, one at a time and in order. The tasks may block. */
     public Executor newWorker() {
         return new SerialWorker(this::runOffLoop);

@@ -53,7 +53,7 @@ class ConnectStringTest {
                 "a:0        | port 0 must be between 1 and 65535",
                 "a:70000    | port 70000 must be between 1 and 65535",
                 ":2181      | the host is missing",
-                "::1        | the host is missing",
+                "::1        | an IPv6 address needs brackets",
                 "fe80::1    | an IPv6 address needs brackets",
                 "[::1       | is not a bracketed IPv6 address",
                 "[]:2181    | is not a bracketed IPv6 address",

@@ -34,6 +34,11 @@ public final class ApplicationThreads {
         return BY_LOADER.computeIfAbsent(Thread.currentThread().getContextClassLoader(), ApplicationThreads::new);
     }
 
+    /** Returns the application's class loader, or null if it has none or has been unloaded. */
+    public @Nullable ClassLoader loader() {
+        return loader.get();
+    }
+
     CallbackThreadPool workers() {
         return workers;
     }

@@ -171,7 +171,7 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
         String name = name(
                 method, Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class)));
         if (call.isReactive()) {
-            return ReactiveCalls.whileLeader(call, () -> decidedGate(name, call));
+            return ReactiveCalls.whileLeader(call, beans.getBeanClassLoader(), () -> decidedGate(name, call));
         }
         LeaderGate gate = decidedGate(name, call);
         LeaderGate.Visit visit = gate == null ? null : gate.enter();

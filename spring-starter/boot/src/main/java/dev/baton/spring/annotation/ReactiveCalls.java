@@ -18,7 +18,7 @@ import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Operators;
-import reactor.core.scheduler.Schedulers;
+import reactor.core.scheduler.Scheduler;
 import reactor.util.context.Context;
 
 /**
@@ -56,14 +56,16 @@ final class ReactiveCalls {
      * @param users counts code that is still running as a user of the lease, since cancellation does not stop it
      */
     static Flux<Object> untilLost(
-            GuardedCall call, CurrentLease.Scope scope, UseCount users, CompletableFuture<?> loss) {
+            GuardedCall call,
+            CurrentLease.Scope scope,
+            UseCount users,
+            CompletableFuture<?> loss,
+            Scheduler scheduler) {
         AtomicBoolean lost = new AtomicBoolean();
         return Flux.<Object>from(subscriber -> subscribe(call, scope, users, subscriber))
-                .subscribeOn(Schedulers.boundedElastic(), false)
+                .subscribeOn(scheduler, false)
                 // Signal the loss as a value: takeUntilOther would propagate an error without cancelling the work.
-                .takeUntilOther(Mono.fromFuture(loss)
-                        .publishOn(Schedulers.boundedElastic())
-                        .doOnNext(reason -> lost.set(true)))
+                .takeUntilOther(Mono.fromFuture(loss).publishOn(scheduler).doOnNext(reason -> lost.set(true)))
                 .concatWith(Mono.fromRunnable(() -> {
                     if (lost.get()) {
                         scope.lease().requireHeld();
@@ -71,7 +73,7 @@ final class ReactiveCalls {
                 }))
                 // Switch threads, so that the caller's downstream operators never run inside subscribe(), where they
                 // would see this method's lease as the current one.
-                .publishOn(Schedulers.boundedElastic())
+                .publishOn(scheduler)
                 .contextWrite(contextOf(scope));
     }
 
@@ -117,9 +119,10 @@ final class ReactiveCalls {
      *
      * @param gate returns the gate once its election has a result, or null; it can block
      */
-    static Object whileLeader(GuardedCall call, Callable<@Nullable LeaderGate> gate) {
+    static Object whileLeader(GuardedCall call, @Nullable ClassLoader loader, Callable<@Nullable LeaderGate> gate) {
+        Scheduler scheduler = new ApplicationScheduler(loader);
         Flux<Object> work = Mono.fromCallable(() -> Optional.ofNullable(gate.call()))
-                .subscribeOn(Schedulers.boundedElastic())
+                .subscribeOn(scheduler)
                 .flatMapMany(found -> Flux.deferContextual(context -> {
                     LeaderGate.Visit visit = found.map(LeaderGate::enter).orElse(null);
                     if (visit == null) {
@@ -128,7 +131,8 @@ final class ReactiveCalls {
                     CurrentLease.Scope scope = new CurrentLease.Scope(
                             visit.leadership(), null, context.getOrDefault(CurrentLease.Scope.class, null));
                     UseCount users = new UseCount(visit::exit);
-                    return untilLost(call, scope, users, visit.lost()).doFinally(signal -> users.release());
+                    return untilLost(call, scope, users, visit.lost(), scheduler)
+                            .doFinally(signal -> users.release());
                 }));
         return resultOf(call.method(), work);
     }

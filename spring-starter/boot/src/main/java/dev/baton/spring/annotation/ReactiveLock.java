@@ -14,7 +14,6 @@ import org.springframework.transaction.reactive.TransactionContext;
 import org.springframework.util.ClassUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 import reactor.util.context.Context;
 import reactor.util.context.ContextView;
 
@@ -123,7 +122,7 @@ final class ReactiveLock {
         private Flux<Object> runWith(Hold held) {
             LockHandle handle = held.handle();
             CurrentLease.Scope scope = new CurrentLease.Scope(handle, held, outer);
-            return ReactiveCalls.untilLost(call, scope, users, handle.lost())
+            return ReactiveCalls.untilLost(call, scope, users, handle.lost(), ApplicationScheduler.of(client))
                     .contextWrite(Context.of(ReactiveCalls.OBSERVATION, held.observation()));
         }
 
@@ -132,7 +131,7 @@ final class ReactiveLock {
          */
         Mono<Void> end() {
             users.release();
-            return Mono.fromFuture(released, true).publishOn(Schedulers.boundedElastic());
+            return Mono.fromFuture(released, true).publishOn(ApplicationScheduler.of(client));
         }
 
         private void release() {

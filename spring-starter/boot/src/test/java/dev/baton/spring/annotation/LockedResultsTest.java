@@ -11,6 +11,7 @@ import dev.baton.recipes.LockLostException;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import dev.baton.spring.autoconfigure.BatonConnectionDetails;
 import dev.baton.testing.BatonTest;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +33,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.MapPropertySource;
@@ -56,7 +59,7 @@ class LockedResultsTest {
     @Import(Service.class)
     static class Application {}
 
-    static class Service {
+    public static class Service {
         @ClusterLock(name = "any", key = "#key")
         public <T> T call(Object key, Supplier<T> work) {
             return work.get();
@@ -155,6 +158,25 @@ class LockedResultsTest {
         for (Object key : List.of("john.Doe@cafe", List.of("john.Doe@cafe.org", 7), UUID.randomUUID(), TimeUnit.DAYS)) {
             assertThat(service.<String>call(key, () -> "ran")).isEqualTo("ran");
         }
+    }
+
+    /** Applications that share Reactor's jar also share its threads, which have the loader of their first user. */
+    @Test
+    void aReactiveMethodAndItsCallerContinueWithTheClassLoaderOfTheirApplication() {
+        ClassLoader loader = new FilteredClassLoader("nothing");
+        Supplier<ClassLoader> current = () -> Thread.currentThread().getContextClassLoader();
+        service.mono("loader", Mono::empty).block(PATIENCE);
+
+        new ApplicationContextRunner()
+                .withClassLoader(loader)
+                .withBean(BatonConnectionDetails.class, () -> application.getBean(BatonConnectionDetails.class))
+                .withUserConfiguration(Application.class)
+                .run(second -> {
+                    Mono<List<ClassLoader>> seen = second.getBean(Service.class)
+                            .mono("loader", () -> Mono.just(current.get()))
+                            .map(inside -> List.of(inside, current.get()));
+                    assertThat(seen.block(PATIENCE)).containsOnly(loader);
+                });
     }
 
     @Test
