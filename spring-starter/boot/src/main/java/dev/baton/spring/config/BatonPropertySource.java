@@ -31,6 +31,7 @@ final class BatonPropertySource extends MapPropertySource implements OriginLooku
     BatonPropertySource(ConfigSource from, Map<String, String> values, boolean complete) {
         this(new Contents(from));
         update(values);
+        contents.imported = contents.values;
         contents.complete = complete;
     }
 
@@ -68,6 +69,11 @@ final class BatonPropertySource extends MapPropertySource implements OriginLooku
         return contents.values;
     }
 
+    /** Returns the properties as they were at the time of the import. */
+    Map<String, String> importedValues() {
+        return contents.imported;
+    }
+
     /** Replaces all properties atomically. */
     void update(Map<String, String> values) {
         contents.values = Collections.unmodifiableMap(new TreeMap<>(values));
@@ -95,6 +101,7 @@ final class BatonPropertySource extends MapPropertySource implements OriginLooku
     private static final class Contents extends AbstractMap<String, Object> {
         private final ConfigSource from;
         private volatile Map<String, String> values = Map.of();
+        private volatile Map<String, String> imported = Map.of();
         private volatile boolean complete;
 
         Contents(ConfigSource from) {

@@ -16,9 +16,16 @@ final class EnvironmentUpdate {
     private final ConfigurableEnvironment environment;
     private final List<RefreshListener> listeners;
 
+    /**
+     * The properties that this context's beans have last been given. The sources cannot tell, because a manual refresh
+     * changes them too, and so do the parent and child contexts that share them. Guarded by {@link #monitor}.
+     */
+    private final Map<ConfigSource, Map<String, String>> applied = new HashMap<>();
+
     EnvironmentUpdate(ConfigurableEnvironment environment, List<RefreshListener> listeners) {
         this.environment = environment;
         this.listeners = listeners;
+        current().forEach(source -> applied.put(source.from(), source.importedValues()));
     }
 
     /** Returns the sources that the application has imported, with their current properties. */
@@ -43,8 +50,10 @@ final class EnvironmentUpdate {
         Set<String> keys = new TreeSet<>();
         for (BatonPropertySource source : current()) {
             Map<String, String> values = latest.getOrDefault(source.from(), source.values());
-            if (!values.equals(source.values())) {
-                before.put(source, source.values());
+            Map<String, String> old = applied.getOrDefault(source.from(), source.values());
+            if (!values.equals(old) || !values.equals(source.values())) {
+                before.put(source, old);
+                keys.addAll(changedKeys(old, values));
                 keys.addAll(changedKeys(source.values(), values));
                 update(source, values);
             }
@@ -57,6 +66,7 @@ final class EnvironmentUpdate {
 
     private void update(BatonPropertySource source, Map<String, String> values) {
         source.update(values);
+        applied.put(source.from(), values);
         ConfigurationPropertyCaching.get(environment).clear(); // the binder may have cached the property names
     }
 

@@ -98,7 +98,7 @@ final class ImportedServersCheck
             throw new BatonConfigurationException(
                     "spring.config.import",
                     null,
-                    "the configuration was imported from " + imported + ", but the application connects to " + used
+                    "the import connects to " + imported + ", but the application connects to " + used
                             + " (set by " + origin + "). The import runs before BatonConnectionDetails beans, dynamic"
                             + " test properties and profile-specific files are available",
                     "Set baton.connect-string to the application's address, either in the file that contains the"

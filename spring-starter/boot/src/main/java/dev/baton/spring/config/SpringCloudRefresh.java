@@ -17,6 +17,9 @@ import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.util.StringUtils;
@@ -61,6 +64,18 @@ final class SpringCloudRefresh implements RefreshListener {
         }
         context.publishEvent(new EnvironmentChangeEvent(context, keys));
         scope.refreshAll();
+    }
+
+    /**
+     * Repairs the plain text before beans are rebound. A manual refresh decrypts a new environment, which lacks the
+     * imported properties if the ensemble is unavailable or there is a bootstrap context.
+     */
+    @EventListener(EnvironmentChangeEvent.class)
+    @Order(Ordered.HIGHEST_PRECEDENCE)
+    void onManualRefresh() {
+        if (!BatonPropertySource.in(context.getEnvironment()).isEmpty() && StartupReader.isSpringCloudRefresh()) {
+            CipherValues.decrypt(context);
+        }
     }
 
     /**

@@ -39,6 +39,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyCaching;
+import org.springframework.boot.env.DefaultPropertiesPropertySource;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -49,6 +50,7 @@ import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -445,6 +447,64 @@ class ConfigImportTest {
             assertThat(application.getBean(ContextRefresher.class).refresh()).contains("shop.tax");
             assertThat(property(application, "shop.tax")).isNull();
         }
+    }
+
+    @Test
+    void contextsThatShareAnImportAreAllRefreshed() {
+        put("/config/orders/shop.tax", "19");
+        try (ConfigurableApplicationContext first = run("baton:");
+                var second = new AnnotationConfigApplicationContext()) {
+            second.getEnvironment().merge(first.getEnvironment()); // as a child context does
+            second.register(Application.class);
+            second.refresh();
+
+            put("/config/orders/shop.tax", "7");
+
+            await().atMost(PATIENCE).until(() -> first.getBean(Shop.class).getTax() == 7);
+            await().atMost(PATIENCE).until(() -> second.getBean(Shop.class).getTax() == 7);
+        }
+    }
+
+    @Test
+    void aManualRefreshDuringAnOutageKeepsDecryptedValues() {
+        TextEncryptor encryptor = new EncryptorFactory().create("example");
+        put("/config/orders/shop.name", "{cipher}" + encryptor.encrypt("imported"));
+        try (ConfigurableApplicationContext application =
+                run("optional:baton:", "encrypt.key=example", "shop.name={cipher}" + encryptor.encrypt("local"))) {
+            DefaultPropertiesPropertySource.addOrMerge(
+                    Map.of("baton.config.read-timeout", "100ms"),
+                    application.getEnvironment().getPropertySources());
+            server.stop();
+
+            application.getBean(ContextRefresher.class).refresh();
+
+            assertThat(application.getBean(Shop.class).getName()).isEqualTo("imported");
+        }
+    }
+
+    @Test
+    void aRejectedValueFromAManualRefreshDoesNotBlockLaterChanges(CapturedOutput output) {
+        put("/config/orders/shop.tax", "19");
+        try (ConfigurableApplicationContext application = run("baton:")) {
+            put("/config/orders/shop.tax", "much");
+            await().atMost(PATIENCE).until(() -> output.getAll().contains("keep their old values: {shop.tax="));
+            assertThatThrownBy(application.getBean(ContextRefresher.class)::refresh)
+                    .hasStackTraceContaining("much");
+
+            put("/config/orders/shop.name", "later");
+
+            Shop shop = application.getBean(Shop.class);
+            await().atMost(PATIENCE).until(() -> "19".equals(property(application, "shop.tax")));
+            await().atMost(PATIENCE).until(() -> "later".equals(shop.getName()) && shop.getTax() == 19);
+        }
+    }
+
+    @Test
+    void startupSaysThatABootstrapContextNeedsTheWatch(CapturedOutput output) {
+        run("baton:", "spring.cloud.bootstrap.enabled=true", "baton.config.watch=false")
+                .close();
+
+        assertThat(output).contains("ignores the refresh endpoint");
     }
 
     @Test
