@@ -36,10 +36,13 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.commons.util.UtilAutoConfiguration;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.LifecycleProcessor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.SimpleApplicationEventMulticaster;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ClassUtils;
@@ -164,12 +167,19 @@ class ConditionsTest {
         return runner -> runner.withInitializer(context -> {
             context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor());
             context.getBeanFactory().registerSingleton("lifecycleProcessor", new NoLifecycle());
+            context.getBeanFactory().registerSingleton("applicationEventMulticaster", new NoEvents());
             ((BeanDefinitionRegistry) context.getBeanFactory())
                     .registerBeanDefinition(
                             name,
                             BeanDefinitionBuilder.genericBeanDefinition(ClassUtils.resolveClassName(type, null))
                                     .getBeanDefinition());
         });
+    }
+
+    /** Delivers no events, because that would create the beans that listen to them. */
+    private static final class NoEvents extends SimpleApplicationEventMulticaster {
+        @Override
+        public void multicastEvent(ApplicationEvent event, ResolvableType type) {}
     }
 
     /** Starts no beans. */
