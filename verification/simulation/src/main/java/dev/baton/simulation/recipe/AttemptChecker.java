@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks the attempts and dead letters of a work queue against the committed history. Every attempt is counted, no item is
  * delivered more often than allowed, and no item becomes a dead letter too early or because of the items beside it.
+ * When all faults are healed, every item that comes due is acknowledged or becomes a dead letter.
  */
 final class AttemptChecker implements RecipeChecker {
     /** One claim of an item. */
@@ -211,6 +212,12 @@ final class AttemptChecker implements RecipeChecker {
     /** Records that a program is about to purge a dead letter. */
     void purging(long item) {
         purged.add(item);
+    }
+
+    @Override
+    public boolean isCalm() {
+        return recipeWorkloads.programs.stream().noneMatch(program -> ((WorkQueueWorkload) program).isConsuming())
+                || queueChecker.holdsOnlyItemsDueAfterTheRun();
     }
 
     @Override

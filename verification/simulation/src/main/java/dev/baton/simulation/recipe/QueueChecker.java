@@ -3,7 +3,9 @@ package dev.baton.simulation.recipe;
 import dev.baton.server.tree.Znode;
 import dev.baton.simulation.context.ViolationError;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -49,6 +51,12 @@ final class QueueChecker implements RecipeChecker {
 
     boolean isDue(long item, Instant now) {
         return !now.isBefore(dueTimes.getOrDefault(item, now));
+    }
+
+    /** Returns whether the queue is empty, apart from the items that are delayed by a day. */
+    boolean holdsOnlyItemsDueAfterTheRun() {
+        Instant horizon = Instant.ofEpochMilli(System.currentTimeMillis()).plus(Duration.ofHours(12));
+        return itemsIn(path).stream().noneMatch(item -> isDue(item, horizon));
     }
 
     void put(long item) {
@@ -122,18 +130,7 @@ final class QueueChecker implements RecipeChecker {
     /** Checks the result, given the znodes whose children are the items that are left. */
     void finish(List<String> parents) {
         Map<Long, Integer> left = new HashMap<>();
-        for (String parent : parents) {
-            Znode queue = recipeWorkloads.historyChecker.tree().find(parent);
-            if (queue != null) {
-                queue.forEachChild(child -> {
-                    byte[] data = child.data();
-                    if (data != null && data.length >= Long.BYTES) {
-                        // A simple queue stores the bare item in its znode. Other queues wrap it in additional bytes.
-                        left.merge(numberIn(data), 1, Integer::sum);
-                    }
-                });
-            }
-        }
+        parents.forEach(parent -> itemsIn(parent).forEach(item -> left.merge(item, 1, Integer::sum)));
         left.forEach((item, times) -> ViolationError.unless(times == 1, "RECIPE", "item %s is there twice", item));
         acknowledged.forEach(item -> ViolationError.unless(
                 !left.containsKey(item), "RECIPE", "item %s is acknowledged, but queued or dead", item));
@@ -146,6 +143,21 @@ final class QueueChecker implements RecipeChecker {
                 "items are lost: %s, but only %s takings ended without a word",
                 lost,
                 takesUnresolved);
+    }
+
+    private List<Long> itemsIn(String parent) {
+        List<Long> items = new ArrayList<>();
+        Znode queue = recipeWorkloads.historyChecker.tree().find(parent);
+        if (queue != null) {
+            queue.forEachChild(child -> {
+                byte[] data = child.data();
+                if (data != null && data.length >= Long.BYTES) {
+                    // A simple queue stores the bare item in its znode. Other queues wrap it in additional bytes.
+                    items.add(numberIn(data));
+                }
+            });
+        }
+        return items;
     }
 
     private long numberIn(byte[] data) {

@@ -17,12 +17,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Adds work to a queue, and does it, one participant at a time. Some attempts fail, and some items kill the process that
- * gets them. Each item ends up acknowledged or as a dead letter.
+ * gets them. After all faults are healed, the programs drain the queue: each item ends up acknowledged or as a dead
+ * letter, unless it is delayed beyond the end of the run.
  */
 final class WorkQueueWorkload extends RecipeProgram {
     private static final String CLAIMS = "-claims";
@@ -39,7 +41,7 @@ final class WorkQueueWorkload extends RecipeProgram {
 
     private final boolean hasDueTimes;
     private @Nullable WorkQueue<byte[]> queue;
-    private int waitingForEver;
+    private boolean waitsWithoutTimeout;
 
     WorkQueueWorkload(
             RecipeWorkloads recipeWorkloads,
@@ -79,23 +81,49 @@ final class WorkQueueWorkload extends RecipeProgram {
         if (now == null) {
             return;
         }
+        if (recipeWorkloads.isCalming()) {
+            drain(now);
+            return;
+        }
         switch (random.nextInt(10)) {
             case 8 -> putDelayed(now);
             case 9 -> track(now.deadLettersAsync(), letters -> tend(now, letters));
             case 0, 1, 2 -> put(now);
             case 3 -> track(now.pollAsync(), found -> found.ifPresent(this::claimed));
             default -> {
-                boolean ever = waitingForEver == 0 && random.oneIn(3);
-                waitingForEver += ever ? 1 : 0;
-                track(
-                        now.takeAsync(ever ? ever() : timeout()),
-                        item -> {
-                            waitingForEver -= ever ? 1 : 0;
-                            claimed(item);
-                        },
-                        error -> waitingForEver -= ever ? 1 : 0);
+                if (!waitsWithoutTimeout && random.oneIn(3)) {
+                    takeWithoutTimeout(now);
+                } else {
+                    track(now.takeAsync(timeout()), this::claimed);
+                }
             }
         }
+    }
+
+    private void takeWithoutTimeout(WorkQueue<byte[]> now) {
+        waitsWithoutTimeout = true;
+        track(
+                now.takeAsync(ever()),
+                item -> {
+                    waitsWithoutTimeout = false;
+                    claimed(item);
+                },
+                error -> waitsWithoutTimeout = false);
+    }
+
+    /**
+     * Works off the backlog without adding to it. Like a consumer, this waits without a timeout, because a new call
+     * would look at the queue again and so hide a lost wake-up.
+     */
+    private void drain(WorkQueue<byte[]> now) {
+        if (!waitsWithoutTimeout && recipeWorkloads.isOpen()) {
+            takeWithoutTimeout(now);
+        }
+    }
+
+    /** Returns whether this process can be expected to take items. */
+    boolean isConsuming() {
+        return isAlive() && !client().state().isFinal() && queue != null;
     }
 
     private void tend(WorkQueue<byte[]> now, List<DeadLetter<byte[]>> letters) {
@@ -173,7 +201,10 @@ final class WorkQueueWorkload extends RecipeProgram {
         queueChecker.claimed(item, work.fencingToken());
         attempts.delivered(work.fencingToken(), work.attempt(), held, System.currentTimeMillis());
         held.add(work.fencingToken());
-        if (random.oneIn(3)) {
+        if (recipeWorkloads.isCalming()) {
+            worked(work, item);
+            drain(Objects.requireNonNull(queue));
+        } else if (random.oneIn(3)) {
             worked(work, item);
         } else {
             soon(2, () -> worked(work, item));
@@ -231,9 +262,9 @@ final class WorkQueueWorkload extends RecipeProgram {
         }
     }
 
-    /** Adds items until each call that waits without a timeout has received one. */
+    /** Adds items until the call that waits without a timeout has received one. */
     private void feed(WorkQueue<byte[]> now) {
-        if (waitingForEver > 0 && !client().state().isFinal()) {
+        if (waitsWithoutTimeout && !client().state().isFinal()) {
             put(now);
             soon(1, () -> feed(now));
         }
