@@ -50,7 +50,9 @@ final class DeadLetterStore<T> {
     private record Name(String item, long token, int bytes) {
         static @Nullable Name parse(String name) {
             ItemNote fields = ItemNote.parse(name);
-            return fields == null ? null : new Name(fields.item(), fields.incarnation(), (int) fields.dueMillis());
+            return fields == null || !name.startsWith(WorkQueue.PREFIX)
+                    ? null
+                    : new Name(fields.item(), fields.incarnation(), (int) fields.dueMillis());
         }
 
         String text() {
@@ -198,6 +200,11 @@ final class DeadLetterStore<T> {
                                 .filter(name -> id == null || name.item().equals(id))
                                 .sorted(Comparator.comparingLong(Name::token))
                                 .toList());
+    }
+
+    /** Returns how many of the names are those of dead letters. */
+    static int count(List<String> names) {
+        return parse(names).size();
     }
 
     private static List<Name> parse(List<String> names) {

@@ -67,7 +67,7 @@ public record QueueStatus(String path, int depth, int claimed, int delayed, Opti
                                 items.claimed(),
                                 items.count() - items.due().size(),
                                 oldest,
-                                dead.getNow(List.of()).size())));
+                                DeadLetterStore.count(dead.getNow(List.of())))));
     }
 
     /** @param due the items that are not delayed, oldest first */

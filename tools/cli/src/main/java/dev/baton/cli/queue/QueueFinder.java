@@ -13,9 +13,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Finds the work queues at and below a path, by their items or by the state that consumers keep beside them. */
+/** Finds the work queues at and below a path, by their items or by the state or the dead letters beside them. */
 final class QueueFinder {
     private static final Pattern ITEM = Pattern.compile("queue-.*\\d{10}");
+    private static final Pattern DEAD_LETTER = Pattern.compile(ITEM.pattern() + "~.*");
     private static final List<String> COMPANIONS = List.of("-claims", "-state", "-dead");
 
     final SortedSet<String> queues = new TreeSet<>();
@@ -28,24 +29,21 @@ final class QueueFinder {
     QueueFinder(BatonClient client, String root) {
         this.client = client;
         client.sync(root);
-        if (!root.equals(ZnodePath.ROOT) && hasState(root)) {
+        if (!root.equals(ZnodePath.ROOT) && hasCompanions(root)) {
             queues.add(root);
-            return;
         }
         Deque<String> pending = new ArrayDeque<>(List.of(root));
         while (!pending.isEmpty()) {
             String path = pending.pop();
             List<String> children = children(path);
             if (!path.equals(ZnodePath.ROOT) && hasItems(path, children)) {
-                queues.add(path);
-                continue;
+                queues.add(path); // its other children can be queues too, such as orders/eu
             }
             SortedSet<String> others = new TreeSet<>(children);
             for (String child : children) {
-                String name = child.replaceFirst("(?<=.)-state$", "");
-                if (!name.equals(child) && hasState(ZnodePath.child(path, name))) {
+                String name = child.replaceFirst("(?<=.)-(state|dead)$", "");
+                if (!name.equals(child) && others.contains(child) && hasCompanions(ZnodePath.child(path, name))) {
                     queues.add(ZnodePath.child(path, name));
-                    others.remove(name);
                     COMPANIONS.forEach(suffix -> others.remove(name + suffix));
                 }
             }
@@ -55,8 +53,9 @@ final class QueueFinder {
         }
     }
 
-    private boolean hasState(String queue) {
-        return children(queue + "-state").contains("waiters");
+    private boolean hasCompanions(String queue) {
+        return children(queue + "-state").contains("waiters")
+                || children(queue + "-dead").stream().anyMatch(DEAD_LETTER.asMatchPredicate());
     }
 
     /**

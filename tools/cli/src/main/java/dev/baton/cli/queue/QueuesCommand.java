@@ -17,6 +17,7 @@ import dev.baton.recipes.queue.WorkQueueOptions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -79,6 +80,9 @@ public final class QueuesCommand implements Callable<Integer> {
         long actions = Stream.of(dead, requeue, purge).filter(given -> given).count();
         if (actions > 1 || (actions == 0 && id != null)) {
             throw new CommandException(ExitCode.USAGE, "Use exactly one of --dead, --requeue and --purge.");
+        }
+        if (maxItems != null && !requeue) {
+            throw new CommandException(ExitCode.USAGE, "--max-items requires --requeue.");
         }
         BatonClient client = baton.client();
         QueueFinder found = new QueueFinder(client, path);
@@ -151,9 +155,14 @@ public final class QueuesCommand implements Callable<Integer> {
         }
         // Process the listed dead letters one by one, so that those that arrived after the confirmation prompt are not
         // affected.
+        // IDs repeat after the queue's znode is recreated, and one call handles all dead letters with an ID.
+        Map<String, Integer> countsById = new LinkedHashMap<>();
+        letters.forEach(letter -> countsById.merge(letter.id(), 1, Integer::sum));
         int count = 0;
-        for (DeadLetter<String> letter : letters) {
-            count += (purge ? queue.purgeDeadLetter(letter.id()) : queue.requeueDeadLetter(letter.id())) ? 1 : 0;
+        for (Map.Entry<String, Integer> same : countsById.entrySet()) {
+            if (purge ? queue.purgeDeadLetter(same.getKey()) : queue.requeueDeadLetter(same.getKey())) {
+                count += same.getValue();
+            }
         }
         baton.printer().print((purge ? "Deleted " : "Requeued ") + count + " dead letters.", Map.of("count", count));
     }

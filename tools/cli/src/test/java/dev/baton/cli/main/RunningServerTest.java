@@ -141,6 +141,59 @@ class RunningServerTest {
         }
     }
 
+    private static void addDeadLetter(String path) throws InterruptedException {
+        try (WorkQueue<String> queue =
+                WorkQueue.on(client, path, DataCodec.utf8(), WorkQueueOptions.DEFAULT.withMaxAttempts(1))) {
+            queue.put("poison");
+            queue.take(Duration.ofSeconds(60)).fail(new IllegalStateException());
+        }
+    }
+
+    @Test
+    void queuesFindsAQueueBelowAnother() throws InterruptedException {
+        addDeadLetter("/nested/orders");
+        addDeadLetter("/nested/orders/eu");
+
+        for (String root : List.of("/nested", "/nested/orders")) {
+            assertThat(run(0, "queues " + root).lines().skip(1).map(line -> line.split(" ", 2)[0]))
+                    .containsExactly("/nested/orders", "/nested/orders/eu");
+        }
+    }
+
+    @Test
+    void queuesFindsAQueueOfWhichOnlyDeadLettersAreLeft() throws InterruptedException {
+        addDeadLetter("/left/orders");
+        for (String child : client.getChildren("/left/orders-state").names()) {
+            client.delete("/left/orders-state/" + child);
+        }
+
+        assertThat(run(0, "queues /left")).contains("/left/orders");
+        assertThat(run(0, "queues --dead /left/orders")).contains("poison");
+    }
+
+    @Test
+    void queuesCountsDeadLettersThatShareAnId() throws InterruptedException {
+        addDeadLetter("/recreated");
+        client.delete("/recreated"); // restarts the sequence numbers
+        addDeadLetter("/recreated");
+
+        assertThat(run(0, "queues --purge --yes /recreated")).contains("Deleted 2");
+    }
+
+    @Test
+    void queuesIgnoresOtherZnodesAmongTheDeadLetters() throws InterruptedException {
+        addDeadLetter("/littered");
+        create("/littered-dead/note~1~1", "");
+
+        assertThat(run(0, "queues --purge --yes /littered")).contains("Deleted 1");
+        assertThat(run(0, "queues /littered")).containsPattern("/littered +0 +0 +0 +- +0");
+    }
+
+    @Test
+    void queuesRejectsACapacityThatWouldHaveNoEffect() {
+        run(ExitCode.USAGE, "queues --max-items 5");
+    }
+
     private static void create(String path, String data) throws InterruptedException {
         client.create(path, data.getBytes(StandardCharsets.UTF_8));
     }
