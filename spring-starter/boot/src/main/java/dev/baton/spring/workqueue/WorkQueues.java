@@ -11,7 +11,9 @@ import io.micrometer.observation.transport.Kind;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
 import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +35,7 @@ public final class WorkQueues {
     private static final int KNOWN_QUEUES_MAX = 100;
 
     /** The maximum size of an item's trace context; see {@link WorkQueueOptions#withTraceContext}. */
-    private static final int TRACE_CHARS_MAX = 512;
+    private static final int TRACE_BYTES_MAX = 512;
 
     private static final ThreadLocal<String> TRACE_OF_PUT = new ThreadLocal<>();
 
@@ -167,15 +169,18 @@ public final class WorkQueues {
                 .lowCardinalityKeyValue("queue", path);
     }
 
-    /** Omits the headers that do not fit, so that large baggage does not break the link to the trace. */
+    /** Omits the longest headers if not all fit, so that large baggage does not break the link to the trace. */
     private static String format(Map<String, String> headers) {
+        List<String> lines = headers.entrySet().stream()
+                .map(header -> header.getKey() + "=" + header.getValue() + "\n")
+                .sorted(Comparator.comparingInt(String::length))
+                .toList();
         StringBuilder text = new StringBuilder();
-        headers.forEach((key, value) -> {
-            String line = key + "=" + value + "\n";
-            if (text.length() + line.length() <= TRACE_CHARS_MAX) {
+        for (String line : lines) {
+            if ((text + line).getBytes(StandardCharsets.UTF_8).length <= TRACE_BYTES_MAX) {
                 text.append(line);
             }
-        });
+        }
         return text.toString();
     }
 }

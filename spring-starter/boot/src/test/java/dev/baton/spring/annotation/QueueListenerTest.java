@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.annotation.ReflectiveRuntimeHintsRegistrar;
@@ -245,8 +246,10 @@ class QueueListenerTest {
                 .isEqualTo(finishes ? 0 : 1));
     }
 
-    @Test
-    void theSpanOfTheListenerContinuesTheTraceOfThePut() {
+    /** The baggage is too long, leaves no room for the next header, or has more bytes than characters. */
+    @ParameterizedTest
+    @CsvSource({"x, 1000", "x, 500", "\u00e4, 400"})
+    void theSpanOfTheListenerContinuesTheTraceOfThePut(String baggage, int length) {
         ObservationRegistry observations = ObservationRegistry.create();
         observations.observationConfig().observationHandler(new ObservationHandler<>() {
             @Override
@@ -264,7 +267,7 @@ class QueueListenerTest {
             }
 
             private <C> void inject(SenderContext<C> sender) {
-                sender.getSetter().set(sender.getCarrier(), "baggage", "x".repeat(1_000));
+                sender.getSetter().set(sender.getCarrier(), "baggage", baggage.repeat(length));
                 sender.getSetter().set(sender.getCarrier(), "traceparent", "00-17");
             }
 
@@ -278,7 +281,8 @@ class QueueListenerTest {
                 .withBean(ObservationRegistry.class, () -> observations)
                 .run(context -> {
                     context.getBean(QueueTemplate.class).put(queue, "item");
-                    await().atMost(LIMIT).until(() -> calls.contains("baton.queue.process 00-17"));
+                    await().atMost(LIMIT).until(() -> !calls.isEmpty());
+                    assertThat(calls).containsExactly("baton.queue.process 00-17");
                 });
     }
 
