@@ -1,5 +1,6 @@
 package dev.baton.spring.annotation;
 
+import dev.baton.client.BatonClient;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import java.lang.annotation.Annotation;
 import java.lang.annotation.Repeatable;
@@ -132,6 +133,13 @@ final class AnnotationPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
         ProxyCheck.check(beans, beanName, bean, annotation);
         ProxyCheck.warnOfSelfInvocations(AopUtils.getTargetClass(bean), annotation);
         types.accept(AopUtils.getTargetClass(bean));
+        if (isAnnotated(AopUtils.getTargetClass(bean))) {
+            // The interceptor looks up the client lazily, so Spring would otherwise close it before the beans that call
+            // this one on shutdown.
+            for (String client : beans.getBeanNamesForType(BatonClient.class, true, false)) {
+                beans.registerDependentBean(client, beanName);
+            }
+        }
         Object result = super.postProcessAfterInitialization(bean, beanName);
         if (result instanceof Advised proxy) {
             moveBehindAsync(proxy);

@@ -4,7 +4,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.workqueue.WorkQueues;
-import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -17,7 +17,11 @@ public final class BatonQueueAutoConfiguration {
     BatonQueueAutoConfiguration() {}
 
     @Bean
-    WorkQueues batonWorkQueues(ListableBeanFactory beans) {
+    WorkQueues batonWorkQueues(ConfigurableListableBeanFactory beans) {
+        // The client is looked up lazily, so Spring would otherwise close it before beans that put items on shutdown.
+        for (String client : beans.getBeanNamesForType(BatonClient.class, true, false)) {
+            beans.registerDependentBean(client, "batonWorkQueues");
+        }
         return new WorkQueues(beans);
     }
 

@@ -42,10 +42,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.annotation.ReflectiveRuntimeHintsRegistrar;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -244,6 +246,56 @@ class QueueListenerTest {
                         .map(WorkItem::attempt)
                         .orElse(0))
                 .isEqualTo(finishes ? 0 : 1));
+    }
+
+    static class Flusher implements DisposableBean {
+        private final QueueTemplate queues;
+        private final String queue;
+
+        Flusher(QueueTemplate queues, Environment environment) {
+            this.queues = queues;
+            this.queue = environment.getRequiredProperty("queue");
+        }
+
+        @Override
+        public void destroy() {
+            queues.put(queue, new Line("last"));
+        }
+    }
+
+    @Test
+    void aBeanCanPutWhileItIsDestroyed() {
+        runner.withBean(Flusher.class).run(context -> {});
+
+        runner.run(context -> assertThat(
+                        context.getBean(QueueTemplate.class).queue(queue).size())
+                .isEqualTo(1));
+    }
+
+    static class Locked {
+        @ClusterLock(name = "${queue}")
+        public void run(Runnable work) {
+            work.run();
+        }
+    }
+
+    record CleanUp(Locked locked, CountDownLatch done) implements DisposableBean {
+        @Override
+        public void destroy() {
+            locked.run(done::countDown);
+        }
+    }
+
+    @Test
+    void aBeanCanLockWhileItIsDestroyed() {
+        CountDownLatch done = new CountDownLatch(1);
+
+        runner.withBean(Locked.class)
+                .withBean(CountDownLatch.class, () -> done)
+                .withBean(CleanUp.class)
+                .run(context -> {});
+
+        assertThat(done.getCount()).isZero();
     }
 
     /** The baggage is too long, leaves no room for the next header, or has more bytes than characters. */
