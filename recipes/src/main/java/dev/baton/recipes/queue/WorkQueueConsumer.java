@@ -1,5 +1,6 @@
 package dev.baton.recipes.queue;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import dev.baton.client.BatonClient;
 import dev.baton.client.RecipeContext;
 import dev.baton.client.event.ListenerRegistration;
@@ -254,6 +255,18 @@ public final class WorkQueueConsumer implements AutoCloseable {
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /**
+     * Asynchronous version of {@link #close(Duration)}. The future completes when all handlers have returned and their
+     * items are acknowledged or released, which is after the timeout if a handler has to be interrupted.
+     */
+    @CheckReturnValue
+    public CompletableFuture<Void> closeAsync(Duration timeout) {
+        Arguments.notNegative("timeout", timeout);
+        stopTaking();
+        queue.context.onTimeout(stopped, timeout, () -> interruptHandlers(timeout));
+        return queue.context.observe(stopped);
     }
 
     private void interruptHandlers(Duration timeout) {

@@ -172,7 +172,7 @@ public final class BatonAnnotationsAutoConfiguration {
 
     @Bean
     RecipeLifecycle<QueueListeners> batonQueueConsumers(QueueListeners listeners) {
-        return new RecipeLifecycle<>(listeners::start, QueueListeners::closeAsync);
+        return RecipeLifecycle.graceful(listeners::start, QueueListeners::closeAsync);
     }
 
     @Bean

@@ -1,7 +1,6 @@
 package dev.baton.spring.annotation;
 
 import dev.baton.client.BatonClient;
-import dev.baton.client.RecipeContext;
 import dev.baton.recipes.queue.WorkQueue;
 import dev.baton.recipes.queue.WorkQueueConsumer;
 import dev.baton.spring.recipes.RecipeSource;
@@ -18,7 +17,6 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /** Finds the methods with {@link QueueListener}, and runs a consumer for each. */
@@ -78,20 +76,12 @@ final class QueueListeners implements SmartInitializingSingleton, RecipeSource {
         return this;
     }
 
-    /** Closes all consumers in parallel, each on its own thread because closing blocks. */
-    CompletableFuture<?> closeAsync() {
-        Duration timeout = Binder.get(environment)
-                .bind("spring.lifecycle.timeout-per-shutdown-phase", Duration.class)
-                .orElseGet(() -> Duration.ofSeconds(30));
+    /** Closes all consumers in parallel, and interrupts the calls that are still running after the timeout. */
+    CompletableFuture<?> closeAsync(Duration timeout) {
         List<Running> closing = running;
         running = List.of();
         return CompletableFuture.allOf(closing.stream()
-                .map(one -> CompletableFuture.runAsync(
-                        () -> {
-                            one.consumer().close(timeout);
-                            one.queue().close();
-                        },
-                        RecipeContext.withoutClient()::runOffLoop))
+                .map(one -> one.consumer().closeAsync(timeout).thenRun(one.queue()::close))
                 .toArray(CompletableFuture<?>[]::new));
     }
 

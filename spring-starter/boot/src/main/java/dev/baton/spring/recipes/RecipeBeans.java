@@ -1,6 +1,5 @@
 package dev.baton.spring.recipes;
 
-import dev.baton.client.RecipeContext;
 import dev.baton.recipes.discovery.ServiceRegistration;
 import dev.baton.recipes.group.Membership;
 import dev.baton.recipes.group.PartitionAssigner;
@@ -37,9 +36,7 @@ final class RecipeBeans implements RecipeSource {
         found.add(PartitionAssigner.class, PartitionAssigner::closeAsync);
         found.add(Membership.class, Membership::closeAsync);
         found.add(ServiceRegistration.class, ServiceRegistration::closeAsync);
-        found.add(
-                WorkQueueConsumer.class,
-                consumer -> CompletableFuture.runAsync(consumer::close, RecipeContext.withoutClient()::runOffLoop));
+        found.addGraceful(WorkQueueConsumer.class, WorkQueueConsumer::closeAsync);
         beans.getBeansOfType(LeaderLatch.class, false, false).values().forEach(LeaderLatch::start);
         return found;
     }

@@ -6,7 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import dev.baton.client.BatonClient;
+import dev.baton.client.DataCodec;
 import dev.baton.recipes.queue.WorkItem;
+import dev.baton.recipes.queue.WorkQueue;
+import dev.baton.recipes.queue.WorkQueueConsumer;
 import dev.baton.spring.TestServer;
 import dev.baton.spring.actuator.BatonEndpoint;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
@@ -14,6 +18,7 @@ import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.metrics.BatonMetricsAutoConfiguration;
 import dev.baton.spring.queue.BatonQueueAutoConfiguration;
 import dev.baton.spring.queue.QueueTemplate;
+import dev.baton.spring.recipes.BatonRecipesAutoConfiguration;
 import dev.baton.spring.recipes.RecipeSource;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -43,9 +48,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.annotation.ReflectiveRuntimeHintsRegistrar;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.Async;
@@ -246,6 +253,66 @@ class QueueListenerTest {
                         .map(WorkItem::attempt)
                         .orElse(0))
                 .isEqualTo(finishes ? 0 : 1));
+    }
+
+    /** Stands for a handler that has a transaction to roll back, and for the connection pool that it needs. */
+    static class RollsBack implements DisposableBean {
+        final CountDownLatch started = new CountDownLatch(1);
+        final CountDownLatch destroyed = new CountDownLatch(1);
+        volatile boolean rolledBack;
+
+        /** Makes Spring destroy this bean before the client, whose close() would also wait for the handler. */
+        @Autowired
+        BatonClient client;
+
+        void receive(String text) throws InterruptedException {
+            try {
+                started.countDown();
+                destroyed.await();
+            } catch (InterruptedException e) {
+                rolledBack = !destroyed.await(200, TimeUnit.MILLISECONDS);
+                throw e;
+            }
+        }
+
+        @Override
+        public void destroy() {
+            destroyed.countDown();
+        }
+    }
+
+    static class ListenerThatRollsBack extends RollsBack {
+        @Override
+        @QueueListener("${queue}")
+        void receive(String text) throws InterruptedException {
+            super.receive(text);
+        }
+    }
+
+    static class ConsumerThatRollsBack extends RollsBack {
+        @Bean
+        WorkQueueConsumer consumer(Environment environment) {
+            return WorkQueue.on(client, "/queues/" + environment.getProperty("queue"), DataCodec.utf8())
+                    .consume(item -> receive(item.value()));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {ListenerThatRollsBack.class, ConsumerThatRollsBack.class})
+    void aHandlerIsInterruptedAtTheShutdownTimeoutAndRollsBackBeforeBeansAreDestroyed(Class<?> type) {
+        runner.withConfiguration(AutoConfigurations.of(BatonRecipesAutoConfiguration.class))
+                .withUserConfiguration(type)
+                .withInitializer(
+                        context -> context.getEnvironment().setConversionService(new ApplicationConversionService()))
+                .withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=10ms")
+                .run(context -> {
+                    RollsBack handler = context.getBean(RollsBack.class);
+                    context.getBean(QueueTemplate.class).put(queue, "item");
+                    assertThat(handler.started.await(60, TimeUnit.SECONDS)).isTrue();
+                    // A consumer's own timeout would be 30 seconds.
+                    CompletableFuture.runAsync(context::close).get(25, TimeUnit.SECONDS);
+                    assertThat(handler.rolledBack).isTrue();
+                });
     }
 
     static class Flusher implements DisposableBean {
