@@ -71,6 +71,7 @@
                     <include>**/ClosedPort.java</include>
                     <include>**/annotation/*.java</include>
                     <include>**/BaseInAnotherPackage.java</include>
+                    <include>**/PackagePrivateListener.java</include>
                     <include>**/Reminders.java</include>
                     <include>**/*AutoConfigurationTest.java</include>
                     <include>**/FailureAnalysesTest.java</include>

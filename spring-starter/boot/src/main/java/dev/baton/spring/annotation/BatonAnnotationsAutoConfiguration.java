@@ -25,7 +25,6 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
@@ -165,9 +164,9 @@ public final class BatonAnnotationsAutoConfiguration {
     }
 
     @Bean
-    @Lazy(false) // an invalid listener must fail startup even with lazy initialization
-    QueueListeners batonQueueListeners(ConfigurableListableBeanFactory beans, Environment environment) {
-        return new QueueListeners(beans, environment);
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static QueueListeners batonQueueListeners(ConfigurableListableBeanFactory beans) {
+        return new QueueListeners(beans);
     }
 
     @Bean

@@ -7,12 +7,15 @@ import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.workqueue.WorkQueues;
 import io.micrometer.observation.Observation;
 import java.lang.annotation.Annotation;
+import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.lang.reflect.UndeclaredThrowableException;
+import java.lang.reflect.WildcardType;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -25,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.convert.DurationStyle;
-import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -79,7 +81,7 @@ final class ListenerMethod {
             throw refusal("its payload cannot be decoded", Objects.requireNonNull(e.getMessage()));
         }
         this.bean = beans.getBean(beanName);
-        this.invocable = invocable();
+        this.invocable = invocable(type);
     }
 
     private String path() {
@@ -132,8 +134,7 @@ final class ListenerMethod {
         ResolvableType payload = null;
         ResolvableType ofItem = ResolvableType.NONE;
         for (int i = 0; i < parameters.length; i++) {
-            ResolvableType parameter =
-                    ResolvableType.forType(GenericTypeResolver.resolveType(method.getGenericParameterTypes()[i], type));
+            ResolvableType parameter = ResolvableType.forType(resolve(method.getGenericParameterTypes()[i], type));
             if (parameters[i] == WorkItem.class) {
                 ofItem = parameter.getType() instanceof Class ? ResolvableType.NONE : parameter.getGeneric(0);
             } else {
@@ -145,10 +146,46 @@ final class ListenerMethod {
         } else if (!ofItem.toClass().isAssignableFrom(ClassUtils.resolvePrimitiveIfNecessary(payload.toClass()))) {
             throw refusal("the WorkItem and the payload have different types", "Use the same type for both.");
         }
-        if (payload.resolve() == null || payload.getType() instanceof TypeVariable) {
-            throw refusal("the type of its payload cannot be determined", "Declare a concrete type.");
+        if (payload.resolve() == null) {
+            throw unknownPayload();
         }
         return payload.getType();
+    }
+
+    /**
+     * Replaces all type variables with the arguments that the bean's class gives them. Spring's GenericTypeResolver
+     * leaves some in place, and Jackson would deserialize those as maps.
+     */
+    private Type resolve(Type declared, Class<?> type) {
+        if (declared instanceof TypeVariable<?> variable) {
+            if (variable.getGenericDeclaration() instanceof Class<?> owner
+                    && ResolvableType.forClass(type).as(owner).getType() instanceof ParameterizedType supertype) {
+                int index = List.of(owner.getTypeParameters()).indexOf(variable);
+                return resolve(supertype.getActualTypeArguments()[index], type);
+            }
+            throw unknownPayload();
+        }
+        if (declared instanceof WildcardType wildcard && wildcard.getUpperBounds()[0] != Object.class) {
+            return resolve(wildcard.getUpperBounds()[0], type);
+        }
+        if (declared instanceof GenericArrayType array) {
+            Type component = resolve(array.getGenericComponentType(), type);
+            return component instanceof Class<?> plain ? plain.arrayType() : (GenericArrayType) () -> component;
+        }
+        if (declared instanceof ParameterizedType generic) {
+            ResolvableType[] arguments = Arrays.stream(generic.getActualTypeArguments())
+                    .map(argument -> ResolvableType.forType(resolve(argument, type)))
+                    .toArray(ResolvableType[]::new);
+            return ResolvableType.forClassWithGenerics((Class<?>) generic.getRawType(), arguments)
+                    .getType();
+        }
+        return declared;
+    }
+
+    private BatonConfigurationException unknownPayload() {
+        return refusal(
+                "the type of its payload cannot be determined",
+                "Declare a concrete type, or a subclass that sets the type arguments.");
     }
 
     private WorkQueueOptions<Object> options(QueueListener annotation) {
@@ -179,13 +216,16 @@ final class ListenerMethod {
         }
     }
 
-    private Method invocable() {
+    private Method invocable(Class<?> type) {
         int modifiers = method.getModifiers();
         // A subclass proxy cannot override a final or private method, which would run on the proxy's uninitialized
         // fields and without any advice.
         if (AopUtils.isCglibProxy(bean) && (Modifier.isFinal(modifiers) || Modifier.isPrivate(modifiers))) {
             throw refusal(
                     "the bean is proxied, and a proxy cannot call a private or final method", "Remove the modifier.");
+        }
+        if (AopUtils.isCglibProxy(bean)) {
+            ProxyCheck.checkVisibleToSubclass(type, method, QueueListener.class);
         }
         try {
             Method found = AopUtils.selectInvocableMethod(method, bean.getClass());

@@ -81,7 +81,7 @@ final class ProxyCheck {
     }
 
     /** The proxy is a subclass in the package of the bean's class, where it cannot override such a method. */
-    private static void checkVisibleToSubclass(Class<?> type, Method method, Class<? extends Annotation> annotation) {
+    static void checkVisibleToSubclass(Class<?> type, Method method, Class<? extends Annotation> annotation) {
         boolean packagePrivate = (method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0;
         if (packagePrivate && !method.getDeclaringClass().getPackageName().equals(type.getPackageName())) {
             throw refusal(
@@ -93,7 +93,7 @@ final class ProxyCheck {
     }
 
     /** Spring looks for annotations from the declaring class upwards, so it misses the interfaces of a subclass. */
-    private static void checkInheritedImplementations(Class<?> type, Class<? extends Annotation> annotation) {
+    static void checkInheritedImplementations(Class<?> type, Class<? extends Annotation> annotation) {
         for (Class<?> implemented : ClassUtils.getAllInterfacesForClassAsSet(type)) {
             for (Method method : Annotated.methods(implemented, annotation).keySet()) {
                 if (Annotated.all(AopUtils.getMostSpecificMethod(method, type), annotation)

@@ -6,43 +6,97 @@ import dev.baton.recipes.queue.WorkQueueConsumer;
 import dev.baton.spring.recipes.RecipeSource;
 import dev.baton.spring.workqueue.WorkQueues;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.core.env.Environment;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.util.ClassUtils;
 
 /** Finds the methods with {@link QueueListener}, and runs a consumer for each. */
-final class QueueListeners implements SmartInitializingSingleton, RecipeSource {
+final class QueueListeners
+        implements BeanPostProcessor,
+                SmartInitializingSingleton,
+                ApplicationListener<ContextRefreshedEvent>,
+                RecipeSource {
     private static final Logger LOG = LoggerFactory.getLogger(QueueListeners.class);
 
     private record Running(WorkQueue<Object> queue, WorkQueueConsumer consumer) {}
 
     private final ConfigurableListableBeanFactory beans;
-    private final Environment environment;
     private final Map<String, ListenerMethod> byPath = new LinkedHashMap<>();
+
+    /** The classes of the beans with listeners that have been created, which their declared types can hide. */
+    private final Map<String, Class<?>> created = new ConcurrentHashMap<>();
+
+    /** The names of the beans whose listeners will run; null until all of them are known. */
+    private volatile @Nullable Set<String> listening;
+
     private volatile List<Running> running = List.of();
 
-    QueueListeners(ConfigurableListableBeanFactory beans, Environment environment) {
+    QueueListeners(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
-        this.environment = environment;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String beanName) {
+        Class<?> type = classOf(bean);
+        if (!Annotated.methods(type, QueueListener.class).isEmpty()) {
+            String name = ScopedProxyUtils.isScopedTarget(beanName)
+                    ? ScopedProxyUtils.getOriginalBeanName(beanName)
+                    : beanName;
+            Set<String> names = listening;
+            if (names == null) {
+                created.put(name, type);
+            } else {
+                checkListening(names, name, type);
+            }
+        }
+        return bean;
+    }
+
+    private static Class<?> classOf(Object bean) {
+        return ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
+    }
+
+    private static void checkListening(Set<String> names, String name, Class<?> type) {
+        if (!names.contains(name)) {
+            throw ProxyCheck.refusal(
+                    QueueListener.class,
+                    Annotated.methods(type, QueueListener.class)
+                            .keySet()
+                            .iterator()
+                            .next(),
+                    "the method would never run, because the bean " + name + " is not declared with a type that has it",
+                    "Make it a singleton bean that is declared as " + type.getSimpleName() + ".");
+        }
     }
 
     @Override
     public void afterSingletonsInstantiated() {
+        Set<String> names = new HashSet<>();
         Annotated.beanTypes(beans).forEach((name, known) -> {
             // If the bean has an interface-based proxy, its type hides the methods of the target class.
             Object singleton = beans.getSingleton(name);
             Class<?> type = singleton != null && AopUtils.isJdkDynamicProxy(singleton)
-                    ? AopProxyUtils.ultimateTargetClass(singleton)
-                    : known;
+                    ? classOf(singleton)
+                    : created.getOrDefault(name, known);
+            ProxyCheck.checkInheritedImplementations(type, QueueListener.class);
             Annotated.methods(type, QueueListener.class).forEach((method, annotation) -> {
                 ListenerMethod listener = new ListenerMethod(beans, queues(), name, type, method, annotation);
                 ListenerMethod other = byPath.putIfAbsent(WorkQueues.pathOf(listener.queue), listener);
@@ -51,8 +105,27 @@ final class QueueListeners implements SmartInitializingSingleton, RecipeSource {
                             other + " listens to the same queue, and each item would reach only one of them",
                             "Use one queue for each method, or raise the concurrency of one.");
                 }
+                names.add(name);
             });
         });
+        listening = names;
+        created.forEach((name, type) -> checkListening(names, name, type));
+    }
+
+    /** Warns about the listeners in a child context without auto-configuration. */
+    @Override
+    public void onApplicationEvent(ContextRefreshedEvent event) {
+        if (event.getApplicationContext() instanceof ConfigurableApplicationContext context
+                && context.getBeanNamesForType(QueueListeners.class, false, false).length == 0) {
+            Annotated.beanTypes(context.getBeanFactory()).forEach((name, type) -> {
+                if (!Annotated.methods(type, QueueListener.class).isEmpty()) {
+                    LOG.warn(
+                            "the @QueueListener methods of the bean {} will not run, because it is in a child context"
+                                    + " without auto-configuration. Move it to the parent context.",
+                            name);
+                }
+            });
+        }
     }
 
     private WorkQueues queues() {

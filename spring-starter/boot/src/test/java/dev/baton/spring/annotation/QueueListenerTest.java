@@ -2,6 +2,7 @@ package dev.baton.spring.annotation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -15,6 +16,7 @@ import dev.baton.spring.TestServer;
 import dev.baton.spring.actuator.BatonEndpoint;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
+import dev.baton.spring.internal.PackagePrivateListener;
 import dev.baton.spring.metrics.BatonMetricsAutoConfiguration;
 import dev.baton.spring.queue.BatonQueueAutoConfiguration;
 import dev.baton.spring.queue.QueueTemplate;
@@ -41,6 +43,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,12 +51,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.annotation.ReflectiveRuntimeHintsRegistrar;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Scope;
 import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.transaction.TransactionDefinition;
@@ -365,6 +374,132 @@ class QueueListenerTest {
         assertThat(done.getCount()).isZero();
     }
 
+    abstract static class Recorder {
+        final CompletableFuture<Object> received = new CompletableFuture<>();
+    }
+
+    abstract static class OfWildcard<T> extends Recorder {
+        @QueueListener("${queue}")
+        void receive(List<? extends T> payload) { // what Kotlin generates for List<T>
+            received.complete(payload.get(0));
+        }
+    }
+
+    static class WildcardLines extends OfWildcard<Line> {}
+
+    abstract static class OfArray<T> extends Recorder {
+        @QueueListener("${queue}")
+        void receive(T[] payload) {
+            received.complete(payload[0]);
+        }
+    }
+
+    static class ArrayLines extends OfArray<Line> {}
+
+    abstract static class OfAnything<T> extends Recorder {
+        @QueueListener("${queue}")
+        void receive(WorkItem<T> item) {
+            received.complete(((List<?>) item.value()).get(0));
+        }
+    }
+
+    abstract static class OfBatch<E> extends OfAnything<List<E>> {}
+
+    static class BatchLines extends OfBatch<Line> {}
+
+    @ParameterizedTest
+    @ValueSource(classes = {WildcardLines.class, ArrayLines.class, BatchLines.class})
+    void typeVariablesAreResolvedAnywhereInThePayloadType(Class<? extends Recorder> type) {
+        runner.withBean(type).run(context -> {
+            context.getBean(QueueTemplate.class).put(queue, List.of(new Line("tea")));
+            assertThat(context.getBean(type).received.get(60, TimeUnit.SECONDS)).isEqualTo(new Line("tea"));
+        });
+    }
+
+    interface Shipping {}
+
+    static class Shipper extends Recorder implements Shipping {
+        @QueueListener("${queue}")
+        void receive(String text) {
+            received.complete(text);
+        }
+    }
+
+    static class ShippingFactory implements FactoryBean<Shipping> {
+        @Override
+        public Shipping getObject() {
+            return new Shipper();
+        }
+
+        @Override
+        public Class<?> getObjectType() {
+            return Shipping.class;
+        }
+    }
+
+    record Customer(Shipping shipping) {}
+
+    @Test
+    void aListenerIsFoundInTheProductOfAFactoryBean() {
+        runner.withBean(ShippingFactory.class).withBean(Customer.class).run(context -> {
+            context.getBean(QueueTemplate.class).put(queue, "item");
+            Recorder shipper = (Recorder) context.getBean(Customer.class).shipping();
+            assertThat(shipper.received.get(60, TimeUnit.SECONDS)).isEqualTo("item");
+        });
+    }
+
+    static class LazyShipping {
+        @Bean
+        @Lazy
+        Shipping shipping() {
+            return new Shipper();
+        }
+    }
+
+    static class PrototypeShipping {
+        @Bean
+        @Scope(BeanDefinition.SCOPE_PROTOTYPE)
+        Shipping shipping() {
+            return new Shipper();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {LazyShipping.class, PrototypeShipping.class})
+    void aListenerThatTheDeclaredTypeHidesIsRejectedWhenItsBeanIsCreated(Class<?> configuration) {
+        runner.withUserConfiguration(configuration)
+                .run(context -> assertThatThrownBy(() -> context.getBean(Shipping.class))
+                        .rootCause()
+                        .hasMessageContaining("@QueueListener"));
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void aListenerInAChildContextWithoutTheAutoConfigurationCausesAWarning(CapturedOutput output) {
+        runner.run(parent -> {
+            runner.withParent(parent).withBean("configured", Shipper.class).run(child -> {});
+            new ApplicationContextRunner()
+                    .withParent(parent)
+                    .withBean("bare", Shipper.class)
+                    .run(child -> {});
+        });
+
+        assertThat(output).contains("of the bean bare will not run").doesNotContain("of the bean configured");
+    }
+
+    static class InOtherPackage extends PackagePrivateListener {
+        @Transactional
+        public void other() {}
+    }
+
+    @Test
+    void aListenerThatWouldBypassItsProxyFailsTheStart() {
+        runner.withUserConfiguration(WithTransactions.class)
+                .withBean(Transactions.class)
+                .withBean(InOtherPackage.class)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("package-private"));
+    }
+
     /** The baggage is too long, leaves no room for the next header, or has more bytes than characters. */
     @ParameterizedTest
     @CsvSource({"x, 1000", "x, 500", "\u00e4, 400"})
@@ -420,6 +555,22 @@ class QueueListenerTest {
         void receive(WorkItem<?> item) {}
     }
 
+    static class UnknownElements<T> {
+        @QueueListener("a")
+        void receive(List<T> payload) {}
+    }
+
+    interface Listening {
+        @QueueListener("a")
+        void receive(String text);
+    }
+
+    static class Unrelated {
+        public void receive(String text) {}
+    }
+
+    static class InheritedImplementation extends Unrelated implements Listening {}
+
     static class IgnoredResult {
         @QueueListener("a")
         boolean receive(String text) {
@@ -462,6 +613,8 @@ class QueueListenerTest {
                 NoPayload.class,
                 TwoPayloads.class,
                 UnknownPayload.class,
+                UnknownElements.class,
+                InheritedImplementation.class,
                 IgnoredResult.class,
                 Asynchronous.class,
                 NoAttempts.class,
@@ -472,6 +625,7 @@ class QueueListenerTest {
     void aListenerThatCannotWorkFailsTheStart(Class<?> type) {
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(BatonAnnotationsAutoConfiguration.class))
+                .withBean(ObjectMapper.class, ObjectMapper::new)
                 .withBean(type)
                 .run(context -> assertThat(context)
                         .getFailure()
