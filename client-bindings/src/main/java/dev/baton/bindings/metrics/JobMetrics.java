@@ -19,7 +19,8 @@ import java.util.function.Supplier;
 /**
  * Metrics that show whether a scheduled job keeps succeeding. The values come from the job's shared state, so they
  * survive restarts and are the same on all connected instances, whichever one ran the job. Reading them sends no
- * request. They are NaN until the instance has read the state. This class is thread-safe.
+ * request. They are NaN until the instance has read the state, and while it has no session or may not read the state.
+ * This class is thread-safe.
  *
  * <ul>
  *   <li>{@code baton.job.last.success.age}: the time since the last successful run finished, or since the job was

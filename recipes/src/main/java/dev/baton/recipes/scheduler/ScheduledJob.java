@@ -6,6 +6,7 @@ import dev.baton.client.RecipeContext;
 import dev.baton.client.RecipeContext.Timer;
 import dev.baton.client.Transaction;
 import dev.baton.client.error.RequestInterruptedException;
+import dev.baton.client.event.ConnectionState;
 import dev.baton.client.event.ListenerRegistration;
 import dev.baton.client.internal.Arguments;
 import dev.baton.client.internal.CallbackFuture;
@@ -88,6 +89,7 @@ public final class ScheduledJob implements AutoCloseable {
 
     // read by any thread
     private volatile @Nullable JobState observed;
+    private volatile boolean readRefused;
     private volatile @Nullable Thread worker;
     private volatile boolean cancelled;
 
@@ -268,10 +270,14 @@ public final class ScheduledJob implements AutoCloseable {
      * Returns the job's last known status without sending a request, for example for metrics. A watch keeps it up to
      * date while the client is connected and the job is not closed.
      *
-     * @return the status, or empty if the job's state has not been created or read yet
+     * @return the status, or empty if the job's state has not been created or read yet, if the client has no session,
+     *     or if the server rejected this instance's last read of it
      */
     public Optional<JobStatus> lastKnownStatus() {
-        return Optional.ofNullable(observed).map(known -> known.toStatus(path));
+        // A stale status can look healthy forever, for example that of a job that has been resumed since.
+        ConnectionState connection = client.state();
+        boolean following = !readRefused && (connection.isConnected() || connection == ConnectionState.SUSPENDED);
+        return Optional.ofNullable(following ? observed : null).map(known -> known.toStatus(path));
     }
 
     /**
@@ -442,6 +448,9 @@ public final class ScheduledJob implements AutoCloseable {
                 if (error == null) {
                     success.run();
                 } else {
+                    if (isRefusal(error)) {
+                        readRefused = true;
+                    }
                     failed("cannot read the state of a job", error, machine::failed);
                 }
             });
@@ -450,6 +459,10 @@ public final class ScheduledJob implements AutoCloseable {
         private void seen(NodeSnapshot snapshot, @Nullable JobState read, boolean scheduleInUse) {
             version = snapshot.version();
             exists = snapshot.exists();
+            if (readRefused) {
+                observed = read; // the server withholds watch events while a znode is unreadable
+                readRefused = false;
+            }
             machine.seen(read, scheduleInUse, nowMillis());
         }
 
@@ -515,11 +528,15 @@ public final class ScheduledJob implements AutoCloseable {
 
         private void failed(String what, Throwable error, Runnable ifTransient) {
             failures.failed(what + "; the job will not run on this instance until a retry succeeds", error);
-            if (Failures.failureOf(CallbackFuture.unwrapped(error)) == NodeFailure.REFUSED) {
+            if (isRefusal(error)) {
                 machine.refused();
             } else {
                 ifTransient.run();
             }
+        }
+
+        private static boolean isRefusal(Throwable error) {
+            return Failures.failureOf(CallbackFuture.unwrapped(error)) == NodeFailure.REFUSED;
         }
 
         @Override

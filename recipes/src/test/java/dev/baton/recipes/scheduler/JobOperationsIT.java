@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -31,6 +32,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Manual runs, pauses and graceful shutdown against real servers. {@link JobSchedulesTest} covers the times. */
@@ -116,6 +118,45 @@ class JobOperationsIT extends RecipeSuite {
         JobContext scheduled = nextRun();
         assertThat(scheduled.isManual()).isFalse();
         assertThat(scheduled.due()).isAfter(resumed);
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    @Tag("extended")
+    void anInstanceWithoutASessionDoesNotReportAStalePause(BackEnd kind) {
+        FaultProxy link = link(kind);
+        BatonClient client = client(link, SHORT_SESSION);
+        ScheduledJob scheduled = schedule(client, IN_YEARS, run -> {});
+        scheduled.pause();
+        awaitKnownStatus(scheduled, JobStatus::paused);
+
+        link.refuse();
+        link.cut();
+        JobInspector.on(client(kind)).resume(job);
+        await("an unknown status").atMost(LIMIT).until(scheduled::lastKnownStatus, Optional::isEmpty);
+
+        link.heal();
+        awaitKnownStatus(scheduled, status -> !status.paused());
+    }
+
+    @ParameterizedTest
+    @OnBackEnds
+    void theStatusIsUnknownWhileTheStateCannotBeRead(BackEnd kind) {
+        BatonClient client = client(kind);
+        ScheduledJob scheduled = schedule(client, JobSpec.of("job", Duration.ofSeconds(1)), run -> {});
+        awaitKnownStatus(scheduled, status -> true);
+
+        client.setAcl(job + "/state", List.of(new Acl(Perms.ADMIN, AclId.ANYONE)));
+        await("an unknown status").atMost(LIMIT).until(scheduled::lastKnownStatus, Optional::isEmpty);
+
+        client.setAcl(job + "/state", Acl.OPEN);
+        awaitKnownStatus(scheduled, status -> true);
+    }
+
+    private static void awaitKnownStatus(ScheduledJob scheduled, Predicate<JobStatus> condition) {
+        await("a known status")
+                .atMost(LIMIT)
+                .until(() -> scheduled.lastKnownStatus().filter(condition).isPresent());
     }
 
     @ParameterizedTest
