@@ -4,6 +4,7 @@ import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.Collection;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,6 +14,9 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.cache.annotation.AnnotationCacheOperationSource;
+import org.springframework.cache.interceptor.CacheOperation;
+import org.springframework.cache.interceptor.CacheableOperation;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.ContextClosedEvent;
@@ -142,6 +146,20 @@ final class NeighborCheck {
                     "the method is @Async, so a run would count as finished before its work begins",
                     "Remove @Async. Each run already has its own thread.");
         }
+        if (isCacheable(type, method)) {
+            throw ProxyCheck.refusal(
+                    ClusterScheduled.class,
+                    method,
+                    "the method is cacheable, so a cache hit would skip the work and still count as a successful run",
+                    "Remove @Cacheable, or move the job to a class without it. To refresh a cache, use @CachePut.");
+        }
+    }
+
+    /** Uses Spring's own lookup, which also covers the class, {@code @Caching} and composed annotations. */
+    private static boolean isCacheable(Class<?> type, Method method) {
+        Collection<CacheOperation> operations =
+                new AnnotationCacheOperationSource(false).getCacheOperations(method, type);
+        return operations != null && operations.stream().anyMatch(CacheableOperation.class::isInstance);
     }
 
     private static void checkEvents(Class<?> type, Method method, MergedAnnotations neighbors) {

@@ -40,6 +40,8 @@ import org.springframework.boot.env.RandomValuePropertySource;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.Caching;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
@@ -247,6 +249,24 @@ class StartupChecksTest {
         void work() {}
     }
 
+    static class JobAndCacheable {
+        @ClusterScheduled(name = "x", cron = "@daily")
+        @Cacheable("x")
+        void work() {}
+    }
+
+    @Cacheable("x")
+    static class JobInCacheableClass {
+        @ClusterScheduled(name = "x", cron = "@daily")
+        public void work() {}
+    }
+
+    static class JobAndCaching {
+        @ClusterScheduled(name = "x", cron = "@daily")
+        @Caching(cacheable = @Cacheable("x"))
+        void work() {}
+    }
+
     static class LockedInjection {
         @ClusterLock(name = "x")
         @Autowired
@@ -380,6 +400,9 @@ class StartupChecksTest {
         "JobAndLeaderOnly, Remove @LeaderOnly",
         "JobAndAsync, Remove @Async",
         "JobInAsyncClass, Remove @Async",
+        "JobAndCacheable, Remove @Cacheable",
+        "JobInCacheableClass, Remove @Cacheable",
+        "JobAndCaching, Remove @Cacheable",
         "LockedInjection, bypasses the annotation",
         "LeaderOnlyInitializer, bypasses the annotation",
         "LeaderOnlyAtClose, no longer the leader",
