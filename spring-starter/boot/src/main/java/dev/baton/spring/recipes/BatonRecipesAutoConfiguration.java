@@ -2,6 +2,7 @@ package dev.baton.spring.recipes;
 
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -19,6 +20,8 @@ public final class BatonRecipesAutoConfiguration {
     /** Pausing the context must not close these beans, since they cannot be restarted. */
     @Bean
     RecipeLifecycle<RecipeBeans> batonRecipeBeans(ListableBeanFactory beans) {
-        return RecipeLifecycle.graceful(() -> RecipeBeans.start(beans), RecipeBeans::closeAsync, false);
+        AtomicBoolean started = new AtomicBoolean();
+        return RecipeLifecycle.graceful(
+                () -> RecipeBeans.start(beans, started.getAndSet(true)), RecipeBeans::closeAsync, false);
     }
 }

@@ -14,6 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 
 /**
@@ -21,6 +23,8 @@ import org.springframework.beans.factory.ListableBeanFactory;
  * throughout shutdown.
  */
 final class RecipeBeans implements RecipeSource {
+    private static final Logger LOG = LoggerFactory.getLogger(RecipeBeans.class);
+
     private final ListableBeanFactory beans;
     private final List<Object> recipes = new ArrayList<>();
     private final List<Function<Duration, CompletableFuture<?>>> closings = new ArrayList<>();
@@ -29,8 +33,12 @@ final class RecipeBeans implements RecipeSource {
         this.beans = beans;
     }
 
-    /** Starts the leader latches, and finds all recipes. */
-    static RecipeBeans start(ListableBeanFactory beans) {
+    /**
+     * Starts the leader latches, and finds all recipes.
+     *
+     * @param restart whether the context was stopped before, which has closed the beans
+     */
+    static RecipeBeans start(ListableBeanFactory beans, boolean restart) {
         RecipeBeans found = new RecipeBeans(beans);
         found.add(LeaderLatch.class, LeaderLatch::closeAsync);
         found.addGraceful(ScheduledJob.class, ScheduledJob::closeAsync);
@@ -40,6 +48,12 @@ final class RecipeBeans implements RecipeSource {
         found.add(
                 WorkQueueConsumer.class,
                 consumer -> CompletableFuture.runAsync(consumer::close, RecipeContext.withoutClient()::runOffLoop));
+        if (restart && !found.recipes.isEmpty()) {
+            LOG.warn(
+                    "these beans were closed when the context stopped, and cannot start again. Declare them with a"
+                            + " RecipeLifecycle, which creates its recipe at each start: {}",
+                    found.recipes);
+        }
         beans.getBeansOfType(LeaderLatch.class, false, false).values().forEach(LeaderLatch::start);
         return found;
     }

@@ -12,6 +12,8 @@ import dev.baton.client.ClientOptions;
 import dev.baton.recipes.leader.LeaderLatch;
 import dev.baton.recipes.lock.DistributedSemaphore;
 import dev.baton.recipes.lock.Mutex;
+import dev.baton.recipes.scheduler.DistributedScheduler;
+import dev.baton.recipes.scheduler.ScheduledJob;
 import dev.baton.spring.TestServer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Checks that the log of an application says what it has lost. */
 @Timeout(180)
@@ -73,6 +77,29 @@ class LossWarningsTest {
             assertThat(warnings)
                     .as("a client that the application closes")
                     .noneMatch(line -> line.matches("(?s).*( is lost|/locks/orders|/leaders/reports).*"));
+        } finally {
+            logger.detachAppender(appender);
+        }
+    }
+
+    @Test
+    void aJobBeanThatARestartedContextCannotStartAgainIsAWarning(@TempDir Path dir) {
+        Logger logger = (Logger) LoggerFactory.getLogger("dev.baton");
+        appender.start();
+        logger.addAppender(appender);
+        try (TestServer server = TestServer.start(dir);
+                BatonClient client = client(server)) {
+            DistributedScheduler scheduler = DistributedScheduler.on(client, "/jobs", "instance");
+            new ApplicationContextRunner()
+                    .withConfiguration(AutoConfigurations.of(BatonRecipesAutoConfiguration.class))
+                    .withBean(ScheduledJob.class, () -> scheduler.schedule("once", Duration.ofDays(1), run -> {}))
+                    .run(context -> {
+                        assertThat(warnings).noneMatch(line -> line.contains("/jobs/once"));
+                        context.stop();
+                        context.start();
+                        assertThat(warnings)
+                                .anyMatch(line -> line.contains("/jobs/once") && line.contains("RecipeLifecycle"));
+                    });
         } finally {
             logger.detachAppender(appender);
         }
