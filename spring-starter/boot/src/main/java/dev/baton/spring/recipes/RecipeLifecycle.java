@@ -184,7 +184,7 @@ public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, A
         awaitStop();
     }
 
-    private void beginStop() {
+    private synchronized void beginStop() {
         running.set(false);
         T last = current.getAndSet(null);
         if (last != null) {
@@ -193,7 +193,7 @@ public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, A
     }
 
     private void awaitStop() {
-        Stopping pending = stopping.getAndSet(null);
+        Stopping pending = stopping.get();
         if (pending == null) {
             return;
         }
@@ -212,14 +212,19 @@ public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, A
         } catch (InterruptedException e) {
             interrupted = true;
         }
+        stopping.compareAndSet(pending, null);
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
     }
 
+    /**
+     * Returns true from the start until the recipe has stopped. If the application delivers its events asynchronously,
+     * this is what makes the context wait for the recipe.
+     */
     @Override
-    public boolean isRunning() {
-        return running.get();
+    public synchronized boolean isRunning() {
+        return running.get() || stopping.get() != null;
     }
 
     @Override

@@ -29,6 +29,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,6 +40,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -282,6 +284,38 @@ class JobRunsTest {
                     context.close();
                     soon().until(work.result()::isCancelled);
                 });
+    }
+
+    @Test
+    void closingWaitsForARunEvenIfEventsAreDeliveredAsynchronously() {
+        // Gives each listener its own thread, and a head start on the thread that closes the context.
+        SimpleApplicationEventMulticaster events = new SimpleApplicationEventMulticaster();
+        events.setTaskExecutor(listener -> {
+            Thread thread = new Thread(listener);
+            thread.start();
+            soon().until(() -> !thread.isAlive() || isIn(thread, "awaitStop"));
+        });
+        runner.withBean(Jobs.class)
+                .withBean("applicationEventMulticaster", SimpleApplicationEventMulticaster.class, () -> events)
+                .run(context -> {
+                    job(context, "blocking").runNow();
+                    Work work = works.next();
+
+                    Thread closing = new Thread(context::close);
+                    closing.start();
+                    soon().until(() -> !closing.isAlive() || isIn(closing, "awaitStop"));
+
+                    assertThat(work.result().complete("done"))
+                            .as("not cancelled")
+                            .isTrue();
+                    closing.join();
+                    assertThat(ended("blocking", 1).get(0).outcome()).isEqualTo(JobOutcome.DONE);
+                });
+    }
+
+    private static boolean isIn(Thread thread, String method) {
+        return Stream.of(thread.getStackTrace())
+                .anyMatch(frame -> frame.getMethodName().equals(method));
     }
 
     static class Leader {
