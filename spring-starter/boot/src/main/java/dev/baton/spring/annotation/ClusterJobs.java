@@ -204,9 +204,9 @@ final class ClusterJobs
                         .toList());
     }
 
-    /** Returns whether the current thread is executing a run of one of the method's jobs. */
-    boolean isInRunOf(Method method) {
-        for (CurrentLease.Scope scope = CurrentLease.scope(); scope != null; scope = scope.outer()) {
+    /** Returns whether a scope is inside a run of one of the method's jobs. */
+    boolean isInRunOf(Method method, CurrentLease.@Nullable Scope innermost) {
+        for (CurrentLease.Scope scope = innermost; scope != null; scope = scope.outer()) {
             String job = runs.get(scope.lease());
             if (job != null && namesOf(method).contains(job)) {
                 return true;

@@ -27,7 +27,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  *   <li><b>Graceful shutdown:</b> when the application shuts down, no new run starts, and the current one may finish
  *       within {@code spring.lifecycle.timeout-per-shutdown-phase}.
  *   <li><b>Threads:</b> each run has its own thread, which the scheduler interrupts after that timeout, or when the
- *       job's lock may be lost. It then also cancels a future, a publisher or a coroutine.
+ *       job's lock may be lost. It then also cancels a future, a publisher or a coroutine. The last two start on
+ *       Reactor's {@code boundedElastic} scheduler. Like {@code @Scheduled}, a job keeps the JVM alive until the
+ *       context is closed.
  *   <li><b>Errors:</b> the scheduler logs an exception and adds it to the history of the job.
  *   <li><b>Fencing token:</b> available from {@link CurrentLease#fencingToken()}. It increases with each run.
  * </ul>

@@ -2,9 +2,11 @@ package dev.baton.spring.annotation;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.ReactiveAdapter;
 
 /**
  * Makes a direct call of a method with {@link ClusterScheduled} take the lock of its job, as {@link ClusterLock} would.
@@ -28,7 +30,17 @@ final class JobCallInterceptor implements MethodInterceptor {
     @Override
     public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
         GuardedCall call = GuardedCall.of(invocation);
-        return jobs.isInRunOf(call.method()) ? invocation.proceed() : lock(jobs.lockPathsOf(call), call);
+        Predicate<CurrentLease.@Nullable Scope> isInRun = scope -> jobs.isInRunOf(call.method(), scope);
+        if (isInRun.test(CurrentLease.scope())) {
+            return invocation.proceed();
+        }
+        Object locked = lock(jobs.lockPathsOf(call), call);
+        // A run's operators can be on any thread, so only the subscriber's context shows that a publisher belongs to
+        // it.
+        ReactiveAdapter adapter = ResultCheck.adapterOf(call.method().getReturnType());
+        return adapter != null && adapter.getDescriptor().isDeferred()
+                ? ReactiveCalls.unlessNested(call, isInRun, adapter, locked)
+                : locked;
     }
 
     /** Acquires the locks of all of the method's jobs, nested in order. */

@@ -9,6 +9,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscriber;
@@ -62,7 +65,7 @@ final class ReactiveCalls {
             CompletableFuture<?> loss,
             Scheduler scheduler) {
         AtomicBoolean lost = new AtomicBoolean();
-        return Flux.<Object>from(subscriber -> subscribe(call, scope, users, subscriber))
+        return Flux.<Object>from(subscriber -> subscribe(() -> proceed(call, scope, users), scope, users, subscriber))
                 .subscribeOn(scheduler, false)
                 // Signal the loss as a value: takeUntilOther would propagate an error without cancelling the work.
                 .takeUntilOther(Mono.fromFuture(loss).publishOn(scheduler).doOnNext(reason -> lost.set(true)))
@@ -81,9 +84,9 @@ final class ReactiveCalls {
         return Context.of(FencedLease.class, scope.lease(), CurrentLease.Scope.class, scope);
     }
 
-    /** Calls the method and subscribes to its result, which runs all operators up to the first asynchronous one. */
+    /** Creates a publisher and subscribes to it, which runs all operators up to the first asynchronous one. */
     private static void subscribe(
-            GuardedCall call, CurrentLease.Scope scope, UseCount users, Subscriber<Object> subscriber) {
+            Supplier<Publisher<?>> work, CurrentLease.Scope scope, UseCount users, Subscriber<Object> subscriber) {
         if (!users.retain()) {
             // The subscription was cancelled and the lease is already released, so do not call the method.
             Operators.complete(subscriber);
@@ -91,7 +94,11 @@ final class ReactiveCalls {
         }
         CurrentLease.Scope previous = CurrentLease.swap(scope);
         try {
-            proceed(call, scope, users).subscribe(subscriber);
+            work.get().subscribe(subscriber);
+        } catch (Throwable e) {
+            // Reactor throws fatal errors such as NoClassDefFoundError instead of signaling them. Without a terminal
+            // signal, the lease would never be released.
+            subscriber.onError(e);
         } finally {
             CurrentLease.swap(previous);
             users.release();
@@ -137,30 +144,47 @@ final class ReactiveCalls {
         return resultOf(call.method(), work);
     }
 
-    /** Subscribes to the reactive result of a job on this thread, and waits until it terminates. */
+    /**
+     * Returns a publisher that subscribes to the locked call, or calls the method directly if its subscriber is in a
+     * scope that already holds the lock.
+     */
+    static Object unlessNested(
+            GuardedCall call,
+            Predicate<CurrentLease.@Nullable Scope> holdsLock,
+            ReactiveAdapter adapter,
+            @Nullable Object locked) {
+        return resultOf(call.method(), Flux.deferContextual(context -> {
+            CurrentLease.Scope scope = context.getOrDefault(CurrentLease.Scope.class, null);
+            if (scope == null || !holdsLock.test(scope)) {
+                return adapter.toPublisher(locked);
+            }
+            UseCount users = new UseCount(() -> {}); // the enclosing scope keeps the lock
+            return subscriber -> subscribe(() -> proceed(call, scope, users), scope, users, subscriber);
+        }));
+    }
+
+    /** Subscribes to the reactive result of a job, and waits until it terminates. */
     static void await(ReactiveAdapter adapter, Object result, Observation observation) throws Throwable {
-        await(adapter.toPublisher(result), observation);
+        await((scope, users) -> adapter.toPublisher(result), observation);
     }
 
     /** Runs a job's suspend function and waits for its coroutine to complete, even after an interrupt. */
     static void awaitSuspending(Method method, Object bean, Observation observation) throws Throwable {
-        CompletableFuture<Boolean> completed = new CompletableFuture<>();
-        UseCount users = new UseCount(() -> completed.complete(true));
-        try {
-            await(Coroutines.invoke(method, bean, Objects.requireNonNull(CurrentLease.scope()), users), observation);
-        } finally {
-            users.release();
-            // Keep the job run open until the coroutine has completed, including its finally blocks after a
-            // cancellation.
-            completed.join();
-        }
+        await((scope, users) -> Coroutines.invoke(method, bean, scope, users), observation);
     }
 
-    private static void await(Publisher<?> work, Observation observation) throws Throwable {
-        CompletableFuture<?> done = Flux.from(work)
+    private static void await(BiFunction<CurrentLease.Scope, UseCount, Publisher<?>> work, Observation observation)
+            throws Throwable {
+        CurrentLease.Scope scope = Objects.requireNonNull(CurrentLease.scope());
+        CompletableFuture<Boolean> idle = new CompletableFuture<>();
+        UseCount users = new UseCount(() -> idle.complete(true));
+        CompletableFuture<?> done = Flux.<Object>from(subscriber ->
+                        observation.scoped(() -> subscribe(() -> work.apply(scope, users), scope, users, subscriber)))
+                // A synchronous publisher does all its work inside subscribe(), so this thread must stay free to
+                // cancel it.
+                .subscribeOn(new ApplicationScheduler(Thread.currentThread().getContextClassLoader()), false)
                 .then()
-                .contextWrite(
-                        contextOf(Objects.requireNonNull(CurrentLease.scope())).put(OBSERVATION, observation))
+                .contextWrite(contextOf(scope).put(OBSERVATION, observation))
                 .toFuture();
         try {
             done.get();
@@ -168,6 +192,10 @@ final class ReactiveCalls {
             throw Objects.requireNonNullElse(e.getCause(), e);
         } finally {
             done.cancel(false); // cancels the subscription after an interrupt
+            users.release();
+            // Keep the run open until subscribe() has returned and a coroutine has completed, including its finally
+            // blocks after a cancellation.
+            idle.join();
         }
     }
 }

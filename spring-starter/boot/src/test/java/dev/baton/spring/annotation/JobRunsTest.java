@@ -44,6 +44,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** Checks how long jobs and leader methods hold their lease: for each kind of result, in direct calls and at shutdown. */
 @BatonTest
@@ -329,6 +330,85 @@ class JobRunsTest {
 
         assertThat(threads).hasSize(1);
         soon().until(() -> !threads.get(0).isAlive());
+    }
+
+    static class ReactiveJobs {
+        @Autowired
+        private Works works;
+
+        @Autowired
+        private ApplicationContext context;
+
+        /** Never leaves the thread that subscribes, and ignores interrupts. */
+        @ClusterScheduled(name = "synchronous", fixedDelayString = TEN_YEARS)
+        public Mono<Void> synchronous() {
+            CompletableFuture<String> result = works.start(CurrentLease.get());
+            return Flux.<Boolean>generate(sink -> sink.next(result.isDone()))
+                    .takeUntil(done -> done)
+                    .doOnCancel(() -> result.cancel(false))
+                    .then();
+        }
+
+        @ClusterScheduled(name = "fatal", fixedDelayString = TEN_YEARS)
+        public Mono<Void> fatal() {
+            return Mono.fromRunnable(() -> {
+                throw new NoClassDefFoundError("Printer");
+            });
+        }
+
+        @ClusterScheduled(name = "paging", fixedDelayString = TEN_YEARS)
+        public Mono<String> paging() {
+            return works.mono()
+                    .publishOn(Schedulers.parallel())
+                    .flatMap(page -> page.equals("again")
+                            ? context.getBean(ReactiveJobs.class).paging()
+                            : Mono.just(page));
+        }
+    }
+
+    @Test
+    void losingTheLockCancelsASynchronousPublisher() {
+        runner.withBean(ReactiveJobs.class).run(context -> {
+            job(context, "synchronous").runNow();
+            Work work = works.next();
+            try {
+                String lock = pathOf("synchronous") + "/lock";
+                other.sync(lock);
+                other.delete(lock + "/" + other.getChildren(lock).names().get(0));
+
+                soon().until(work.result()::isCancelled);
+            } finally {
+                work.result().complete("stop");
+            }
+        });
+    }
+
+    @Test
+    void anErrorThatReactorTreatsAsFatalFailsARunOrACall() {
+        runner.withBean(ReactiveJobs.class).run(context -> {
+            job(context, "fatal").runNow();
+            assertThat(ended("fatal", 1).get(0).message()).contains("NoClassDefFoundError");
+
+            CompletableFuture<Void> call =
+                    context.getBean(ReactiveJobs.class).fatal().toFuture();
+            assertThat(call).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("Printer");
+            soon().until(() -> !isLocked("fatal"));
+        });
+    }
+
+    @Test
+    void aReactiveRunCanCallItsOwnMethodFromAnotherThread() {
+        runner.withBean(ReactiveJobs.class).run(context -> {
+            job(context, "paging").runNow();
+            Work run = works.next();
+            run.result().complete("again");
+
+            Work nested = works.next();
+            nested.result().complete("done");
+
+            assertThat(nested.lease()).isSameAs(run.lease());
+            assertThat(ended("paging", 1).get(0).outcome()).isEqualTo(JobOutcome.DONE);
+        });
     }
 
     static class Leader {
