@@ -27,7 +27,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  *   <li><b>Graceful shutdown:</b> when the application shuts down, no new run starts, and the current one may finish
  *       within {@code spring.lifecycle.timeout-per-shutdown-phase}.
  *   <li><b>Threads:</b> each run has its own thread, which the scheduler interrupts after that timeout, or when the
- *       job's lock may be lost. It then also cancels a future, a publisher or a coroutine.
+ *       job's lock may be lost. It then also cancels a future, a publisher or a coroutine. The last two start on
+ *       Reactor's {@code boundedElastic} scheduler. Like {@code @Scheduled}, a job keeps the JVM alive until the
+ *       context is closed.
  *   <li><b>Errors:</b> the scheduler logs an exception and adds it to the history of the job.
  *   <li><b>Fencing token:</b> available from {@link CurrentLease#fencingToken()}. It increases with each run.
  * </ul>
@@ -38,7 +40,8 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>The method must have no parameters. It returns {@code void}, a {@code CompletableFuture}, a
  * {@code CompletionStage} or a publisher such as a {@code Mono}, or is a Kotlin {@code suspend} function; the run lasts
  * until that completes. It needs neither {@code @Scheduled} nor {@code @EnableScheduling}. Startup fails if it also has
- * {@code @Scheduled}, {@code @Async} or {@link LeaderOnly}. The proxy restrictions of {@link ClusterLock} apply.
+ * {@code @Scheduled}, {@code @Async}, {@code @Cacheable} or {@link LeaderOnly}. The proxy restrictions of
+ * {@link ClusterLock} apply.
  *
  * <p><b>A direct call</b> through the bean works like {@link ClusterLock} with the job's lock. It runs on the calling
  * instance, even if the job is paused, and the caller gets its result or exception. If a run is still in progress after

@@ -20,6 +20,7 @@ import dev.baton.spring.recipes.BatonJobRegistry;
 import dev.baton.testing.BatonTest;
 import dev.baton.testing.ConnectString;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
@@ -29,6 +30,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,8 +41,10 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** Checks how long jobs and leader methods hold their lease: for each kind of result, in direct calls and at shutdown. */
 @BatonTest
@@ -282,6 +286,129 @@ class JobRunsTest {
                     context.close();
                     soon().until(work.result()::isCancelled);
                 });
+    }
+
+    @Test
+    void closingWaitsForARunEvenIfEventsAreDeliveredAsynchronously() {
+        // Gives each listener its own thread, and a head start on the thread that closes the context.
+        SimpleApplicationEventMulticaster events = new SimpleApplicationEventMulticaster();
+        events.setTaskExecutor(listener -> {
+            Thread thread = new Thread(listener);
+            thread.start();
+            soon().until(() -> !thread.isAlive() || isIn(thread, "awaitStop"));
+        });
+        runner.withBean(Jobs.class)
+                .withBean("applicationEventMulticaster", SimpleApplicationEventMulticaster.class, () -> events)
+                .run(context -> {
+                    job(context, "blocking").runNow();
+                    Work work = works.next();
+
+                    Thread closing = new Thread(context::close);
+                    closing.start();
+                    soon().until(() -> !closing.isAlive() || isIn(closing, "awaitStop"));
+
+                    assertThat(work.result().complete("done"))
+                            .as("not cancelled")
+                            .isTrue();
+                    closing.join();
+                    assertThat(ended("blocking", 1).get(0).outcome()).isEqualTo(JobOutcome.DONE);
+                });
+    }
+
+    private static boolean isIn(Thread thread, String method) {
+        return Stream.of(thread.getStackTrace())
+                .anyMatch(frame -> frame.getMethodName().equals(method));
+    }
+
+    @Test
+    void jobsKeepTheProcessAliveUntilTheContextIsClosed() {
+        List<Thread> threads = new ArrayList<>();
+        runner.withBean(Jobs.class)
+                .run(context -> Thread.getAllStackTraces().keySet().stream()
+                        .filter(thread -> !thread.isDaemon() && thread.getName().contains(scope))
+                        .forEach(threads::add));
+
+        assertThat(threads).hasSize(1);
+        soon().until(() -> !threads.get(0).isAlive());
+    }
+
+    static class ReactiveJobs {
+        @Autowired
+        private Works works;
+
+        @Autowired
+        private ApplicationContext context;
+
+        /** Never leaves the thread that subscribes, and ignores interrupts. */
+        @ClusterScheduled(name = "synchronous", fixedDelayString = TEN_YEARS)
+        public Mono<Void> synchronous() {
+            CompletableFuture<String> result = works.start(CurrentLease.get());
+            return Flux.<Boolean>generate(sink -> sink.next(result.isDone()))
+                    .takeUntil(done -> done)
+                    .doOnCancel(() -> result.cancel(false))
+                    .then();
+        }
+
+        @ClusterScheduled(name = "fatal", fixedDelayString = TEN_YEARS)
+        public Mono<Void> fatal() {
+            return Mono.fromRunnable(() -> {
+                throw new NoClassDefFoundError("Printer");
+            });
+        }
+
+        @ClusterScheduled(name = "paging", fixedDelayString = TEN_YEARS)
+        public Mono<String> paging() {
+            return works.mono()
+                    .publishOn(Schedulers.parallel())
+                    .flatMap(page -> page.equals("again")
+                            ? context.getBean(ReactiveJobs.class).paging()
+                            : Mono.just(page));
+        }
+    }
+
+    @Test
+    void losingTheLockCancelsASynchronousPublisher() {
+        runner.withBean(ReactiveJobs.class).run(context -> {
+            job(context, "synchronous").runNow();
+            Work work = works.next();
+            try {
+                String lock = pathOf("synchronous") + "/lock";
+                other.sync(lock);
+                other.delete(lock + "/" + other.getChildren(lock).names().get(0));
+
+                soon().until(work.result()::isCancelled);
+            } finally {
+                work.result().complete("stop");
+            }
+        });
+    }
+
+    @Test
+    void anErrorThatReactorTreatsAsFatalFailsARunOrACall() {
+        runner.withBean(ReactiveJobs.class).run(context -> {
+            job(context, "fatal").runNow();
+            assertThat(ended("fatal", 1).get(0).message()).contains("NoClassDefFoundError");
+
+            CompletableFuture<Void> call =
+                    context.getBean(ReactiveJobs.class).fatal().toFuture();
+            assertThat(call).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("Printer");
+            soon().until(() -> !isLocked("fatal"));
+        });
+    }
+
+    @Test
+    void aReactiveRunCanCallItsOwnMethodFromAnotherThread() {
+        runner.withBean(ReactiveJobs.class).run(context -> {
+            job(context, "paging").runNow();
+            Work run = works.next();
+            run.result().complete("again");
+
+            Work nested = works.next();
+            nested.result().complete("done");
+
+            assertThat(nested.lease()).isSameAs(run.lease());
+            assertThat(ended("paging", 1).get(0).outcome()).isEqualTo(JobOutcome.DONE);
+        });
     }
 
     static class Leader {
