@@ -5,6 +5,7 @@ import dev.baton.cli.CommandException;
 import dev.baton.cli.ExitCode;
 import dev.baton.cli.backup.LogLines.Line;
 import dev.baton.cli.output.OutputFormat;
+import dev.baton.cli.output.Printer;
 import dev.baton.cli.output.Table;
 import dev.baton.server.backup.Change;
 import dev.baton.server.backup.Difference;
@@ -162,7 +163,7 @@ public final class LogCommand {
         if (text == null) {
             return "-";
         }
-        String line = text.replaceAll("\\p{Cntrl}", " ");
+        String line = Printer.oneLine(text);
         return line.length() <= TEXT_CHARS_MAX ? line : line.substring(0, TEXT_CHARS_MAX) + "...";
     }
 

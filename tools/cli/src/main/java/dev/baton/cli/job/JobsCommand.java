@@ -2,6 +2,7 @@ package dev.baton.cli.job;
 
 import dev.baton.cli.BatonCommand;
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.output.Printer;
 import dev.baton.cli.output.Table;
 import dev.baton.client.BatonClient;
 import dev.baton.recipes.scheduler.JobInspector;
@@ -119,7 +120,8 @@ public final class JobsCommand implements Callable<Integer> {
         Optional<JobRun> running = JobInspector.on(baton.client()).pause(path).running();
         baton.printer()
                 .print("Paused " + path + ".", Map.of("job", path, "paused", true, "running", running.isPresent()));
-        running.ifPresent(run -> baton.printNote("The current run on " + run.instance() + " continues."));
+        running.ifPresent(
+                run -> baton.printNote("The current run on " + Printer.oneLine(run.instance()) + " continues."));
         return ExitCode.OK;
     }
 

@@ -59,6 +59,11 @@ public final class Printer {
         return hasColours() ? colour.apply(text) : text;
     }
 
+    /** Replaces control characters, with which the data of a znode could forge lines or control the terminal. */
+    public static String oneLine(String text) {
+        return text.replaceAll("\\p{Cc}", " ");
+    }
+
     /** Fails if output has been lost. Commands with long or unbounded output call this method. */
     public void checkWritten() throws IOException {
         if (out.checkError()) {

@@ -78,8 +78,9 @@ public final class Table<T> {
                 columns.stream().filter(column -> column.title() != null).toList();
         List<List<String>> lines = new ArrayList<>();
         lines.add(shown.stream().map(column -> String.valueOf(column.title())).toList());
-        rows.forEach(row ->
-                lines.add(shown.stream().map(column -> column.text().apply(row)).toList()));
+        rows.forEach(row -> lines.add(shown.stream()
+                .map(column -> Printer.oneLine(column.text().apply(row)))
+                .toList()));
         int[] widths = new int[shown.size()];
         for (List<String> line : lines) {
             for (int i = 0; i < widths.length; i++) {

@@ -198,10 +198,8 @@ public final class QueuesCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns one short line without terminal control characters. */
     private static String cell(String text) {
-        String start = text.length() > CELL_CHARS_MAX ? text.substring(0, CELL_CHARS_MAX) + "..." : text;
-        return start.replaceAll("\\p{Cc}", " ");
+        return text.length() > CELL_CHARS_MAX ? text.substring(0, CELL_CHARS_MAX) + "..." : text;
     }
 
     private static String age(Instant since) {

@@ -40,6 +40,13 @@ class PrinterTest {
     }
 
     @Test
+    void aCellCannotForgeARowOrControlTheTerminal() {
+        StringWriter out = new StringWriter();
+        printer(out, OutputFormat.TABLE).print(TABLE, List.of(new Server("a\nb\u001b[2J", 7L, List.of())));
+        assertThat(out.toString()).isEqualTo("NAME     LAG\na b [2J  7\n");
+    }
+
+    @Test
     void eachLineOfNdjsonIsAnObject() {
         assertThat(print(OutputFormat.NDJSON))
                 .isEqualTo("{\"name\":\"a-long-name\",\"lag\":7,\"roles\":[\"x\",\"y\"]}\n"
