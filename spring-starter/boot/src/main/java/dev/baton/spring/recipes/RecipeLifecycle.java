@@ -184,12 +184,19 @@ public final class RecipeLifecycle<T> implements RecipeSource, SmartLifecycle, A
         awaitStop();
     }
 
-    private synchronized void beginStop() {
-        running.set(false);
-        T last = current.getAndSet(null);
-        if (last != null) {
-            stopping.set(new Stopping(last, stop.apply(last, stopTimeout), System.nanoTime()));
+    private void beginStop() {
+        CompletableFuture<Boolean> unlocked = new CompletableFuture<>();
+        // A thread that finds the recipe gone must also find the future to wait for.
+        synchronized (this) {
+            running.set(false);
+            T last = current.getAndSet(null);
+            if (last != null) {
+                CompletableFuture<?> stopped =
+                        unlocked.thenCompose(go -> CompletableFuture.allOf(stop.apply(last, stopTimeout)));
+                stopping.set(new Stopping(last, stopped, System.nanoTime()));
+            }
         }
+        unlocked.complete(true); // calls the application's stop function outside the lock
     }
 
     private void awaitStop() {
