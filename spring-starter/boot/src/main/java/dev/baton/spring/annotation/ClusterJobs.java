@@ -29,7 +29,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -43,8 +42,7 @@ import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Finds the methods with {@link ClusterScheduled}, and schedules them when the application is ready. */
-final class ClusterJobs
-        implements BeanPostProcessor, Ordered, RecipeSource, SmartInitializingSingleton, DisposableBean {
+final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, SmartInitializingSingleton {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterJobs.class);
 
     private final ConfigurableListableBeanFactory beans;
@@ -64,11 +62,7 @@ final class ClusterJobs
     /** The runs in progress on this instance, with the names of their jobs. */
     private final Map<FencedLease, String> runs = new ConcurrentHashMap<>();
 
-    private final CompletableFuture<Boolean> destroyed = new CompletableFuture<>();
-
-    // guarded by this
-    private boolean running;
-    private boolean keepingAlive;
+    private boolean running; // guarded by this
 
     private record Job(String name, JobSpec spec, String beanName, Object bean, Method method) {}
 
@@ -250,29 +244,10 @@ final class ClusterJobs
             if (running) {
                 found.forEach((name, job) -> scheduled.computeIfAbsent(
                         name, absent -> scheduler.schedule(job.spec(), run -> run(job, run))));
-                keepAlive();
             }
         }
         beans.getBeanProvider(RecipeListener.class)
                 .forEach(listener -> recipes().forEach(listener::onStarted));
-    }
-
-    /**
-     * Starts a non-daemon thread, as Spring's scheduler does. All of the client's threads are daemons, so an application
-     * without a web server would otherwise exit before its first run.
-     */
-    private void keepAlive() {
-        if (!keepingAlive) {
-            keepingAlive = true;
-            Thread thread = new Thread(destroyed::join, "baton-keep-alive-" + root.get());
-            thread.setDaemon(false);
-            thread.start();
-        }
-    }
-
-    @Override
-    public void destroy() {
-        destroyed.complete(true);
     }
 
     private void run(Job job, JobContext run) throws InterruptedException {

@@ -24,7 +24,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  *       letter after the last attempt.
  *   <li><b>Transactions:</b> the call goes through the bean's proxy, so a {@code @Transactional} method commits before
  *       the acknowledgement. The item is the {@link CurrentLease}, so the database fence applies if it is enabled.
- *   <li><b>Graceful shutdown:</b> listeners start when the application is ready. On shutdown, they stop taking items,
+ *   <li><b>Graceful shutdown:</b> listeners start when the application is ready, and keep the JVM alive. On shutdown, they stop taking items,
  *       and running calls get {@code spring.lifecycle.timeout-per-shutdown-phase} to finish. After that they are
  *       interrupted, and the interrupted attempt does not count.
  * </ul>

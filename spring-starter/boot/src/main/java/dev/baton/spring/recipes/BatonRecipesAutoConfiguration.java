@@ -10,7 +10,8 @@ import org.springframework.context.annotation.Bean;
 
 /**
  * Starts each {@code LeaderLatch} bean when the application is ready. Closes latch, job, queue consumer, registration
- * and group member beans before the application's thread pools shut down.
+ * and group member beans before the application's thread pools shut down. Keeps the JVM alive while
+ * the application has jobs or queue consumers.
  */
 @AutoConfiguration(after = BatonAutoConfiguration.class)
 @ConditionalOnClass(LeaderLatch.class)
@@ -23,5 +24,10 @@ public final class BatonRecipesAutoConfiguration {
         AtomicBoolean started = new AtomicBoolean();
         return RecipeLifecycle.graceful(
                 () -> RecipeBeans.start(beans, started.getAndSet(true)), RecipeBeans::closeAsync, false);
+    }
+
+    @Bean
+    KeepAlive batonKeepAlive() {
+        return new KeepAlive();
     }
 }

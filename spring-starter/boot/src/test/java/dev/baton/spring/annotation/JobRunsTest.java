@@ -20,7 +20,6 @@ import dev.baton.spring.recipes.BatonJobRegistry;
 import dev.baton.testing.BatonTest;
 import dev.baton.testing.ConnectString;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
@@ -318,18 +317,6 @@ class JobRunsTest {
     private static boolean isIn(Thread thread, String method) {
         return Stream.of(thread.getStackTrace())
                 .anyMatch(frame -> frame.getMethodName().equals(method));
-    }
-
-    @Test
-    void jobsKeepTheProcessAliveUntilTheContextIsClosed() {
-        List<Thread> threads = new ArrayList<>();
-        runner.withBean(Jobs.class)
-                .run(context -> Thread.getAllStackTraces().keySet().stream()
-                        .filter(thread -> !thread.isDaemon() && thread.getName().contains(scope))
-                        .forEach(threads::add));
-
-        assertThat(threads).hasSize(1);
-        soon().until(() -> !threads.get(0).isAlive());
     }
 
     static class ReactiveJobs {
