@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.BridgeMethodResolver;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -61,6 +62,7 @@ final class ListenerMethod {
         this.queues = queues;
         this.method = method;
         checkSignature(type);
+        checkNoValueClass();
         if (!beans.isSingleton(beanName)
                 || (beans.containsBean("scopedTarget." + beanName) && !isRefreshScoped(beanName))) {
             throw refusal("the bean " + beanName + " is not a singleton", "Move the method to a singleton bean.");
@@ -131,10 +133,15 @@ final class ListenerMethod {
         if (parameters.length == 0 || items > 1 || parameters.length - items > 1) {
             throw refusal("its parameters are not supported", "Declare the payload, a WorkItem of it, or both.");
         }
+        // Bridge methods and lambdas have no generic types, so Jackson would deserialize the payload as a map.
+        Method declaration = type.isSynthetic()
+                ? ClassUtils.getInterfaceMethodIfPossible(method, type)
+                : BridgeMethodResolver.findBridgedMethod(method);
         ResolvableType payload = null;
         ResolvableType ofItem = ResolvableType.NONE;
         for (int i = 0; i < parameters.length; i++) {
-            ResolvableType parameter = ResolvableType.forType(resolve(method.getGenericParameterTypes()[i], type));
+            ResolvableType parameter =
+                    ResolvableType.forType(resolve(declaration.getGenericParameterTypes()[i], type));
             if (parameters[i] == WorkItem.class) {
                 ofItem = parameter.getType() instanceof Class ? ResolvableType.NONE : parameter.getGeneric(0);
             } else {
@@ -150,6 +157,18 @@ final class ListenerMethod {
             throw unknownPayload();
         }
         return payload.getType();
+    }
+
+    /** Kotlin replaces a parameter of a value class with its content, and appends a hash to the method's name. */
+    private void checkNoValueClass() {
+        if (KotlinDetector.isKotlinType(method.getDeclaringClass())
+                && method.getName().matches(".+-[\\w-]{7}(\\$.+)?")
+                && Arrays.stream(method.getParameterTypes())
+                        .anyMatch(raw -> raw == String.class || raw == byte[].class)) {
+            throw refusal(
+                    "the payload is a Kotlin value class, whose content would be the undecoded JSON",
+                    "Declare only a WorkItem of the value class, or use a data class.");
+        }
     }
 
     /**

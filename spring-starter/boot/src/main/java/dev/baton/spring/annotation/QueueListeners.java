@@ -20,6 +20,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -60,6 +62,9 @@ final class QueueListeners
             String name = ScopedProxyUtils.isScopedTarget(beanName)
                     ? ScopedProxyUtils.getOriginalBeanName(beanName)
                     : beanName;
+            if (bean instanceof FactoryBean) {
+                name = BeanFactory.FACTORY_BEAN_PREFIX + name; // the plain name stands for its product
+            }
             Set<String> names = listening;
             if (names == null) {
                 created.put(name, type);
@@ -90,7 +95,13 @@ final class QueueListeners
     @Override
     public void afterSingletonsInstantiated() {
         Set<String> names = new HashSet<>();
-        Annotated.beanTypes(beans).forEach((name, known) -> {
+        Map<String, Class<?>> types = Annotated.beanTypes(beans);
+        created.forEach((name, type) -> {
+            if (name.startsWith(BeanFactory.FACTORY_BEAN_PREFIX) && beans.containsBean(name)) {
+                types.put(name, type);
+            }
+        });
+        types.forEach((name, known) -> {
             // If the bean has an interface-based proxy, its type hides the methods of the target class.
             Object singleton = beans.getSingleton(name);
             Class<?> type = singleton != null && AopUtils.isJdkDynamicProxy(singleton)

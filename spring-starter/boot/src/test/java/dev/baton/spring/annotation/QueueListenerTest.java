@@ -407,13 +407,49 @@ class QueueListenerTest {
 
     static class BatchLines extends OfBatch<Line> {}
 
+    abstract static class NotPublic<T> extends Recorder {
+        @QueueListener("${queue}")
+        public void receive(List<T> payload) {
+            received.complete(payload.get(0));
+        }
+    }
+
+    /** The compiler gives this class a bridge method that has the annotation, but no generic types. */
+    public static class BridgedLines extends NotPublic<Line> {}
+
     @ParameterizedTest
-    @ValueSource(classes = {WildcardLines.class, ArrayLines.class, BatchLines.class})
+    @ValueSource(classes = {WildcardLines.class, ArrayLines.class, BatchLines.class, BridgedLines.class})
     void typeVariablesAreResolvedAnywhereInThePayloadType(Class<? extends Recorder> type) {
         runner.withBean(type).run(context -> {
             context.getBean(QueueTemplate.class).put(queue, List.of(new Line("tea")));
             assertThat(context.getBean(type).received.get(60, TimeUnit.SECONDS)).isEqualTo(new Line("tea"));
         });
+    }
+
+    interface OfLines {
+        @QueueListener("${queue}")
+        void receive(List<Line> lines);
+    }
+
+    @Test
+    void aLambdaGetsThePayloadTypeOfItsInterface() {
+        CompletableFuture<Object> received = new CompletableFuture<>();
+        runner.withBean(OfLines.class, () -> received::complete).run(context -> {
+            context.getBean(QueueTemplate.class).put(queue, List.of(new Line("tea")));
+            assertThat(received.get(60, TimeUnit.SECONDS)).isEqualTo(List.of(new Line("tea")));
+        });
+    }
+
+    interface Receiver<T> {
+        @QueueListener("${queue}")
+        void receive(T payload);
+    }
+
+    @Test
+    void aLambdaWhosePayloadTypeIsErasedFailsTheStart() {
+        Receiver<Line> lambda = line -> {};
+        runner.withBean(Receiver.class, () -> lambda)
+                .run(context -> assertThat(context).getFailure().hasMessageContaining("cannot be determined"));
     }
 
     interface Shipping {}
@@ -445,6 +481,27 @@ class QueueListenerTest {
             context.getBean(QueueTemplate.class).put(queue, "item");
             Recorder shipper = (Recorder) context.getBean(Customer.class).shipping();
             assertThat(shipper.received.get(60, TimeUnit.SECONDS)).isEqualTo("item");
+        });
+    }
+
+    static class ListeningFactory extends Shipper implements FactoryBean<StringBuilder> {
+        @Override
+        public StringBuilder getObject() {
+            return new StringBuilder();
+        }
+
+        @Override
+        public Class<?> getObjectType() {
+            return StringBuilder.class;
+        }
+    }
+
+    @Test
+    void aListenerIsFoundInAFactoryBeanItself() {
+        runner.withBean(ListeningFactory.class).run(context -> {
+            context.getBean(QueueTemplate.class).put(queue, "item");
+            assertThat(context.getBean(ListeningFactory.class).received.get(60, TimeUnit.SECONDS))
+                    .isEqualTo("item");
         });
     }
 
