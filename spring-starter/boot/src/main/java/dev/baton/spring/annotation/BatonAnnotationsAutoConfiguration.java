@@ -155,7 +155,7 @@ public final class BatonAnnotationsAutoConfiguration {
 
     @Bean
     RecipeLifecycle<LeaderGates> batonLeaders(LeaderGates gates) {
-        return new RecipeLifecycle<>(gates::start, LeaderGates::closeAsync);
+        return RecipeLifecycle.graceful(gates::start, LeaderGates::closeAsync);
     }
 
     @Bean

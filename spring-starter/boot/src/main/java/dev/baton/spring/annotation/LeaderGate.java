@@ -49,7 +49,11 @@ final class LeaderGate {
     /** Opens when this instance first becomes the leader, sees another leader, or leaves the election. */
     private final CountDownLatch firstResult = new CountDownLatch(1);
 
+    /** Completes once the gate is closing, when no method is running any more or the time for that is over. */
+    private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
+
     // guarded by the lock
+    private boolean closing;
     private @Nullable Leadership current;
     private final Set<Visit> running = new HashSet<>();
 
@@ -84,6 +88,7 @@ final class LeaderGate {
             } finally {
                 lock.unlock();
             }
+            checkDrained();
         }
     }
 
@@ -260,13 +265,17 @@ final class LeaderGate {
         }
     }
 
-    /** Admits a method call, or returns null if it may not run now. Call {@link Visit#exit} after the method. */
+    /**
+     * Admits a method call, or returns null if it may not run now. Call {@link Visit#exit} after the method.
+     *
+     * @param caller the scope of the caller. While the gate is closing, only a running method can make further calls
+     */
     @Nullable
-    Visit enter() {
+    Visit enter(CurrentLease.@Nullable Scope caller) {
         lock.lock();
         try {
             Leadership now = current;
-            if (now == null || !now.isHeld()) {
+            if (now == null || !now.isHeld() || (closing && !isInside(caller, now))) {
                 return null;
             }
             Visit visit = new Visit(now);
@@ -277,9 +286,38 @@ final class LeaderGate {
         }
     }
 
-    /** Leaves the election. The future completes when all running methods have finished. */
-    CompletableFuture<Void> closeAsync() {
+    private static boolean isInside(CurrentLease.@Nullable Scope scope, Leadership leadership) {
+        return scope != null && (scope.lease().equals(leadership) || isInside(scope.outer(), leadership));
+    }
+
+    /**
+     * Leaves the election after the running methods have finished, or after the timeout. They could not commit their
+     * transactions without the leadership. The future completes when all of them have finished.
+     */
+    CompletableFuture<Void> closeAsync(Duration timeout) {
+        lock.lock();
+        try {
+            closing = true;
+        } finally {
+            lock.unlock();
+        }
         firstResult.countDown();
-        return latch.closeAsync();
+        checkDrained();
+        RecipeContext.Timer timer =
+                RecipeContext.of(client).scheduleOffLoop(timeout.toNanos(), () -> drained.complete(false));
+        drained.thenRun(timer::cancel);
+        return drained.thenCompose(inTime -> latch.closeAsync());
+    }
+
+    private void checkDrained() {
+        lock.lock();
+        try {
+            if (!closing || !running.isEmpty()) {
+                return;
+            }
+        } finally {
+            lock.unlock();
+        }
+        drained.complete(true);
     }
 }

@@ -107,6 +107,9 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
 
     LeaderGates start() {
         synchronized (this) {
+            if (stopped) {
+                gates.clear(); // kept until now for the nested calls of methods that were still running
+            }
             stopped = false;
         }
         ready.complete(true);
@@ -114,7 +117,7 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
         return this;
     }
 
-    /** Returns the gate of an election, or null if the application has stopped or has no client. */
+    /** Returns the gate of an election, or null if the application has no client or stopped before joining. */
     private @Nullable LeaderGate join(String name) {
         LeaderGate gate = gates.get(name);
         if (gate != null || stopped) {
@@ -148,20 +151,20 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
         return gates.values().stream().map(LeaderGate::latch);
     }
 
-    CompletableFuture<Void> closeAsync() {
+    CompletableFuture<Void> closeAsync(Duration timeout) {
         List<LeaderGate> open;
         synchronized (this) {
             stopped = true;
             open = List.copyOf(gates.values());
-            gates.clear();
         }
-        return CompletableFuture.allOf(open.stream().map(LeaderGate::closeAsync).toArray(CompletableFuture[]::new));
+        return CompletableFuture.allOf(
+                open.stream().map(gate -> gate.closeAsync(timeout)).toArray(CompletableFuture[]::new));
     }
 
     /** Leaves the elections that early calls have joined, if the application fails before it is ready. */
     @Override
     public void destroy() {
-        var unused = closeAsync();
+        var unused = closeAsync(Duration.ZERO);
     }
 
     @Override
@@ -174,7 +177,7 @@ final class LeaderGates implements MethodInterceptor, RecipeSource, SmartInitial
             return ReactiveCalls.whileLeader(call, beans.getBeanClassLoader(), () -> decidedGate(name, call));
         }
         LeaderGate gate = decidedGate(name, call);
-        LeaderGate.Visit visit = gate == null ? null : gate.enter();
+        LeaderGate.Visit visit = gate == null ? null : gate.enter(CurrentLease.scope());
         if (visit == null) {
             LOG.debug("skipping a method because this instance is not the leader election={}", name);
             return method.getReturnType() == void.class ? null : CompletableFuture.completedFuture(null);

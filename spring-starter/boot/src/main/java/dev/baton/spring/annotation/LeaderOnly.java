@@ -25,7 +25,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  *       {@code baton.first-election-timeout} after the instance joined. Without a result, it is skipped with a warning.
  *       Later calls never wait, so a call during a failover does not run on any instance.
  *   <li><b>Graceful handover:</b> when the application shuts down or another instance requests leadership, running
- *       methods finish before another instance can become the leader.
+ *       methods finish before another instance can become the leader. On shutdown, they keep the leadership for up to
+ *       {@code spring.lifecycle.timeout-per-shutdown-phase}, so their transactions commit. A request from another
+ *       instance ends it immediately, so they roll back.
  *   <li><b>Leadership lost:</b> if the session expires, another instance can become the leader while the method is
  *       still running. A transaction that the method started is then rolled back. Pass
  *       {@link CurrentLease#fencingToken()} to other resources.

@@ -131,12 +131,12 @@ final class ReactiveCalls {
         Flux<Object> work = Mono.fromCallable(() -> Optional.ofNullable(gate.call()))
                 .subscribeOn(scheduler)
                 .flatMapMany(found -> Flux.deferContextual(context -> {
-                    LeaderGate.Visit visit = found.map(LeaderGate::enter).orElse(null);
+                    CurrentLease.Scope caller = context.getOrDefault(CurrentLease.Scope.class, null);
+                    LeaderGate.Visit visit = found.map(one -> one.enter(caller)).orElse(null);
                     if (visit == null) {
                         return Flux.empty();
                     }
-                    CurrentLease.Scope scope = new CurrentLease.Scope(
-                            visit.leadership(), null, context.getOrDefault(CurrentLease.Scope.class, null));
+                    CurrentLease.Scope scope = new CurrentLease.Scope(visit.leadership(), null, caller);
                     UseCount users = new UseCount(visit::exit);
                     return untilLost(call, scope, users, visit.lost(), scheduler)
                             .doFinally(signal -> users.release());
