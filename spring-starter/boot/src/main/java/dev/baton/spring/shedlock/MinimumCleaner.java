@@ -5,7 +5,9 @@ import dev.baton.client.NodeData;
 import dev.baton.client.RecipeContext;
 import dev.baton.client.error.BadVersionException;
 import dev.baton.client.error.BatonException;
+import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
+import dev.baton.client.error.NotEmptyException;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import java.nio.charset.StandardCharsets;
@@ -148,6 +150,9 @@ final class MinimumCleaner {
                     .commit();
         } catch (NoNodeException | BadVersionException e) {
             // Another cleaner was faster, or a new holder has written its minimum and will clean it up.
+        } catch (NoAuthException | NotEmptyException e) {
+            // Every pass would fail at this znode, so continue with the others.
+            LOG.warn("cannot clean up a ShedLock znode path={} reason={}", path, e.toString());
         } catch (NumberFormatException e) {
             LOG.warn("a ShedLock znode does not contain a duration; delete it to let its task run path={}", path);
         }

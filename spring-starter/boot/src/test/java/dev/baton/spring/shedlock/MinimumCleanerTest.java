@@ -8,6 +8,9 @@ import dev.baton.client.ClientOptions;
 import dev.baton.client.CreateOptions;
 import dev.baton.client.RequestListener;
 import dev.baton.client.error.BatonException;
+import dev.baton.data.Acl;
+import dev.baton.data.AclId;
+import dev.baton.data.Perms;
 import dev.baton.testing.BatonTest;
 import dev.baton.testing.ConnectString;
 import java.nio.charset.StandardCharsets;
@@ -58,6 +61,22 @@ class MinimumCleanerTest {
         new MinimumCleaner(client, root).clean();
 
         assertThat(minimums()).containsExactly("running#minimum");
+    }
+
+    @Test
+    void aMinimumThatCannotBeDeletedDoesNotKeepTheOthers() {
+        write("over", 0);
+        write("with-child", 0);
+        client.create(root + "/with-child#minimum/child", new byte[0]);
+        client.create(root + "/corrupt#minimum", new byte[0]);
+        client.create(
+                root + "/unreadable#minimum",
+                new byte[0],
+                CreateOptions.DEFAULT.withAcl(List.of(new Acl(Perms.WRITE, AclId.ANYONE))));
+
+        new MinimumCleaner(client, root).clean();
+
+        assertThat(minimums()).containsExactlyInAnyOrder("with-child#minimum", "corrupt#minimum", "unreadable#minimum");
     }
 
     /** Between the cleaner's read and its deletion, another cleaner passes by and a new holder takes the task. */
