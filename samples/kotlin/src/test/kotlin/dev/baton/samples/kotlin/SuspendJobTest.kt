@@ -11,18 +11,27 @@ import dev.baton.spring.recipes.BatonJobRegistry
 import dev.baton.testing.BatonTest
 import dev.baton.testing.ConnectString
 import kotlinx.coroutines.CompletableDeferred
+import kotlinx.coroutines.Deferred
+import kotlinx.coroutines.NonCancellable
 import kotlinx.coroutines.async
+import kotlinx.coroutines.awaitCancellation
 import kotlinx.coroutines.channels.Channel
 import kotlinx.coroutines.delay
+import kotlinx.coroutines.flow.Flow
+import kotlinx.coroutines.flow.emptyFlow
+import kotlinx.coroutines.flow.flow
 import kotlinx.coroutines.runBlocking
+import kotlinx.coroutines.withContext
 import org.junit.jupiter.api.AfterAll
 import org.junit.jupiter.api.Assertions.assertEquals
 import org.junit.jupiter.api.Assertions.assertTrue
 import org.junit.jupiter.api.Test
 import org.junit.jupiter.api.TestInstance
 import org.junit.jupiter.api.Timeout
+import org.junit.jupiter.api.assertThrows
 import org.springframework.boot.WebApplicationType
 import org.springframework.boot.builder.SpringApplicationBuilder
+import org.springframework.context.annotation.AnnotationConfigApplicationContext
 
 /** One execution of a suspend function, which the test completes. */
 class Execution(val lease: FencedLease, val end: CompletableDeferred<Unit> = CompletableDeferred())
@@ -37,12 +46,39 @@ open class Reports {
     @LeaderOnly("reports")
     open suspend fun send() = execute()
 
+    @ClusterScheduled(name = "export", fixedDelayString = "3650d")
+    open fun export(): Flow<Unit> {
+        val lease = CurrentLease.get()
+        return flow {
+            try {
+                started.send(Execution(lease))
+                awaitCancellation()
+            } finally {
+                val cleanUp = Execution(lease)
+                withContext(NonCancellable) {
+                    started.send(cleanUp)
+                    cleanUp.end.await()
+                }
+            }
+        }
+    }
+
     private suspend fun execute() {
         delay(1)
         val execution = Execution(CurrentLease.get())
         started.send(execution)
         execution.end.await()
     }
+}
+
+open class DeferredJob {
+    @ClusterScheduled(name = "deferred", cron = "@daily")
+    open fun work(): Deferred<Unit> = CompletableDeferred()
+}
+
+open class SuspendingFlowJob {
+    @ClusterScheduled(name = "flow", cron = "@daily")
+    open suspend fun work(): Flow<Unit> = emptyFlow()
 }
 
 /** Checks `@ClusterScheduled` and `@LeaderOnly` on suspend functions. */
@@ -76,6 +112,34 @@ class SuspendJobTest(@ConnectString servers: String) {
         assertTrue("no paper" in run.message(), run.message())
         assertEquals(execution.lease.fencingToken(), run.fencingToken())
     }
+
+    @Test
+    fun `a cancelled flow keeps its run open during its clean-up`() = runBlocking {
+        val job = context.getBean(BatonJobRegistry::class.java).get("export")
+        job.runNow()
+        reports.started.receive()
+        val closed = job.closeAsync()
+        val cleanUp = reports.started.receive()
+        val outcomes = List(20) { job.history().single().outcome() } // gives a premature end time to be recorded
+        cleanUp.end.complete(Unit)
+        closed.join()
+
+        assertEquals(setOf(JobOutcome.RUNNING), outcomes.toSet())
+    }
+
+    @Test
+    fun `a Deferred is rejected, since the loss of the lock would not cancel it`() {
+        assertTrue("returns a Deferred" in startupFailureOf(DeferredJob::class.java))
+    }
+
+    @Test
+    fun `a suspend function that returns a flow is rejected, since the flow would outlive a cancelled run`() {
+        assertTrue("returns a Flow" in startupFailureOf(SuspendingFlowJob::class.java))
+    }
+
+    private fun startupFailureOf(bean: Class<*>) = assertThrows<RuntimeException> {
+        AnnotationConfigApplicationContext(BatonAnnotationsAutoConfiguration::class.java, bean).close()
+    }.message.orEmpty()
 
     @Test
     fun `the leader runs the coroutine and the caller gets its failure`() = runBlocking {

@@ -18,6 +18,7 @@ import kotlinx.coroutines.cancelAndJoin
 import kotlinx.coroutines.delay
 import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.flow
+import kotlinx.coroutines.flow.flowOn
 import kotlinx.coroutines.flow.toList
 import kotlinx.coroutines.future.await
 import kotlinx.coroutines.launch
@@ -39,6 +40,12 @@ open class Payments {
 
     @ClusterLock(name = "payments", key = "#account", timeout = "0s")
     open suspend fun tryPay(account: String) = delay(1)
+
+    @ClusterLock(name = "payments", key = "#account", timeout = "60s")
+    open fun export(account: String, work: suspend (FencedLease) -> Unit): Flow<Unit> {
+        val lease = CurrentLease.get()
+        return flow { emit(work(lease)) }.flowOn(Dispatchers.IO)
+    }
 
     @ClusterLock(name = "payments", key = "#account", timeout = "60s")
     open suspend fun statements(account: String): Flow<Boolean> {
@@ -128,6 +135,30 @@ class SuspendLockTest(private val client: BatonClient) {
 
         assertTrue(held)
         assertEquals("next", payments.pay("cancelled") { "next" })
+    }
+
+    @Test
+    fun `a cancelled flow keeps the lock during its clean-up`() = runBlocking {
+        val inside = CompletableDeferred<FencedLease>()
+        val cleanedUp = CompletableDeferred<Unit>()
+        val export = launch {
+            payments.export("flow") { lease ->
+                try {
+                    inside.complete(lease)
+                    awaitCancellation()
+                } finally {
+                    withContext(NonCancellable) { cleanedUp.await() }
+                }
+            }.toList()
+        }
+        val lease = inside.await()
+
+        export.cancelAndJoin()
+        val locked = isLocked("flow") && lease.isHeld
+        cleanedUp.complete(Unit)
+
+        assertTrue(locked)
+        assertEquals(listOf(Unit), payments.export("flow") {}.toList())
     }
 
     @Test

@@ -12,6 +12,8 @@ import kotlin.coroutines.CoroutineContext;
 import kotlinx.coroutines.Dispatchers;
 import kotlinx.coroutines.Job;
 import kotlinx.coroutines.ThreadContextElement;
+import kotlinx.coroutines.flow.Flow;
+import kotlinx.coroutines.flow.FlowKt;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.springframework.core.CoroutinesUtils;
@@ -52,6 +54,13 @@ final class Coroutines {
     static Publisher<?> invoke(Method method, Object bean, CurrentLease.Scope scope, UseCount users) {
         CoroutineContext context = Dispatchers.getUnconfined().plus(new Lease(scope, users));
         return CoroutinesUtils.invokeSuspendingFunction(context, method, bean, new Object[1]);
+    }
+
+    /** Returns a flow that attaches a lease to the coroutine that collects it. */
+    static Object flowWithLease(Object flow, CurrentLease.Scope scope, UseCount users) {
+        // Without cancellable() in between, Kotlin would merge this flowOn with one that ends the flow, and the lease
+        // would see only a child Job.
+        return FlowKt.flowOn(FlowKt.cancellable((Flow<?>) flow), new Lease(scope, users));
     }
 
     /** Sets the lease on each thread while the coroutine, or one of its children, runs there. */

@@ -109,7 +109,7 @@ final class ReactiveCalls {
         try {
             ReactiveAdapter adapter = ResultCheck.adapterOf(call.method().getReturnType());
             if (adapter != null) {
-                return adapter.toPublisher(call.proceed());
+                return publisherOf(adapter, call.proceed(), scope, users);
             }
             Object result = call.body().proceed(Coroutines.withLease(call.arguments(), scope, users));
             // Spring normally returns a publisher for a suspend function, but another interceptor may return a plain
@@ -118,6 +118,14 @@ final class ReactiveCalls {
         } catch (Throwable e) {
             return Mono.error(e);
         }
+    }
+
+    private static Publisher<?> publisherOf(
+            ReactiveAdapter adapter, @Nullable Object result, CurrentLease.Scope scope, UseCount users) {
+        return adapter.toPublisher(
+                result != null && adapter.getReactiveType().getName().equals(ResultCheck.FLOW)
+                        ? Coroutines.flowWithLease(result, scope, users)
+                        : result);
     }
 
     /**
@@ -165,7 +173,7 @@ final class ReactiveCalls {
 
     /** Subscribes to the reactive result of a job, and waits until it terminates. */
     static void await(ReactiveAdapter adapter, Object result, Observation observation) throws Throwable {
-        await((scope, users) -> adapter.toPublisher(result), observation);
+        await((scope, users) -> publisherOf(adapter, result, scope, users), observation);
     }
 
     /** Runs a job's suspend function and waits for its coroutine to complete, even after an interrupt. */

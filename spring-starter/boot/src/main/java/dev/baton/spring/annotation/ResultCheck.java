@@ -18,6 +18,9 @@ import org.springframework.util.ClassUtils;
 final class ResultCheck {
     static final String FLOW = "kotlinx.coroutines.flow.Flow";
 
+    /** Spring adapts it to a publisher, but cancelling that publisher does not cancel the coroutine. */
+    private static final String KOTLIN_DEFERRED = "kotlinx.coroutines.Deferred";
+
     /** Types that do their work after the method has returned. Most come from optional libraries. */
     private static final Set<String> DEFERRED = Set.of(
             "java.util.Iterator",
@@ -50,6 +53,13 @@ final class ResultCheck {
         boolean suspending = KotlinDetector.isSuspendingFunction(method);
         checkObservable(method, annotation, suspending);
         Class<?> type = new MethodParameter(method, -1).getParameterType();
+        if (annotation != ClusterLock.class && suspending && FLOW.equals(type.getName())) {
+            throw ProxyCheck.refusal(
+                    annotation,
+                    method,
+                    "the suspend function returns a Flow, whose end cannot be observed after a cancellation",
+                    "Remove suspend, or collect the flow in the function.");
+        }
         boolean completionOnly = type == void.class
                 || (suspending && (type == Void.class || type.getName().equals("kotlin.Unit")))
                 || isDeferred(type)
@@ -89,7 +99,9 @@ final class ResultCheck {
                 ? FLOW.equals(type.getName())
                 : type == CompletableFuture.class
                         || type == CompletionStage.class
-                        || (adapter != null && type.isAssignableFrom(adapter.getReactiveType()));
+                        || (adapter != null
+                                && type.isAssignableFrom(adapter.getReactiveType())
+                                && !KOTLIN_DEFERRED.equals(type.getName()));
         Class<?> deferred = !awaited && (adapter != null || isDeferred(type)) ? type : deferredIn(result, 1);
         if (deferred != null) {
             throw ProxyCheck.refusal(
