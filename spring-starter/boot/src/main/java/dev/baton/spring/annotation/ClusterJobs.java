@@ -62,6 +62,9 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
     /** The runs in progress on this instance, with the names of their jobs. */
     private final Map<FencedLease, String> runs = new ConcurrentHashMap<>();
 
+    /** The runs whose call has not reached the job's method yet. */
+    private final Set<FencedLease> starting = ConcurrentHashMap.newKeySet();
+
     private boolean running; // guarded by this
 
     private record Job(String name, JobSpec spec, String beanName, Object bean, Method method) {}
@@ -209,6 +212,11 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
         return false;
     }
 
+    /** Returns true for the first call in a run, which is the scheduler's, and false for those that the job makes. */
+    boolean claimFirstCall(CurrentLease.@Nullable Scope scope) {
+        return scope != null && (starting.remove(scope.lease()) || claimFirstCall(scope.outer()));
+    }
+
     /** Returns the locks that a direct call needs. */
     List<String> lockPathsOf(GuardedCall call) {
         if (client() == null) {
@@ -255,6 +263,7 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
                 .contextualName("run job " + job.name())
                 .lowCardinalityKeyValue("job", job.name());
         runs.put(run, job.name());
+        starting.add(run);
         try {
             CurrentLease.call(run, null, () -> {
                 observation.observeChecked(() -> invoke(job, observation));
@@ -266,6 +275,7 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
             throw new UndeclaredThrowableException(e, e.toString());
         } finally {
             runs.remove(run);
+            starting.remove(run);
         }
     }
 

@@ -31,16 +31,16 @@ final class JobCallInterceptor implements MethodInterceptor {
     public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
         GuardedCall call = GuardedCall.of(invocation);
         Predicate<CurrentLease.@Nullable Scope> isInRun = scope -> jobs.isInRunOf(call.method(), scope);
-        if (isInRun.test(CurrentLease.scope())) {
-            return invocation.proceed();
-        }
-        Object locked = lock(jobs.lockPathsOf(call), call);
-        // A run's operators can be on any thread, so only the subscriber's context shows that a publisher belongs to
-        // it.
+        CurrentLease.Scope caller = CurrentLease.scope();
         ReactiveAdapter adapter = ResultCheck.adapterOf(call.method().getReturnType());
-        return adapter != null && adapter.getDescriptor().isDeferred()
-                ? ReactiveCalls.unlessNested(call, isInRun, adapter, locked)
-                : locked;
+        if (adapter == null || !adapter.getDescriptor().isDeferred()) {
+            return isInRun.test(caller) ? invocation.proceed() : lock(jobs.lockPathsOf(call), call);
+        }
+        // A publisher can be subscribed on any thread, also after the run that created it, so only the subscription
+        // shows whether it belongs to a run.
+        return isInRun.test(caller) && jobs.claimFirstCall(caller)
+                ? invocation.proceed()
+                : ReactiveCalls.unlessNested(call, isInRun, adapter, lock(jobs.lockPathsOf(call), call));
     }
 
     /** Acquires the locks of all of the method's jobs, nested in order. */

@@ -153,16 +153,18 @@ final class ReactiveCalls {
     }
 
     /**
-     * Returns a publisher that subscribes to the locked call, or calls the method directly if its subscriber is in a
-     * scope that already holds the lock.
+     * Returns a publisher that subscribes to the locked call, or calls the method directly if its subscriber or its
+     * creator is in a scope that holds the lock at the time of the subscription.
      */
     static Object unlessNested(
             GuardedCall call,
             Predicate<CurrentLease.@Nullable Scope> holdsLock,
             ReactiveAdapter adapter,
             @Nullable Object locked) {
+        CurrentLease.Scope creator = CurrentLease.scope();
         return resultOf(call.method(), Flux.deferContextual(context -> {
-            CurrentLease.Scope scope = context.getOrDefault(CurrentLease.Scope.class, null);
+            CurrentLease.Scope subscribing = context.getOrDefault(CurrentLease.Scope.class, null);
+            CurrentLease.Scope scope = holdsLock.test(subscribing) ? subscribing : creator;
             if (scope == null || !holdsLock.test(scope)) {
                 return adapter.toPublisher(locked);
             }

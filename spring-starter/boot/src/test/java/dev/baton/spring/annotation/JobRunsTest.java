@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
@@ -75,6 +76,7 @@ class JobRunsTest {
 
     static class Works {
         private final BlockingQueue<Work> started = new LinkedBlockingQueue<>();
+        private final AtomicReference<Mono<String>> followUp = new AtomicReference<>();
 
         CompletableFuture<String> start(FencedLease lease) {
             Work work = new Work(lease, new CompletableFuture<>());
@@ -343,6 +345,15 @@ class JobRunsTest {
             });
         }
 
+        @ClusterScheduled(name = "repeating", fixedDelayString = TEN_YEARS)
+        public Mono<String> repeating() {
+            if (works.followUp.getAndSet(Mono.empty()) != null) {
+                return works.mono();
+            }
+            works.followUp.set(context.getBean(ReactiveJobs.class).repeating());
+            return Mono.empty();
+        }
+
         @ClusterScheduled(name = "paging", fixedDelayString = TEN_YEARS)
         public Mono<String> paging() {
             return works.mono()
@@ -380,6 +391,24 @@ class JobRunsTest {
                     context.getBean(ReactiveJobs.class).fatal().toFuture();
             assertThat(call).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("Printer");
             soon().until(() -> !isLocked("fatal"));
+        });
+    }
+
+    @Test
+    void aPublisherThatARunCreatesTakesTheLockIfItIsSubscribedLater() {
+        runner.withBean(ReactiveJobs.class).run(context -> {
+            job(context, "repeating").runNow();
+            JobRun run = ended("repeating", 1).get(0);
+
+            CompletableFuture<String> call = works.followUp.get().toFuture();
+            soon().until(() -> call.isDone() || !works.started.isEmpty());
+
+            assertThat(call).isNotDone();
+            Work work = works.next();
+            assertThat(work.lease().fencingToken()).isGreaterThan(run.fencingToken());
+            assertThat(isLocked("repeating")).isTrue();
+            work.result().complete("done");
+            assertThat(call).succeedsWithin(PATIENCE);
         });
     }
 
