@@ -109,7 +109,7 @@ final class ReactiveCalls {
         try {
             ReactiveAdapter adapter = ResultCheck.adapterOf(call.method().getReturnType());
             if (adapter != null) {
-                return adapter.toPublisher(call.proceed());
+                return publisherOf(adapter, call.proceed(), scope, users);
             }
             Object result = call.body().proceed(Coroutines.withLease(call.arguments(), scope, users));
             // Spring normally returns a publisher for a suspend function, but another interceptor may return a plain
@@ -118,6 +118,14 @@ final class ReactiveCalls {
         } catch (Throwable e) {
             return Mono.error(e);
         }
+    }
+
+    private static Publisher<?> publisherOf(
+            ReactiveAdapter adapter, @Nullable Object result, CurrentLease.Scope scope, UseCount users) {
+        return adapter.toPublisher(
+                result != null && adapter.getReactiveType().getName().equals(ResultCheck.FLOW)
+                        ? Coroutines.flowWithLease(result, scope, users)
+                        : result);
     }
 
     /**
@@ -131,12 +139,12 @@ final class ReactiveCalls {
         Flux<Object> work = Mono.fromCallable(() -> Optional.ofNullable(gate.call()))
                 .subscribeOn(scheduler)
                 .flatMapMany(found -> Flux.deferContextual(context -> {
-                    LeaderGate.Visit visit = found.map(LeaderGate::enter).orElse(null);
+                    CurrentLease.Scope caller = context.getOrDefault(CurrentLease.Scope.class, null);
+                    LeaderGate.Visit visit = found.map(one -> one.enter(caller)).orElse(null);
                     if (visit == null) {
                         return Flux.empty();
                     }
-                    CurrentLease.Scope scope = new CurrentLease.Scope(
-                            visit.leadership(), null, context.getOrDefault(CurrentLease.Scope.class, null));
+                    CurrentLease.Scope scope = new CurrentLease.Scope(visit.leadership(), null, caller);
                     UseCount users = new UseCount(visit::exit);
                     return untilLost(call, scope, users, visit.lost(), scheduler)
                             .doFinally(signal -> users.release());
@@ -145,16 +153,18 @@ final class ReactiveCalls {
     }
 
     /**
-     * Returns a publisher that subscribes to the locked call, or calls the method directly if its subscriber is in a
-     * scope that already holds the lock.
+     * Returns a publisher that subscribes to the locked call, or calls the method directly if its subscriber or its
+     * creator is in a scope that holds the lock at the time of the subscription.
      */
     static Object unlessNested(
             GuardedCall call,
             Predicate<CurrentLease.@Nullable Scope> holdsLock,
             ReactiveAdapter adapter,
             @Nullable Object locked) {
+        CurrentLease.Scope creator = CurrentLease.scope();
         return resultOf(call.method(), Flux.deferContextual(context -> {
-            CurrentLease.Scope scope = context.getOrDefault(CurrentLease.Scope.class, null);
+            CurrentLease.Scope subscribing = context.getOrDefault(CurrentLease.Scope.class, null);
+            CurrentLease.Scope scope = holdsLock.test(subscribing) ? subscribing : creator;
             if (scope == null || !holdsLock.test(scope)) {
                 return adapter.toPublisher(locked);
             }
@@ -165,7 +175,7 @@ final class ReactiveCalls {
 
     /** Subscribes to the reactive result of a job, and waits until it terminates. */
     static void await(ReactiveAdapter adapter, Object result, Observation observation) throws Throwable {
-        await((scope, users) -> adapter.toPublisher(result), observation);
+        await((scope, users) -> publisherOf(adapter, result, scope, users), observation);
     }
 
     /** Runs a job's suspend function and waits for its coroutine to complete, even after an interrupt. */
