@@ -23,7 +23,6 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -133,7 +132,9 @@ class JobOperationsIT extends RecipeSuite {
         link.refuse();
         link.cut();
         JobInspector.on(client(kind)).resume(job);
-        await("an unknown status").atMost(LIMIT).until(scheduled::lastKnownStatus, Optional::isEmpty);
+        await("an unknown status")
+                .atMost(LIMIT)
+                .until(() -> scheduled.lastKnownStatus().isEmpty());
 
         link.heal();
         awaitKnownStatus(scheduled, status -> !status.paused());
@@ -147,7 +148,9 @@ class JobOperationsIT extends RecipeSuite {
         awaitKnownStatus(scheduled, status -> true);
 
         client.setAcl(job + "/state", List.of(new Acl(Perms.ADMIN, AclId.ANYONE)));
-        await("an unknown status").atMost(LIMIT).until(scheduled::lastKnownStatus, Optional::isEmpty);
+        await("an unknown status")
+                .atMost(LIMIT)
+                .until(() -> scheduled.lastKnownStatus().isEmpty());
 
         client.setAcl(job + "/state", Acl.OPEN);
         awaitKnownStatus(scheduled, status -> true);
