@@ -137,6 +137,13 @@ final class ElectionPort extends PeerPort {
         }
     }
 
+    /** Returns the address at the other end of the connection to a member, or null if there is none. */
+    @Nullable
+    InetAddress connectedAddress(long serverId) {
+        Peer peer = peers.get(serverId);
+        return peer == null || peer.connection == null ? null : peer.connection.peerAddress();
+    }
+
     /** Connects to members that were added to the list. The addresses of known members do not change. */
     void addMembers() {
         for (long serverId : listedPeers()) {
@@ -284,6 +291,7 @@ final class ElectionPort extends PeerPort {
         LOG.debug(
                 "closing an election connection from a member with a lower ID, connecting to it instead peer={}",
                 peer.serverId);
+        peer.requestedFrom = connection.peerAddress();
         connection.close();
         // A peer with a lower ID requests a connection only if it has none, so any existing connection to it is dead.
         peer.drop(connection);
@@ -398,6 +406,13 @@ final class ElectionPort extends PeerPort {
 
         private boolean otherIsNext;
 
+        /**
+         * The source address of the peer's last request for a connection. Only the next attempt uses it, because the
+         * address can later belong to another member.
+         */
+        @Nullable
+        InetAddress requestedFrom;
+
         @Nullable
         Future<?> retry;
 
@@ -453,7 +468,9 @@ final class ElectionPort extends PeerPort {
             List<Address> addresses = connection != null || isDialing(serverId) ? List.of() : nextAddresses();
             if (!addresses.isEmpty()) {
                 requestedUntilNanos = network.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REPLACED_WINDOW_MILLIS);
-                dial(serverId, addresses, network.settings().connectMillis(), hello());
+                InetAddress seenAt = requestedFrom;
+                requestedFrom = null;
+                dial(serverId, addresses, seenAt, network.settings().connectMillis(), hello());
             }
         }
 
@@ -536,6 +553,7 @@ final class ElectionPort extends PeerPort {
             // Cancel any pending attempt: its login would make the peer replace the connection that it has just opened.
             cancelDial(serverId);
             connection = opened;
+            requestedFrom = null;
             failure = "";
             hasVoted = false;
             unsent = null;

@@ -109,6 +109,12 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
         return addressOf(channel.localAddress());
     }
 
+    /** Returns the address of the socket's other end, or null if the socket is closed. */
+    @Nullable
+    InetAddress peerAddress() {
+        return addressOf(channel.remoteAddress());
+    }
+
     private static @Nullable InetAddress addressOf(@Nullable InetSocketAddress end) {
         return end == null ? null : end.getAddress();
     }

@@ -58,12 +58,12 @@ public final class PeerNetwork implements PeerConnections {
      * @param resolver looks up host names
      */
     public record Blocking(ExecutorService workers, ExecutorService configThread, NameLookup.Resolver resolver) {
-        private static Blocking threads(ServerEventLoop eventLoop) {
+        static Blocking threads(ServerEventLoop eventLoop, NameLookup.Resolver resolver) {
             return new Blocking(
                     PeerNetwork.threads(
                             0, Integer.MAX_VALUE, new SynchronousQueue<>(), eventLoop.workerThreads("baton-peer-io")),
                     PeerNetwork.threads(1, 1, new LinkedBlockingQueue<>(), eventLoop.workerThreads("baton-config")),
-                    InetAddress::getByName);
+                    resolver);
         }
     }
 
@@ -116,7 +116,7 @@ public final class PeerNetwork implements PeerConnections {
                 snapshotBytesPending,
                 stateMachine,
                 configWriter,
-                Blocking.threads(eventLoop));
+                Blocking.threads(eventLoop, InetAddress::getByName));
     }
 
     /** Creates the network with other executors for blocking work. */
@@ -295,6 +295,12 @@ public final class PeerNetwork implements PeerConnections {
         if (staticMembership && startSettings.isPeer(peer)) {
             quorum.hear(peer, vote.config());
         }
+    }
+
+    /** Returns the address at the other end of the election connection to a member, or null if there is none. */
+    @Nullable
+    InetAddress connectedAddress(long peer) {
+        return election.connectedAddress(peer);
     }
 
     /** Makes the election port replace its connections on a network that a quorum connection had to abandon. */

@@ -18,6 +18,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.SocketChannel;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -180,14 +181,16 @@ abstract class PeerPort {
      * {@link #onConnectFailed} follows, perhaps before this method returns.
      *
      * @param addresses the member's addresses, best first; if empty, the attempt fails in a later task
+     * @param seenAt the address at which the member is known to be right now, or null. It is dialed second if the
+     *     member's only host name resolves to something else
      * @param timeoutMillis timeout for each of the steps TCP, TLS and login
      * @param hello bytes that go before the login, or null
      */
-    final void dial(long peer, List<Address> addresses, int timeoutMillis, byte @Nullable [] hello) {
+    final void dial(long peer, List<Address> addresses, @Nullable InetAddress seenAt, int timeoutMillis, byte @Nullable [] hello) {
         if (network.isClosed()) {
             return;
         }
-        Attempt attempt = new Attempt(peer, addresses, timeoutMillis, hello);
+        Attempt attempt = new Attempt(peer, addresses, seenAt, timeoutMillis, hello);
         attempts.put(peer, attempt);
         if (addresses.isEmpty()) {
             network.eventLoop.executor().execute(() -> attempt.fail("not a listed member"));
@@ -220,13 +223,21 @@ abstract class PeerPort {
     }
 
     /**
+     * An address to dial.
+     *
+     * @param resolved replaces the lookup of the host name, or null. TLS and Kerberos still verify the name
+     */
+    private record Target(Address address, @Nullable InetAddress resolved) {}
+
+    /**
      * An attempt to connect to a member. It dials the member's addresses in turn, without waiting long for an
      * unresponsive one (Happy Eyeballs, RFC 8305). Only one socket at a time proceeds beyond the TCP handshake, because
      * each hello message makes the peer replace its previous connection.
      */
     private final class Attempt {
         private final long peer;
-        private final Queue<Address> waiting;
+        private final Queue<Target> waiting = new ArrayDeque<>();
+        private final @Nullable InetAddress seenAt;
         private final int timeoutMillis;
         private final byte @Nullable [] hello;
 
@@ -239,9 +250,11 @@ abstract class PeerPort {
         private @Nullable Call connected;
         private @Nullable SocketChannel loggingIn;
 
-        Attempt(long peer, List<Address> addresses, int timeoutMillis, byte @Nullable [] hello) {
+        Attempt(long peer, List<Address> addresses, @Nullable InetAddress seenAt, int timeoutMillis, byte @Nullable [] hello) {
             this.peer = peer;
-            this.waiting = new ArrayDeque<>(addresses);
+            addresses.forEach(address -> waiting.add(new Target(address, null)));
+            // With several addresses, it is unknown which entry, and so which port, the source address belongs to.
+            this.seenAt = addresses.size() == 1 ? seenAt : null;
             this.timeoutMillis = timeoutMillis;
             this.hello = hello;
             this.principalHost = addresses.stream()
@@ -258,14 +271,32 @@ abstract class PeerPort {
             if (isCancelled() || connected != null || waiting.isEmpty()) {
                 return;
             }
-            Address address = waiting.remove();
-            Call call = new Call(address);
+            Target target = waiting.remove();
+            Call call = new Call(target);
             calls.add(call);
             if (!waiting.isEmpty()) {
-                network.schedule(network.settings().heartbeatMillis(), this::callNext);
+                callNextSoon();
             }
+            Address address = target.address();
             int port = type == PeerConnectionType.ELECTION ? address.electionPort() : address.quorumPort();
-            network.names().find(new Endpoint(address.host(), port), call::connect);
+            if (target.resolved() != null) {
+                call.connect(new InetSocketAddress(target.resolved(), port));
+                return;
+            }
+            Endpoint endpoint = new Endpoint(address.host(), port);
+            network.names().find(endpoint, found -> {
+                if (seenAt != null && !endpoint.isLiteral() && (found == null || !seenAt.equals(found.getAddress()))) {
+                    // DNS caches keep the old address of a restarted pod, by default for 30 s. The name still goes
+                    // first, because behind NAT or a proxy it is the source address that leads nowhere.
+                    waiting.add(new Target(address, seenAt));
+                    callNextSoon();
+                }
+                call.connect(found);
+            });
+        }
+
+        private void callNextSoon() {
+            network.schedule(network.settings().heartbeatMillis(), this::callNext);
         }
 
         /** Tries the remaining addresses after one has failed, but waits only briefly for unresponsive ones. */
@@ -296,10 +327,12 @@ abstract class PeerPort {
 
         /** Dials a single address. The steps are name lookup, TCP, TLS, hello and login. */
         private final class Call extends ChannelInboundHandlerAdapter {
+            private final Target target;
             private final Address address;
 
-            Call(Address address) {
-                this.address = address;
+            Call(Target target) {
+                this.target = target;
+                this.address = target.address();
             }
 
             void connect(@Nullable InetSocketAddress found) {
@@ -333,7 +366,7 @@ abstract class PeerPort {
                     // again in case TLS or the login fails on the other one.
                     channel.close();
                     calls.remove(this);
-                    waiting.add(address);
+                    waiting.add(target);
                     return;
                 }
                 connected = this;

@@ -121,7 +121,7 @@ final class QuorumPort extends PeerPort {
             triesOther = !other.isEmpty() && !triesOther;
             where = triesOther ? other : settings.member(leader).addresses();
         }
-        dial(leader, withObserverPort(where), settings.leaderConnectMillis(), null);
+        dial(leader, withObserverPort(where), network.connectedAddress(leader), settings.leaderConnectMillis(), null);
     }
 
     private List<Address> withObserverPort(List<Address> addresses) {
@@ -142,7 +142,7 @@ final class QuorumPort extends PeerPort {
                 new ArrayList<>(withObserverPort(settings.member(leader).addresses()));
         if (addresses.size() > 1) {
             Collections.rotate(addresses, -1 - addresses.indexOf(leaderAddress));
-            dial(leader, addresses, settings.connectMillis(), null);
+            dial(leader, addresses, null, settings.connectMillis(), null);
         }
     }
 

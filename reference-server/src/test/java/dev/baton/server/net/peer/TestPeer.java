@@ -4,12 +4,14 @@ import static dev.baton.server.net.peer.PeerEvent.event;
 import static org.awaitility.Awaitility.await;
 
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.net.NameLookup;
 import dev.baton.server.net.ServerEventLoop;
 import dev.baton.server.options.ServerOptions;
 import dev.baton.server.start.OptionMapper;
 import dev.baton.server.zab.PeerCommand;
 import dev.baton.server.zab.PeerMessage;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,7 +30,12 @@ final class TestPeer implements AutoCloseable {
     final PeerNetwork network;
 
     TestPeer(PeerSettings settings) throws IOException {
-        network = new PeerNetwork(eventLoop, settings, storage, () -> 0, call -> told.add(event(call)), change -> {});
+        this(settings, InetAddress::getByName);
+    }
+
+    TestPeer(PeerSettings settings, NameLookup.Resolver resolver) throws IOException {
+        PeerNetwork.Blocking blocking = PeerNetwork.Blocking.threads(eventLoop, resolver);
+        network = new PeerNetwork(eventLoop, settings, storage, () -> 0, call -> told.add(event(call)), change -> {}, blocking);
         storage.onReceived(
                 (receiver, ok) -> eventLoop.executor().execute(() -> network.snapshotReceived(receiver, ok)));
         EnsembleMember own = settings.members().get(settings.self());
