@@ -248,7 +248,8 @@ public final class KeyFiles {
     }
 
     private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance(PKCS12);
+        // A PKCS12 store would reject a chain with repeated or unordered certificates, which TLS peers accept.
+        KeyStore store = KeyStore.getInstance(JKS);
         store.load(null, null);
         return store;
     }

@@ -42,6 +42,17 @@ class KeyFilesTest {
                 .hasMessageContaining("ec.crt does not begin with the certificate for the private key in");
     }
 
+    /** Such files result from appending a CA bundle to a certificate, and Apache ZooKeeper accepts them. */
+    @ParameterizedTest
+    @ValueSource(strings = {"ec.crt", "rsa.crt"})
+    void aChainMayContainRepeatedAndUnrelatedCertificates(String appended) throws IOException, KeyFileException {
+        Path file = Files.writeString(
+                dir.resolve("chain.pem"),
+                Files.readString(SAMPLES.resolve("ec.crt")) + Files.readString(SAMPLES.resolve(appended)));
+        assertThat(subjectOf(KeyFiles.of(file, SAMPLES.resolve("ec.key"), null)))
+                .isEqualTo("CN=ec");
+    }
+
     @Test
     void aKeyWithTraditionalEncryptionGetsTheCommandThatConvertsIt() {
         assertThatThrownBy(() -> sample("ec", "ec-encrypted").identity())
