@@ -158,6 +158,8 @@ final class CommandTable implements Commands {
         line.setOut(out);
         line.setErr(err);
         line.setCaseInsensitiveEnumValuesAllowed(true);
+        // Otherwise picocli replaces "@name" with the words in that file, even in znode data and after "lock --".
+        line.setExpandAtFiles(false);
         line.setParameterExceptionHandler((failure, wrong) -> {
             CommandLine command = failure.getCommandLine();
             String message = command == line

@@ -328,6 +328,16 @@ class RunningServerTest {
     }
 
     @Test
+    void dataThatBeginsWithAnAtSignIsNotAFileName(@TempDir Path files) throws IOException, InterruptedException {
+        Path file = Files.writeString(files.resolve("private"), "content");
+        create("/at-sign", "");
+        for (String data : List.of("@" + file, "@@twice")) {
+            run(0, "set /at-sign " + data);
+            assertThat(client.getData("/at-sign").data()).asString().isEqualTo(data);
+        }
+    }
+
+    @Test
     void setAcceptsBase64WithLineBreaks() throws InterruptedException {
         create("/wrapped", "");
         run(0, "set -b /wrapped aGVs\r\nbG8=\n");
