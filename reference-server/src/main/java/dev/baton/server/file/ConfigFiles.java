@@ -11,9 +11,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -153,17 +157,31 @@ public final class ConfigFiles {
         }
         String text = ConfigText.bytesAsText(main);
         List<String> kept = new ArrayList<>();
-        for (String line : text.lines().toList()) {
-            if (!isOfMembers(line, ownClientPort)) {
-                kept.add(line);
+        Iterator<String> lines = text.lines().iterator();
+        while (lines.hasNext()) {
+            StringBuilder option = new StringBuilder(lines.next());
+            // At the end of the file, an empty line keeps the option from continuing into the reference below.
+            while (ConfigText.isContinued(option + "\n")) {
+                option.append('\n').append(lines.hasNext() ? lines.next() : "");
+            }
+            if (!isOfMembers(option.toString(), ownClientPort)) {
+                kept.add(option.toString());
             }
         }
-        replace(main.resolveSibling(main.getFileName() + ".bak"), ConfigText.bytes(text));
+        // The main file can contain passwords, so neither its new version nor its copy may have wider permissions.
+        FileAttribute<?>[] permissions = permissionsOf(main);
+        replace(main.resolveSibling(main.getFileName() + ".bak"), ConfigText.bytes(text), permissions);
         String pointer = "dynamicConfigFile=" + dynamic.toString().replace('\\', '/') + "\n";
         ByteArrayOutputStream changed = new ByteArrayOutputStream();
         kept.forEach(line -> changed.writeBytes(ConfigText.bytes(line + "\n")));
         changed.writeBytes(pointer.getBytes(StandardCharsets.UTF_8));
-        replace(main, changed.toByteArray());
+        replace(main, changed.toByteArray(), permissions);
+    }
+
+    private static FileAttribute<?>[] permissionsOf(Path file) throws IOException {
+        return file.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(Files.getPosixFilePermissions(file))}
+                : new FileAttribute<?>[0];
     }
 
     private static boolean isOfMembers(String line, boolean ownClientPort) {
@@ -183,10 +201,12 @@ public final class ConfigFiles {
         replace(file, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private void replace(Path file, byte[] content) throws IOException {
+    private void replace(Path file, byte[] content, FileAttribute<?>... attributes) throws IOException {
         Path tmp = file.resolveSibling(file.getFileName() + ".tmp");
-        try (FileChannel channel = FileChannel.open(
-                tmp, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+        // The attributes apply only to a new file.
+        Files.deleteIfExists(tmp);
+        try (FileChannel channel =
+                FileChannel.open(tmp, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes)) {
             LogFileAllocator.writeFully(channel, ByteBuffer.wrap(content));
             channel.force(true);
         }

@@ -61,7 +61,7 @@ public final class ConfigText {
     }
 
     /** Returns whether an option continues on the next line, that is, ends with an odd number of backslashes. */
-    private static boolean isContinued(String option) {
+    static boolean isContinued(String option) {
         return CONTINUED.matcher(option).find() && !COMMENT.matcher(option).find();
     }
 

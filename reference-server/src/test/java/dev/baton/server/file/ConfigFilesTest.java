@@ -6,9 +6,12 @@ import dev.baton.server.ensemble.EnsembleConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the files have the format of Apache ZooKeeper. */
@@ -75,5 +78,40 @@ class ConfigFilesTest {
         files.propose(SECOND);
         files.activate(FIRST, true);
         assertThat(files.next()).isEqualTo(SECOND);
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void aMainFileWithPasswordsDoesNotBecomeReadableForOthers() throws IOException {
+        Path main = Files.writeString(dir.resolve("zoo.cfg"), "ssl.keyStore.password=secret\n");
+        Files.setPosixFilePermissions(main, PosixFilePermissions.fromString("r--------"));
+        Files.writeString(dir.resolve("zoo.cfg.tmp"), "left over from a crash");
+        ConfigFiles files = new ConfigFiles(main, dir);
+        files.activate(FIRST, true);
+        files.activate(SECOND, true);
+        for (Path file : List.of(main, dir.resolve("zoo.cfg.bak"))) {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                    .isEqualTo("r--------");
+        }
+    }
+
+    @Test
+    void anOptionOnSeveralLinesIsKeptOrRemovedAsAWhole() throws IOException {
+        Path main = Files.writeString(dir.resolve("zoo.cfg"), """
+                ssl.keyStore.location=/keys/\\
+                    server.p12
+                sslQuorum=true
+                server.2=b:\\
+                    1:2
+                tickTime=500\\
+                """);
+        new ConfigFiles(main, dir).activate(FIRST, true);
+        assertThat(ConfigText.entries(main))
+                .extracting(entry -> entry.key() + "=" + entry.value())
+                .containsExactly(
+                        "ssl.keyStore.location=/keys/server.p12",
+                        "sslQuorum=true",
+                        "tickTime=500",
+                        "dynamicConfigFile=" + dir.resolve("zoo.cfg.dynamic.100000000"));
     }
 }
