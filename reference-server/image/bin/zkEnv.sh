@@ -61,10 +61,20 @@ config_path() {
     esac
 }
 
-# Prints the value of an option in the configuration file. As in the server, the last line counts.
+# Prints the last value of the key that matches the pattern $1 in the properties file on the standard input. The first
+# sed removes byte order marks and carriage returns. The second drops comments, and joins a line that ends in an odd
+# number of backslashes with the next one. The third selects the key and removes the escapes, as in "a\=b".
+property_value() {
+    LC_ALL=C sed -e "s/^$(printf '\357\273\277')//" -e "s/$(printf '\r')\$//" |
+        LC_ALL=C sed -e '/^[[:space:]]*[#!]/d' \
+            -e :join -e '/[^\\]\(\\\\\)*\\$/{' -e '$!N' -e 's/\\\n[[:space:]]*//' -e 't join' -e '}' |
+        LC_ALL=C sed -n -e 's/[[:space:]]*$//' -e 's/\\\(.\)/\1/g' \
+            -e "s/^[[:space:]]*$1[[:space:]]*[=:[:space:]][[:space:]]*//p" | tail -n 1
+}
+
+# Prints the value of an option in the configuration file.
 config_value() {
-    LC_ALL=C sed -n -e 's/[[:space:]]*$//' -e 's/^[[:space:]]*zookeeper\.//' \
-        -e "s/^[[:space:]]*$1[[:space:]]*[=:[:space:]][[:space:]]*//p" "$ZOOCFG" | tail -n 1
+    property_value "\(zookeeper\.\)\{0,1\}$1" <"$ZOOCFG"
 }
 
 # The files are sourced outside of any function, where "declare" would create local variables.

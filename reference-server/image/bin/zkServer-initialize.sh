@@ -42,5 +42,5 @@ if [ -n "$id" ]; then
 else
     echo "Initialized $data_dir. A member of an ensemble also needs its ID in $data_dir/myid."
 fi
-# With db.autocreate=false, this file allows one start without data.
-touch "$data_dir/initialize"
+# With db.autocreate=false, this file allows one start without data. The server looks for it beside the log.
+touch "${log_dir:-$data_dir}/initialize"

@@ -2,9 +2,11 @@
 # Accepts the arguments of ZooKeeper's zkCli.sh, for example: zkCli.sh -server zk1:2181 ls /
 # Without a command it starts the shell.
 ZOOBINDIR=$(dirname "$(readlink -f "$0")")
-# The archive and the image have this file, but a source tree does not.
+# The archive and the image have zkEnv.sh in this directory, but a source tree does not.
+env_script=$ZOOBINDIR/zkEnv.sh
+[ -e "$env_script" ] || env_script=$ZOOBINDIR/../../../reference-server/image/bin/zkEnv.sh
 # shellcheck source=reference-server/image/bin/zkEnv.sh
-[ ! -e "$ZOOBINDIR/zkEnv.sh" ] || . "$ZOOBINDIR/zkEnv.sh"
+. "$env_script"
 
 client_file=
 while [ $# -gt 0 ]; do
@@ -27,10 +29,11 @@ flags="${CLIENT_JVMFLAGS:-} ${JVMFLAGS:-}"
 # Prints a setting of ZooKeeper's client. As in that client, the file overrides the system properties.
 setting() {
     {
+        # A backslash in a flag is not an escape.
         # shellcheck disable=SC2086
-        printf '%s\n' $flags | sed -n 's/^-D//p'
+        printf '%s\n' $flags | sed -n -e 's/\\/&&/g' -e 's/^-D//p'
         [ -z "$client_file" ] || cat "$client_file"
-    } | sed -n -e 's/[[:space:]]*$//' -e "s/^[[:space:]]*$1[[:space:]]*[=:][[:space:]]*//p" | tail -n 1
+    } | property_value "$1"
 }
 
 # Exports the variable $2 with the value of the setting zookeeper.$1, if there is one.
@@ -44,7 +47,7 @@ use_password() {
     use "$1" "$2"
     value=$(setting "zookeeper.$1Path")
     if [ -n "$value" ]; then
-        value=$(cat "$value") || exit 2
+        value=$(tr -d '\r' <"$value") || exit 2
         export "$2=$value"
     fi
 }

@@ -12,6 +12,7 @@ import dev.baton.server.storage.StorageException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
@@ -108,5 +109,17 @@ class NewDiskTest {
         assertThatThrownBy(() -> BatonServer.start(options).close())
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("initialize");
+    }
+
+    @Test
+    void theMessageNamesTheFileThatAllowsAnEmptyStart() throws IOException {
+        Path logs = dir.resolve("logs");
+        ServerOptions options = NO_AUTOCREATE
+                .apply(TestServers.options(dir.resolve("alone")))
+                .with(OptionTable.DATA_LOG_DIR, logs.toString());
+        assertThatThrownBy(() -> BatonServer.start(options).close())
+                .hasMessageContaining(logs.resolve("initialize").toString());
+        Files.createFile(logs.resolve("initialize"));
+        BatonServer.start(options).close();
     }
 }

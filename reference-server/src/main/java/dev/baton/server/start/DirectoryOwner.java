@@ -127,7 +127,7 @@ public final class DirectoryOwner {
         if (options.ensembleConfig().isEmpty()) {
             throw new StorageException("There is no data in " + options.dataDir()
                     + ", and db.autocreate=false. Check dataDir, or create an empty file "
-                    + options.dataDir().resolve("initialize") + " to begin with an empty database.");
+                    + options.dataLogDir().resolve("initialize") + " to begin with an empty database.");
         }
         LOG.warn(
                 "there is no data in {} and db.autocreate=false: this member is treated as having lost"

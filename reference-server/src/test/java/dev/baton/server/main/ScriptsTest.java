@@ -313,6 +313,61 @@ class ScriptsTest {
     }
 
     @Test
+    void initializeWritesItsMarkerWhereTheServerLooksForIt() throws IOException, InterruptedException {
+        Files.writeString(conf.resolve("zoo.cfg"), "dataDir=data\ndataLogDir=log\n");
+        succeed("zkServer-initialize.sh");
+        assertThat(dir.resolve("log/initialize")).exists();
+    }
+
+    /** Returns the ways to write the option KEY=VALUE that a properties file allows. */
+    static Stream<String> spellings() {
+        return Stream.of(
+                "KEY VALUE",
+                "KEY : VALUE \r\n",
+                "\uFEFFKEY=VALUE\n",
+                "KEY=\\\r\n    VALUE\r\n",
+                "KEY=\\VALUE\n",
+                "# a comment \\\nKEY=VALUE\n",
+                "other=ends in \\\\\nKEY=VALUE\n",
+                "KEY=VALUE\nother=\\\n  KEY=false\n");
+    }
+
+    @ParameterizedTest
+    @MethodSource("spellings")
+    void theScriptsFindTheDataDirectoryOfTheServer(String spelling) throws IOException, InterruptedException {
+        Files.writeString(
+                conf.resolve("zoo.cfg"), spelling.replace("KEY", "dataDir").replace("VALUE", data.toString()));
+        String expected = "could not find file " + data.resolve("zookeeper_server.pid");
+        assertThat(succeed("zkServer.sh", "stop")).contains(expected);
+        useOnlyBusybox();
+        assertThat(succeed("zkServer.sh", "stop")).contains(expected);
+    }
+
+    @ParameterizedTest
+    @MethodSource("spellings")
+    void theShellDoesNotFallBackToPlaintext(String spelling) throws IOException, InterruptedException {
+        // In upper case, because a backslash before "t" would mean a tab.
+        Files.writeString(
+                dir.resolve("client.cfg"),
+                spelling.replace("KEY", "zookeeper.client.secure").replace("VALUE", "TRUE"));
+        assertThat(succeed("zkCli.sh", "-client-configuration", "client.cfg", "ls", "/")
+                        .lines())
+                .contains("BATON_TLS=TRUE");
+    }
+
+    @Test
+    void theShellPassesPasswordsAsTheClientReadsThem() throws IOException, InterruptedException {
+        Files.writeString(dir.resolve("client.cfg"), "zookeeper.ssl.keyStore.password=a\\=b\\\\c\n");
+        environment.put("CLIENT_JVMFLAGS", "-Dzookeeper.client.secure=true -Dzookeeper.ssl.trustStore.password=d\\e\\");
+        assertThat(succeed("zkCli.sh", "-client-configuration", "client.cfg", "ls", "/"))
+                .contains("BATON_TLS_PASSWORD=a=b\\c\n", "BATON_TLS_TRUST_PASSWORD=d\\e\\\n");
+
+        Files.writeString(dir.resolve("password"), "secret\r\n");
+        environment.put("JVMFLAGS", "-Dzookeeper.ssl.keyStore.passwordPath=password");
+        assertThat(succeed("zkCli.sh", "ls", "/")).contains("BATON_TLS_PASSWORD=secret\n");
+    }
+
+    @Test
     void cleanupFailsUnlessTheServerPurges() throws IOException, InterruptedException {
         assertThat(fail("zkCleanup.sh", "-n", "3")).contains("autopurge.purgeInterval=1");
         Files.writeString(conf.resolve("zoo.cfg"), "autopurge.purgeInterval=12\n");
