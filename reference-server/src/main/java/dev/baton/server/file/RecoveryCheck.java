@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * The result of a recovery dry run: the state with which the server would start.
  *
  * @param refusedSnapshots snapshots that look complete, but which the server cannot use
+ * @param awaitsData what {@link FileStorage#awaitsData} would return after the recovery
  */
-public record RecoveryCheck(RecoveredState state, Set<Path> refusedSnapshots) {
+public record RecoveryCheck(RecoveredState state, Set<Path> refusedSnapshots, boolean awaitsData) {
     /** Read-only file access. A missing directory appears empty, as it would be once the server has created it. */
     private static final class ReadOnly implements FileOpener {
         @Override
@@ -46,6 +47,12 @@ public record RecoveryCheck(RecoveredState state, Set<Path> refusedSnapshots) {
             return null;
         }
         Recovery recovery = new Recovery(dir, options, new EpochFiles(dir), new EnsembleFile(dir));
-        return new RecoveryCheck(recovery.check(), recovery.refusedSnapshots());
+        RecoveredState state = recovery.check();
+        // A real recovery writes the marker if it finds no snapshot, and deletes it if it finds "initialize".
+        boolean marked = !dir.files().exists(dir.initializeMarker())
+                && (dir.files().exists(dir.awaitsDataMarker())
+                        || (!options.autocreate() && dir.snapshotFiles().isEmpty()));
+        return new RecoveryCheck(
+                state, recovery.refusedSnapshots(), marked && state.lastZxid() == 0 && state.currentEpoch() == 0);
     }
 }

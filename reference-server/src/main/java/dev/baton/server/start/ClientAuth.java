@@ -50,16 +50,21 @@ public final class ClientAuth {
      */
     static Map<String, CredentialCheck> providers(ServerOptions options) {
         Map<String, CredentialCheck> byScheme = new TreeMap<>();
-        for (String name : options.get(SecurityOptions.AUTH_PROVIDERS)) {
-            if (!BUILT_IN.contains(name)) {
-                AuthenticationProvider provider = create(name);
-                String scheme = schemeOf(name, provider);
-                if (byScheme.put(scheme, (client, proof) -> check(provider, scheme, client, proof)) != null) {
-                    throw refused(name, "another provider already uses the scheme '" + scheme + "'");
-                }
+        for (String name : providerClasses(options)) {
+            AuthenticationProvider provider = create(name);
+            String scheme = schemeOf(name, provider);
+            if (byScheme.put(scheme, (client, proof) -> check(provider, scheme, client, proof)) != null) {
+                throw refused(name, "another provider already uses the scheme '" + scheme + "'");
             }
         }
         return byScheme;
+    }
+
+    /** Returns the class names of the providers that are not built in. */
+    public static List<String> providerClasses(ServerOptions options) {
+        return options.get(SecurityOptions.AUTH_PROVIDERS).stream()
+                .filter(name -> !BUILT_IN.contains(name))
+                .toList();
     }
 
     private static AuthenticationProvider create(String name) {

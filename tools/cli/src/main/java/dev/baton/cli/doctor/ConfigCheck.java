@@ -5,12 +5,15 @@ import dev.baton.server.config.ConfigLoader;
 import dev.baton.server.config.LoadedConfig;
 import dev.baton.server.ensemble.EnsembleConfig;
 import dev.baton.server.ensemble.EnsembleMember;
+import dev.baton.server.file.ConfigText;
 import dev.baton.server.file.RecoveryCheck;
 import dev.baton.server.options.InvalidOptionException;
 import dev.baton.server.options.OptionTable;
 import dev.baton.server.options.ServerOptions;
+import dev.baton.server.start.ClientAuth;
 import dev.baton.server.start.OptionMapper;
 import dev.baton.server.start.OwnHostName;
+import dev.baton.server.start.StartChecks;
 import dev.baton.server.storage.RecoveredState;
 import dev.baton.server.storage.StorageException;
 import java.io.IOException;
@@ -26,6 +29,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a server on this machine. It runs the server's own checks of options and data, and adds those of the machine. */
@@ -34,6 +39,8 @@ final class ConfigCheck {
     private static final double GIBIBYTE = 1 << 30;
     private static final double FREE_MIN = 0.1;
     private static final long FILES_MIN = 4096;
+    private static final Pattern SETS_OPTION =
+            Pattern.compile("(?m)^[^#\\n]*-D(zookeeper\\.|baton\\.|java\\.security\\.auth\\.)");
 
     private final Path file;
     private final ServerProcess server;
@@ -59,6 +66,9 @@ final class ConfigCheck {
                                 ? ", because no running server was found that uses this file."
                                         + " Run this command in the server's working directory."
                                 : ", the working directory of server process " + server.pid() + ".")));
+        if (server.pid() == 0) {
+            List.of("zookeeper-env.sh", "java.env", "jvm.options").forEach(this::warnOfProperties);
+        }
         ServerOptions loaded = load();
         if (loaded != null) {
             members(loaded).forEach(this::checkHost);
@@ -78,8 +88,46 @@ final class ConfigCheck {
         checkLimits();
         if (loaded != null) {
             findings.addAll(Certificates.findings(loaded));
+            checkSecurity(loaded);
         }
         return findings;
+    }
+
+    /** Warns if a file that the scripts read sets options. They are known only once the server is running. */
+    private void warnOfProperties(String name) {
+        Path flags = file.resolveSibling(name);
+        try {
+            if (SETS_OPTION.matcher(ConfigText.read(flags)).find()) {
+                findings.add(Finding.warn(
+                        "options",
+                        flags + " sets system properties, which are checked only while the server is running."
+                                + " The other results may be wrong without them."));
+            }
+        } catch (IOException e) {
+            // The file is optional, and the scripts refuse to start the server if they cannot read it.
+        }
+    }
+
+    private void checkSecurity(ServerOptions loaded) {
+        ClientAuth.providerClasses(loaded)
+                .forEach(name -> findings.add(
+                        Finding.skipped("authProvider", "Only the server can load the class " + name + ".")));
+        try {
+            StartChecks.checkSecurity(loaded);
+        } catch (InvalidOptionException e) {
+            String problem = String.valueOf(e.getMessage());
+            // An unusable store already has a finding of its own.
+            if (errors().noneMatch(check -> problem.startsWith("Option " + check + ":"))) {
+                findings.add(Finding.error("options", problem));
+            }
+        }
+    }
+
+    /** Returns the names of the checks that have failed so far. */
+    private Stream<String> errors() {
+        return findings.stream()
+                .filter(finding -> finding.level() == Finding.Level.ERROR)
+                .map(Finding::check);
     }
 
     /** Returns the options as the server reads them, or null if it would refuse them. */
@@ -119,6 +167,10 @@ final class ConfigCheck {
             check.refusedSnapshots()
                     .forEach(snapshot -> findings.add(Finding.warn(
                             "data", snapshot + " is corrupt. The server will fall back to an older snapshot.")));
+            // A missing directory already has a finding of its own.
+            if (errors().noneMatch(List.of("dataDir", "dataLogDir")::contains)) {
+                StartChecks.checkData(loaded, check);
+            }
             RecoveredState state = check.state();
             findings.add(
                     state.digestMismatches() > 0

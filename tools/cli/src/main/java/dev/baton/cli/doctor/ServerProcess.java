@@ -8,11 +8,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,6 +32,12 @@ record ServerProcess(Path directory, Map<String, String> properties, long pid) {
             Pattern.compile(".*(baton-server.*\\.jar|(BatonServer|QuorumPeer|ZooKeeperServer)Main)");
     private static final Pattern PROPERTY = Pattern.compile("-D([^=]+)=(.*)");
 
+    /** A comment or an argument in a file of JVM options. Quotes keep spaces in an argument. */
+    private static final Pattern ARGUMENT = Pattern.compile("#.*|(?:\"[^\"\\n]*\"|'[^'\\n]*'|[^\\s\"'#]+)+");
+
+    private static final Pattern QUOTED = Pattern.compile("([\"'])(.*?)\\1");
+    private static final String CONF_DIR = "ZOO_CONF_DIR=";
+
     /**
      * Finds the server process that uses a configuration file, which works only on Linux. If there is none, returns the
      * settings of a server started from here.
@@ -44,15 +52,14 @@ record ServerProcess(Path directory, Map<String, String> properties, long pid) {
     private static @Nullable ServerProcess ifServer(long pid, Path config) {
         Path proc = Path.of("/proc", Long.toString(pid));
         try {
-            List<String> words = List.of(
-                    new String(Files.readAllBytes(proc.resolve("cmdline")), StandardCharsets.UTF_8).split("\0"));
+            List<String> words = wordsOf(proc.resolve("cmdline"));
             if (words.stream().noneMatch(SERVER.asMatchPredicate())) {
                 return null;
             }
             Path directory = proc.resolve("cwd").toRealPath();
             Map<String, String> properties = new HashMap<>();
             boolean hasConfig = false;
-            for (String word : words) {
+            for (String word : expand(words, proc, directory)) {
                 Matcher property = PROPERTY.matcher(word);
                 if (property.matches()) {
                     properties.put(property.group(1), property.group(2));
@@ -65,6 +72,32 @@ record ServerProcess(Path directory, Map<String, String> properties, long pid) {
             // The process has exited, or belongs to another user.
             return null;
         }
+    }
+
+    private static List<String> wordsOf(Path procFile) throws IOException {
+        return List.of(new String(Files.readAllBytes(procFile), StandardCharsets.UTF_8).split("\0"));
+    }
+
+    /** Replaces the arguments with which zkServer.sh refers to {@code jvm.options}, and to the image's zoo.cfg. */
+    private static List<String> expand(List<String> words, Path proc, Path directory) throws IOException {
+        List<String> expanded = new ArrayList<>();
+        for (String word : words) {
+            if (word.startsWith("@") && Files.isReadable(directory.resolve(word.substring(1)))) {
+                ARGUMENT.matcher(ConfigText.read(directory.resolve(word.substring(1))))
+                        .results()
+                        .map(MatchResult::group)
+                        .filter(argument -> argument.contains("-D") && !argument.startsWith("#"))
+                        .forEach(argument ->
+                                expanded.add(QUOTED.matcher(argument).replaceAll("$2")));
+            } else if (word.equals("--environment")) {
+                wordsOf(proc.resolve("environ")).stream()
+                        .filter(variable -> variable.startsWith(CONF_DIR))
+                        .forEach(variable -> expanded.add(variable.substring(CONF_DIR.length()) + "/zoo.cfg"));
+            } else {
+                expanded.add(word);
+            }
+        }
+        return expanded;
     }
 
     /** Returns the value of each option that the file or a property sets, and the entries of members. Paths are absolute. */

@@ -1,16 +1,22 @@
 package dev.baton.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.baton.server.BatonServer;
+import dev.baton.server.config.ConfigLoader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigCheckTest {
     @TempDir
@@ -180,5 +186,86 @@ class ConfigCheckTest {
                 .singleElement()
                 .asString()
                 .contains("localhost resolves to the loopback address");
+    }
+
+    private BatonServer startServer() {
+        return BatonServer.start(ConfigLoader.load(dir.resolve("zoo.cfg"), new Properties(), false)
+                .options());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "db.autocreate=false",
+                "datadir.autocreate=false",
+                "admin.enableServer=true admin.forceHttps=true",
+                "secureClientPort=0 ssl.keyStore.location=EC.crt ssl.keyStore.keyPath=EC.key ssl.clientAuth=none"
+                        + " ssl.ciphersuites=UNKNOWN",
+                "sessionRequireClientSASLAuth=true",
+                "authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider"
+                        + " java.security.auth.login.config=/missing",
+                "server.1=127.0.0.1:1:2 server.2=127.0.0.1:3:4 quorum.auth.enableSasl=true"
+                        + " java.security.auth.login.config=/missing"
+            })
+    void reportsWhyTheServerDoesNotStart(String options) throws IOException {
+        Files.writeString(dir.resolve("myid"), "1");
+        Path sample = Path.of("../../wire/src/test/resources/certificate/ec").toAbsolutePath();
+        List<String> errors = errorsOf(
+                "clientPort=0",
+                "admin.enableServer=false",
+                options.replace(' ', '\n').replace("EC", sample.toString()));
+        Throwable refusal = catchThrowable(() -> startServer().close());
+        assertThat(errors).singleElement().asString().endsWith(refusal.getMessage());
+    }
+
+    @Test
+    void anEmptyDirectoryIsNoErrorOnceItIsInitialized() throws IOException {
+        String[] options = {"clientPort=0", "admin.enableServer=false", "db.autocreate=false"};
+        Files.createFile(dir.resolve("initialize"));
+        assertThat(errorsOf(options)).isEmpty();
+        startServer().close();
+        assertThat(errorsOf(options)).isEmpty();
+    }
+
+    @Test
+    void aProviderThatOnlyTheServerHasIsNoError() throws IOException {
+        assertThat(errorsOf(
+                        "authProvider.1=com.example.Tokens", "enforce.auth.enabled=true", "enforce.auth.schemes=token"))
+                .isEmpty();
+        assertThat(findingsOf(dir.resolve("zoo.cfg")))
+                .anyMatch(finding -> finding.detail().contains("com.example.Tokens"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zoo.cfg", "--environment"})
+    void readsThePropertiesOfAServerThatTheScriptStarted(String argument) throws IOException {
+        assumeTrue(Files.exists(Path.of("/proc/self/cwd")), "only Linux shows the directory of a process");
+        Path file = Files.writeString(dir.resolve("zoo.cfg"), "dataDir=data\n");
+        Files.writeString(dir.resolve("jvm.options"), """
+                #-Dzookeeper.tickTime=1
+                -Xmx1g -Dzookeeper.dataLogDir="the log" # -Dzookeeper.tickTime=2
+                """);
+        ProcessBuilder builder = new ProcessBuilder(
+                        "sh", "-c", "echo; read line", "@jvm.options", "baton-server.jar", argument)
+                .directory(dir.toFile());
+        builder.environment().put("ZOO_CONF_DIR", dir.toString());
+        Process server = builder.start();
+        try {
+            assertThat(server.getInputStream().read()).isEqualTo('\n');
+            assertThat(ServerProcess.find(file).properties()).isEqualTo(Map.of("zookeeper.dataLogDir", "the log"));
+        } finally {
+            server.destroy();
+        }
+    }
+
+    @Test
+    void warnsThatItCannotSeeThePropertiesOfAStoppedServer() throws IOException {
+        Files.writeString(dir.resolve("jvm.options"), "-Xmx1g\n#-Dzookeeper.tickTime=1\n");
+        Files.writeString(dir.resolve("java.env"), "SERVER_JVMFLAGS=-Dzookeeper.dataLogDir=/log\n");
+        assertThat(errorsOf()).isEmpty();
+        assertThat(findingsOf(dir.resolve("zoo.cfg")))
+                .filteredOn(finding -> finding.level() == Finding.Level.WARN)
+                .anyMatch(finding -> finding.detail().contains("java.env"))
+                .noneMatch(finding -> finding.detail().contains("jvm.options"));
     }
 }
