@@ -12,6 +12,7 @@ STOP_SECONDS_MAX=60
 action=${1:-}
 [ $# -eq 0 ] || shift
 from_variables=$in_image
+conf_dir=${ZOO_CONF_DIR:-/conf}
 case "${1:-}" in
     '' | -*) [ "$ZOOCFG" = "$ZOOCFGDIR/zoo.cfg" ] || from_variables=false ;;
     *)
@@ -20,6 +21,10 @@ case "${1:-}" in
         shift
         ;;
 esac
+# A missing file in another directory is a wrong path or a missing mount. Defaults would start an open, standalone server.
+if [ ! -e "$ZOOCFG" ] && [ "${ZOOCFGDIR%/}" != "${conf_dir%/}" ]; then
+    from_variables=false
+fi
 if $from_variables; then
     # The server reads the variables of the container, and creates zoo.cfg and myid if they are missing.
     export ZOO_CONF_DIR="$ZOOCFGDIR"

@@ -214,6 +214,17 @@ class ScriptsTest {
     }
 
     @Test
+    void theImageCreatesAConfigurationOnlyInZooConfDir() throws IOException, InterruptedException {
+        // Without this jar, the scripts assume the layout of the image.
+        Files.delete(home.resolve("lib/baton-server.jar"));
+        Path empty = Files.createDirectory(dir.resolve("empty"));
+        environment.putAll(Map.of("ZOO_CONF_DIR", conf.toString(), "ZOOCFGDIR", empty + "/"));
+        assertThat(javaArguments()).doesNotContain("--environment").contains(empty + "//zoo.cfg");
+        environment.put("ZOO_CONF_DIR", empty.toString());
+        assertThat(javaArguments()).contains("--environment");
+    }
+
+    @Test
     void aWrongJavaHomeFallsBackToThePath() throws IOException, InterruptedException {
         environment.putAll(Map.of("JAVA_HOME", "/missing", "PATH", dir + "/jdk/bin:" + System.getenv("PATH")));
         assertThat(javaArguments()).contains(conf.resolve("zoo.cfg").toString());
