@@ -33,10 +33,15 @@ async function send(method, name, parameters = {}) {
     response = await fetch(`${COMMANDS}/${name}${query && '?'}${query}`, { method, headers });
     json = await response.json(); // Fails if the connection breaks, or if a proxy sends its own error page.
   } catch {
-    throw new CommandError(0, 'The server is not responding.');
+    json = null;
   }
-  if (json.error) {
+  if (json?.error) {
     throw new CommandError(response.status, json.error);
+  }
+  // The server explains every failure in `error`, so any other failure comes from the network or a proxy.
+  if (!json || !response.ok) {
+    const status = response && !response.ok ? ` A proxy returned HTTP status ${response.status}.` : '';
+    throw new CommandError(0, `The server is not responding.${status}${method === 'POST' ? ' The change may or may not have been made.' : ''}`);
   }
   return json;
 }

@@ -30,23 +30,32 @@ const STALE_MILLIS = 10_000;
 /** The current page with its data, or with the error that kept it from loading. */
 let shown = { name: route().name };
 let timer = 0;
+let staleTimer = null;
 let loads = 0;
 
 const visiblePages = () => Object.keys(PAGES).filter((name) => supports(PAGES[name].needs));
 
 /** Returns the page and the parameters in the URL, for example `#/tree?path=/a`. */
 function route() {
-  const [name, query = ''] = location.hash.replace(/^#\//, '').split('?');
+  // Only the first question mark is a separator. A znode's name can contain more.
+  const [name, query = ''] = location.hash.replace(/^#\//, '').split(/\?(.*)/);
   return { name: Object.hasOwn(PAGES, name) ? name : 'now', parameters: Object.fromEntries(new URLSearchParams(query)) };
 }
 
-/** Returns the result of some requests as `value`, or their failure as `error`. Other errors are bugs, and are rethrown. */
-const attempt = (promise) => promise.then((value) => ({ value }), (error) => {
-  if (!(error instanceof CommandError)) {
-    throw error;
-  }
-  return { error };
-});
+/** Returns the result of some requests as `value`, or their failure as `error`. */
+const attempt = (promise) => promise.then((value) => ({ value }),
+  (error) => ({ error: error instanceof CommandError ? error : internalError(error) }));
+
+/** Logs a bug and returns an error to show. Rethrowing it would stop the refreshes, and freeze the verdict in the header. */
+function internalError(error) {
+  reportError(error);
+  return new Error(`Internal error in the console: ${error.message}`);
+}
+
+function markStale() {
+  shown.stale = true;
+  redraw();
+}
 
 async function loadPage({ name, parameters }, ensemble) {
   const page = await import(`./views/${name}.js`).catch(() => {
@@ -62,16 +71,15 @@ async function load() {
   clearTimeout(timer);
   const next = route();
   const number = ++loads;
-  timer = setTimeout(() => {
-    shown.stale = true;
-    redraw();
-  }, STALE_MILLIS);
+  // Only a response resets this timer. An operator who keeps switching pages must not postpone it.
+  staleTimer ??= setTimeout(markStale, STALE_MILLIS);
   const ensemble = attempt(loadEnsemble());
   const [health, content] = await Promise.all([ensemble, attempt(loadPage(next, ensemble))]);
   if (number !== loads) {
     return; // The operator has moved on to another page.
   }
-  clearTimeout(timer);
+  clearTimeout(staleTimer);
+  staleTimer = null;
   const opened = shown.name !== next.name || !shown.loaded;
   shown = { ...next, ...content.value, error: content.error, health: health.value, offline: Boolean(health.error), loaded: Date.now() };
   document.title = [PAGES[next.name].title, ensembleName(), 'Baton'].filter(Boolean).join(' · ');
@@ -86,6 +94,16 @@ async function load() {
 }
 
 function redraw() {
+  try {
+    draw();
+  } catch (error) {
+    shown.error = internalError(error);
+    render(null, document.getElementById('page')); // Discard the half-updated page.
+    draw();
+  }
+}
+
+function draw() {
   const { name, loaded, stale } = shown;
   const pages = visiblePages();
   render(html`
@@ -107,7 +125,7 @@ function redraw() {
 
 function healthBadge({ health, offline, stale, loaded }) {
   const [first, ...others] = offline || stale
-    ? [{ level: offline ? 'error' : 'unknown', sentence: 'Health unknown: the server is not responding.' }]
+    ? [{ level: offline ? 'error' : 'unknown', sentence: `Health unknown: ${offline ? 'the server is not responding' : 'waiting for the server'}.` }]
     : loaded ? findings({ health }) : [{ level: 'unknown', sentence: 'Loading…' }];
   return html`
     <a class="health ${first.level}" href="#/now" title=${first.detail}>
@@ -115,13 +133,13 @@ function healthBadge({ health, offline, stale, loaded }) {
     </a>`;
 }
 
-function body({ name, parameters, page, data, health, error, hidden }) {
+function body({ name, parameters, page, data, health, error, hidden, stale }) {
   if (error || hidden) {
     return html`
       <h1>${PAGES[name].title}</h1>
       ${hidden ? html`<p>${PAGES[name].otherwise}</p>` : html`<${Failure} error=${error} retry=${load} />`}`;
   }
-  return page && html`<${page.View} ...${data} health=${health} parameters=${parameters} reload=${load} redraw=${redraw} />`;
+  return page && html`<${page.View} ...${data} health=${stale ? null : health} parameters=${parameters} reload=${load} redraw=${redraw} />`;
 }
 
 function onKey(event) {
@@ -159,8 +177,19 @@ function moveInMatches({ key, target }, filter) {
   return Boolean(next);
 }
 
+/** A tab in the background does not refresh, so its verdict can be hours old when the operator returns. */
+function onVisibilityChange() {
+  clearTimeout(timer);
+  if (!document.hidden) {
+    if (Date.now() - shown.loaded > STALE_MILLIS) {
+      markStale();
+    }
+    load();
+  }
+}
+
 addEventListener('hashchange', load);
 addEventListener('keydown', onKey);
-document.addEventListener('visibilitychange', () => (document.hidden ? clearTimeout(timer) : load()));
+document.addEventListener('visibilitychange', onVisibilityChange);
 redraw();
 load();

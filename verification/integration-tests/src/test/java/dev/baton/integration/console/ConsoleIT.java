@@ -347,6 +347,62 @@ class ConsoleIT {
         assertThat(header()).contains("Health unknown").doesNotContain("may fail");
     }
 
+    /** The operator switches pages more often than the ten-second timer, which is shortened to one second. */
+    @Test
+    @Order(1)
+    void switchingPagesDoesNotKeepAVerdictWhileTheServerHangs() {
+        browser.open("now", "One member may fail.");
+        browser.run("window.fetch = () => new Promise(() => {}); const schedule = setTimeout;"
+                + "window.setTimeout = (task, millis, ...rest) => schedule(task, millis === 10000 ? 1000 : millis, ...rest);"
+                + "setInterval(() => dispatchEvent(new Event('hashchange')), 50)");
+        browser.awaitText("Waiting for the server.");
+        assertThat(browser.text()).contains("Health unknown").doesNotContain("Fine.");
+    }
+
+    @Test
+    @Order(1)
+    void aTabThatReturnsFromTheBackgroundDoesNotShowItsOldVerdict() {
+        browser.open("now", "One member may fail.");
+        assertThat(browser.run("window.fetch = () => new Promise(() => {});"
+                        + "const anHourLater = Date.now() + 3600000; Date.now = () => anHourLater;"
+                        + "document.dispatchEvent(new Event('visibilitychange')); return document.body.innerText"))
+                .asString()
+                .contains("Health unknown")
+                .doesNotContain("Fine.");
+    }
+
+    @Test
+    @Order(1)
+    void anErrorResponseFromAProxyIsNotASuccess() {
+        browser.open("settings", "One member may fail.");
+        signIn();
+        browser.click("Change…");
+        browser.run("window.fetch = async () => Response.json({message: 'no healthy upstream'}, {status: 503})");
+        browser.click("Change the log level");
+        await().atMost(Duration.ofSeconds(60)).until(() -> count("dialog [role=status]:empty") == 0);
+        assertThat(browser.text()).contains("may or may not have been made").doesNotContain("Done.");
+        browser.awaitText("Health unknown: the server is not responding.");
+    }
+
+    /** The first response breaks the page while it loads, and the second one while it renders. */
+    @ParameterizedTest
+    @Order(1)
+    @CsvSource(
+            delimiter = '|',
+            value = {"{}", "{\"locks\": [{\"path\": \"/a\", \"participants\": []}]}"})
+    void aPageThatCannotBeShownSaysSoAndKeepsRefreshing(String response) {
+        browser.open("locks", "Locks and leaders");
+        browser.run(
+                "window.original = fetch;"
+                        + "window.fetch = async (url, options) => url.endsWith('/locks') ? new Response(arguments[0]) : original(url, options)",
+                response);
+        browser.awaitText("Internal error in the console");
+        assertThat(header()).contains("orders-production");
+        browser.run("window.fetch = original");
+        browser.awaitText("Locks and leaders");
+        assertThat(browser.errors()).allMatch(message -> message.contains("TypeError"));
+    }
+
     @Test
     @Order(1)
     void theKeyboardSelectsATimeInTheCharts() {
