@@ -56,9 +56,17 @@ function sortBy(rows, key, descending) {
 
 /** A shell command with a copy button. */
 export class Command extends Component {
+  /** Browsers offer `navigator.clipboard` only over HTTPS and on localhost. If copying fails, the text stays selected. */
+  copy() {
+    getSelection().selectAllChildren(this.base.querySelector('pre'));
+    if (document.execCommand('copy')) {
+      getSelection().removeAllRanges();
+      this.setState({ copied: this.props.text });
+    }
+  }
+
   render({ text }, { copied }) {
-    const copy = () => navigator.clipboard.writeText(text).then(() => this.setState({ copied: text }));
-    return html`<div class="copy"><pre>${text}</pre><button type="button" onClick=${copy}>${copied === text ? 'Copied' : 'Copy'}</button></div>`;
+    return html`<div class="copy"><pre>${text}</pre><button type="button" onClick=${() => this.copy()}>${copied === text ? 'Copied' : 'Copy'}</button></div>`;
   }
 }
 

@@ -403,6 +403,27 @@ class ConsoleIT {
         assertThat(browser.errors()).allMatch(message -> message.contains("TypeError"));
     }
 
+    /** Browsers offer the Clipboard API only over HTTPS and on localhost. */
+    @Test
+    @Order(1)
+    void aCommandCanBeCopiedOverPlainHttp() {
+        browser.open("tree", "baton get -s /");
+        browser.run("Object.defineProperty(navigator, 'clipboard', {value: undefined});"
+                + "addEventListener('copy', () => { window.copied = String(getSelection()); })");
+        browser.click("Copy");
+        assertThat(browser.errors()).isEmpty();
+        assertThat(browser.run("return window.copied")).isEqualTo("baton get -s /");
+    }
+
+    @Test
+    @Order(1)
+    void aPasswordThatHttpCannotCarryIsRejectedInTheForm() {
+        browser.open("settings", "One member may fail.");
+        browser.click("Read-only");
+        browser.type("input[type=password]", "pass€" + Keys.ENTER);
+        assertThat(count("dialog[open] input[type=password]:invalid")).isOne();
+    }
+
     @Test
     @Order(1)
     void theKeyboardSelectsATimeInTheCharts() {
