@@ -11,6 +11,9 @@ import { number } from './format.js';
 /** Must match `.treeitem` in console.css. */
 const ROW_HEIGHT = 28;
 const INDENT = 16;
+
+/** In a deep tree, the levels move closer together so that the indentation takes at most this share of a row. */
+const INDENT_PERCENT_MAX = 50;
 const OVERSCAN = 10;
 
 /** Characters that are typed within this time form one prefix. */
@@ -115,16 +118,18 @@ export class TreeView extends Component {
     const end = Math.min(rows.length, Math.ceil((scrollTop + innerHeight) / ROW_HEIGHT) + OVERSCAN);
     const indexes = new Set([active, ...Array.from({ length: Math.max(0, end - first) }, (_, i) => first + i)]);
     inView(rows.slice(first, end));
+    const depth = rows.reduce((deepest, row) => Math.max(deepest, row.level), 1);
+    const indent = `min(${INDENT}px, ${INDENT_PERCENT_MAX / depth}%)`;
     return html`
       <div class="treeview" role="tree" aria-label="Znodes" tabindex="0" aria-activedescendant=${idOf(rows[active])}
           onKeyDown=${(event) => this.onKey(event)} onScroll=${() => this.setState({ scrollTop: this.base.scrollTop })}>
         <div role="none" style=${{ height: `${rows.length * ROW_HEIGHT}px` }}>
-          ${[...indexes].sort((a, b) => a - b).map((index) => this.item(rows[index], index, index === active))}
+          ${[...indexes].sort((a, b) => a - b).map((index) => this.item(rows[index], index, index === active, indent))}
         </div>
       </div>`;
   }
 
-  item(row, index, isActive) {
+  item(row, index, isActive, indent) {
     const isZnode = row.kind === 'znode';
     const click = (event) => {
       this.activeKey = row.key;
@@ -138,7 +143,7 @@ export class TreeView extends Component {
       <div key=${row.key} id=${idOf(row)} role="treeitem" class="treeitem ${row.kind} ${isActive ? 'active' : ''}" title=${row.path ?? row.error?.message}
           aria-level=${row.level} aria-posinset=${row.position} aria-setsize=${row.siblings}
           aria-expanded=${row.expandable ? String(row.expanded) : null} aria-selected=${isZnode ? String(row.path === this.props.selected) : null}
-          style=${{ top: `${index * ROW_HEIGHT}px`, paddingLeft: `${(row.level - 1) * INDENT}px` }} onClick=${click}>
+          style=${{ top: `${index * ROW_HEIGHT}px`, paddingLeft: `calc(${row.level - 1} * ${indent})` }} onClick=${click}>
         <span class="twisty" aria-hidden="true"></span>
         <span class="label">${isZnode ? row.name : label(row)}</span>
         ${isZnode && html`<span class="quiet">${row.ephemeral ? 'ephemeral' : row.count > 0 ? number(row.count) : ''}</span>`}

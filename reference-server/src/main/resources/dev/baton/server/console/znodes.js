@@ -158,6 +158,9 @@ export class Search {
 
   /** How many children were skipped because their list exceeds the limit. */
   omitted = 0;
+
+  /** How many subtrees were skipped because the server rejects the request, for example for a path that is too long. */
+  rejected = 0;
   running = false;
   canceled = false;
 
@@ -171,7 +174,7 @@ export class Search {
   }
 
   get complete() {
-    return !this.running && this.queue.length === 0 && this.denied.length === 0 && this.omitted === 0;
+    return !this.running && this.queue.length === 0 && this.denied.length === 0 && this.omitted === 0 && this.rejected === 0;
   }
 
   /** Runs one round, and calls `progress` after each step. The next round continues where this one stopped. */
@@ -207,6 +210,8 @@ export class Search {
     } catch (error) {
       if (error.denied) {
         this.denied.push(path);
+      } else if (error.status === 400) {
+        this.rejected++; // A retry would fail again, and the search would never get past this znode.
       } else if (error.status !== 404) { // A znode that was deleted in the meantime hides nothing.
         this.queue.unshift(path);
         this.error = error;

@@ -33,9 +33,9 @@ async function loadZnode(path) {
   try {
     return await read('znode', { path, children: false });
   } catch (error) {
-    // The rest of the tree is still useful if this znode is missing or protected.
-    if (error instanceof CommandError && (error.status === 404 || error.denied)) {
-      return error.denied ? { path, error } : { path, missing: true };
+    // The rest of the tree is still useful if this znode is missing or protected, or if its path is too long for a URL.
+    if (error instanceof CommandError && (error.status === 400 || error.status === 404 || error.denied)) {
+      return error.status === 404 ? { path, missing: true } : { path, error };
     }
     throw error;
   }
@@ -113,7 +113,7 @@ function searchForm(selected, redraw) {
     const text = query.text.trim();
     edit({});
     if (text.startsWith('/')) {
-      location.hash = link(text);
+      location.hash = link(query.text.trimStart()); // A trailing space is part of the znode's name.
     } else if (text) {
       search = new Search(text, query.inSubtree ? selected : '/');
       search.run(redraw);
@@ -130,7 +130,7 @@ function searchForm(selected, redraw) {
 
 /** Reports what the search found, and each reason why there could be more. */
 function outcome(redraw) {
-  const { text, root, matches, examined, queue, denied, omitted, running, error, complete } = search;
+  const { text, root, matches, examined, queue, denied, omitted, rejected, running, error, complete } = search;
   if (running) {
     return html`<p class="quiet">Searching… ${counted(examined, 'znode')} so far.</p>`;
   }
@@ -145,10 +145,11 @@ function outcome(redraw) {
         ${denied.length > 0 && html`
           <p>You do not have permission to list ${denied.slice(0, DENIED_SHOWN).join(', ')}${denied.length > DENIED_SHOWN && ` and ${number(denied.length - DENIED_SHOWN)} more`}.</p>`}
         ${omitted > 0 && html`<p>It skipped ${counted(omitted, 'znode')} in lists that are too long to load.</p>`}
+        ${rejected > 0 && html`<p>It skipped ${counted(rejected, 'subtree')} that the server cannot list over HTTP.</p>`}
         ${queue.length > 0 && html`
           <p>${error ? error.message : 'It paused to limit the load on the server.'} ${counted(queue.length, 'subtree')} left to search.</p>
           ${!capped && html`<p><button type="button" onClick=${() => search.run(redraw)}>Continue searching</button></p>`}`}
-        ${(queue.length > 0 || omitted > 0) && html`<p>This command has no limit: <code>baton find ${word(root)} --name ${word(`*${text}*`)}</code></p>`}
+        ${(queue.length > 0 || omitted > 0 || rejected > 0) && html`<p>This command has no limit: <code>baton find ${word(root)} --name ${word(`*${text}*`)}</code></p>`}
       </div>`}`;
 }
 

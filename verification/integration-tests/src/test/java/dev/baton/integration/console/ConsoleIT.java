@@ -426,6 +426,48 @@ class ConsoleIT {
 
     @Test
     @Order(1)
+    void theNamesInADeepTreeStayVisible() throws InterruptedException {
+        String path = "";
+        for (int level = 0; level < 30; level++) {
+            path += "/deep";
+            client.create(path, null);
+        }
+        browser.open("tree?path=" + path, "Modified");
+        assertThat((Long) browser.run("return document.querySelector('[aria-selected=true] .label').clientWidth"))
+                .isGreaterThan(80);
+    }
+
+    @Test
+    @Order(1)
+    void aTypedPathOpensExactlyThatZnode() throws InterruptedException {
+        client.transaction()
+                .create("/typed", text("plain"))
+                .create("/typed ", text("with a space"))
+                .create("/typed?", text("with a question mark"))
+                .commit();
+        browser.open("tree?path=/typed?", "Modified");
+        assertThat(browser.text()).contains("with a question mark");
+        browser.press("/", "/typed ", Keys.ENTER);
+        browser.awaitText("with a space");
+    }
+
+    @Test
+    @Order(1)
+    void aPathThatIsTooLongForHttpBreaksNeitherTheTreeNorTheSearch() throws InterruptedException {
+        String tooLong = "/long/" + "a".repeat(5_000);
+        Transaction tree = client.transaction().create("/long", null).create(tooLong, null);
+        tree = tree.create(tooLong + "/child", null).create("/long/b", null);
+        // Each level takes another step of the search.
+        tree.create("/long/b/c", null).create("/long/b/c/needle", null).commit();
+        browser.open("tree?path=" + tooLong, "too long");
+        assertThat(count("[role=tree]")).isOne();
+        assertThat(browser.run("const search = new (await import('/console/znodes.js')).Search('needle', '/long');"
+                        + "await search.run(() => {}); return [search.complete, ...search.matches].join()"))
+                .isEqualTo("false,/long/b/c/needle");
+    }
+
+    @Test
+    @Order(1)
     void theKeyboardSelectsATimeInTheCharts() {
         browser.open("now", EVENTS);
         browser.run("document.querySelector('.plot').focus()");
