@@ -4,6 +4,7 @@ const SECOND = 1000;
 const MINUTE = 60 * SECOND;
 const HOUR = 60 * MINUTE;
 const DAY = 24 * HOUR;
+const INDENT_LEVELS_MAX = 40;
 
 export const number = (value) => (value === null || value === undefined ? '–' : Number(value).toLocaleString('en'));
 
@@ -92,6 +93,22 @@ export function hex(data, rowsMax = 256) {
   return rows.join('\n') + (left > 0 ? `\n… ${number(left)} more bytes` : '');
 }
 
+/** Indents valid JSON. Parsing and serializing it would round 64-bit numbers, reorder keys and drop duplicates. */
+function indented(json) {
+  let depth = 0;
+  // The limit keeps the output of absurdly nested data from growing quadratically.
+  const newLine = (change) => `\n${'  '.repeat(Math.min(INDENT_LEVELS_MAX, depth += change))}`;
+  return json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|[{[]\s*[}\]]|[{}[\],:]|\s+/g, (token) => {
+    switch (token) {
+      case '{': case '[': return token + newLine(1);
+      case '}': case ']': return newLine(-1) + token;
+      case ',': return token + newLine(0);
+      case ':': return ': ';
+      default: return token.startsWith('"') ? token : token.replace(/\s/g, '');
+    }
+  });
+}
+
 /** Returns the formats in which this data can be displayed, best first. */
 export function formsOf(data) {
   const found = text(data);
@@ -100,7 +117,7 @@ export function formsOf(data) {
     try {
       const json = JSON.parse(found);
       if (typeof json === 'object') {
-        forms.JSON = () => JSON.stringify(json, null, 2);
+        forms.JSON = () => indented(found);
       }
     } catch {
       // It is text, but not JSON.

@@ -118,7 +118,10 @@ function content({ operation, data, previous, exists }) {
   }
   const rows = difference(readable(previous), readable(data));
   if (rows.every((row) => row.kind === 'gap')) {
-    return html`<span class="quiet">${data?.length ? 'Data unchanged.' : 'No data.'}</span>`;
+    // The diff compares formatted data, which hides the whitespace of JSON and the end of a long hex dump.
+    const same = data?.length === previous?.length && data?.every((byte, i) => byte === previous[i]);
+    const note = same ? 'Data unchanged.' : 'The data differs only in whitespace, or beyond the part that the console shows.';
+    return html`<span class="quiet">${data?.length ? note : 'No data.'}</span>`;
   }
   const marks = { removed: ['del', '− '], added: ['ins', '+ '], same: ['span', '  '], gap: ['span', '  … '] };
   return html`<pre>${rows.slice(0, LINES_SHOWN).map(({ kind, text }) => html`<${marks[kind][0]}>${`${marks[kind][1]}${text}\n`}<//>`)}

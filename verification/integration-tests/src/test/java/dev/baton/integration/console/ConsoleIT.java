@@ -468,6 +468,34 @@ class ConsoleIT {
 
     @Test
     @Order(1)
+    void formattedJsonKeepsEveryValueAsItIsStored() throws InterruptedException {
+        client.create("/json", text("{\"id\":9007199254740993, \"2\":[1.10,{ }],\"id\":\"a\\\",{ \\\\\"}"));
+        browser.open("tree?path=/json", "Modified");
+        assertThat(browser.run("return document.querySelector('pre').textContent"))
+                .isEqualTo("""
+                {
+                  "id": 9007199254740993,
+                  "2": [
+                    1.10,
+                    {}
+                  ],
+                  "id": "a\\",{ \\\\"
+                }""");
+    }
+
+    @Test
+    @Order(1)
+    void theHistoryDoesNotCallDataUnchangedThatDiffersBeyondTheHexDump() throws InterruptedException {
+        byte[] data = new byte[5_000];
+        client.create("/binary", data);
+        data[data.length - 1] = 1;
+        client.setData("/binary", data);
+        browser.open("tree?path=/binary&history", "Data changed");
+        assertThat(browser.text()).doesNotContain("Data unchanged.");
+    }
+
+    @Test
+    @Order(1)
     void theKeyboardSelectsATimeInTheCharts() {
         browser.open("now", EVENTS);
         browser.run("document.querySelector('.plot').focus()");
