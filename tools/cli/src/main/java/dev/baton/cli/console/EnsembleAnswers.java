@@ -14,6 +14,7 @@ import dev.baton.cli.net.FourLetterWord;
 import dev.baton.cli.session.SessionInfo;
 import dev.baton.client.AuthInfo;
 import dev.baton.client.BatonClient;
+import dev.baton.client.event.ConnectionState;
 import dev.baton.server.health.Verdict;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class EnsembleAnswers implements AutoCloseable {
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final Duration WORD_WAIT = Duration.ofSeconds(5);
+    private static final Duration CONNECTION_WAIT = Duration.ofSeconds(2);
 
     /** The commands of the console that Apache ZooKeeper lacks, and for which this class has no substitute. */
     private static final List<String> BATON_ONLY = List.of(
@@ -112,8 +114,27 @@ final class EnsembleAnswers implements AutoCloseable {
         return ensemble.members();
     }
 
-    /** Returns a client with the credentials that the operator has signed in with, or else with those of the command. */
+    /**
+     * Returns a connected client. Without a connection, a request would wait for the session timeout, and the health
+     * query behind it could not report the outage in the meantime.
+     */
     private BatonClient client(@Nullable AuthInfo operator) throws InterruptedException {
+        BatonClient client = clientOf(operator);
+        if (client.state() == ConnectionState.CONNECTING) {
+            var unused = client.awaitConnected(CONNECTION_WAIT);
+        }
+        ConnectionState state = client.state();
+        // In a final state, a request fails immediately and with a better message, such as a failed authentication.
+        if (!state.isConnected() && !state.isFinal()) {
+            throw new CommandException(
+                    ExitCode.NOT_CONNECTED,
+                    "Not connected to any server. The Now page shows the state of each member.");
+        }
+        return client;
+    }
+
+    /** Returns a client with the credentials that the operator has signed in with, or else with those of the command. */
+    private BatonClient clientOf(@Nullable AuthInfo operator) throws InterruptedException {
         if (operator == null) {
             return baton.client();
         }
@@ -295,16 +316,28 @@ final class EnsembleAnswers implements AutoCloseable {
     }
 
     private Map<String, @Nullable Object> votingView() throws InterruptedException {
+        List<MemberState> states = members();
+        if (ensemble.namedMembers().isEmpty()) {
+            throw new CommandException(
+                    ExitCode.NOT_CONNECTED,
+                    "The members are unknown, because no server has listed them. The Now page shows the state of each"
+                            + " server.");
+        }
         Map<String, @Nullable Object> voters = new TreeMap<>();
-        for (MemberState state : members()) {
-            Member member = state.member();
-            if (member != null && member.voter()) {
+        for (Member member : ensemble.namedMembers()) {
+            if (member.voter()) {
+                // A member may match no server, for example if the list has no client ports.
+                String clientAddress = states.stream()
+                        .filter(state -> member.equals(state.member()))
+                        .map(state -> state.address().toString())
+                        .findFirst()
+                        .orElse("");
                 voters.put(
                         Long.toString(member.id()),
                         Map.of(
                                 "server_addresses", List.of(member.host() + ":" + member.quorumPort()),
                                 "election_addresses", List.of(member.host() + ":" + member.electionPort()),
-                                "client_address", state.address()));
+                                "client_address", clientAddress));
             }
         }
         return new LinkedHashMap<>(Map.of("current_config", voters));

@@ -1,5 +1,6 @@
 package dev.baton.integration.console;
 
+import static dev.baton.testing.harness.EnsembleUnderTest.Part.APACHE;
 import static dev.baton.testing.harness.EnsembleUnderTest.Part.BATON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
@@ -787,17 +788,9 @@ class ConsoleIT {
             // Apache's admin HTTP API needs Jetty, which these tests lack, so the console uses four-letter words.
             Terminal terminal = new Terminal(
                     Map.of("CONNECT", server.connectString(), "ADMIN", "http://127.0.0.1:1", "TIMEOUT", "60"));
-            Thread console = new Thread(
-                    () -> terminal.run("console", "--port", Integer.toString(port), "--name", "legacy"), "console");
-            console.start();
+            Thread console = startConsole(terminal, port);
             try {
-                await("the console")
-                        .atMost(Duration.ofSeconds(60))
-                        .ignoreExceptions()
-                        .until(() -> {
-                            new Socket(InetAddress.getLoopbackAddress(), port).close();
-                            return true;
-                        });
+                awaitListener(port);
                 Browser local = browser.at("http://127.0.0.1:" + port);
                 local.open("slow", "Apache ZooKeeper does not record slow writes.");
                 assertThat(header()).contains("legacy", "Sessions").doesNotContain("Slow", "Members");
@@ -826,6 +819,59 @@ class ConsoleIT {
                 local.click("Close");
                 local.follow("tree?path=/apache/vault", "secret data");
                 assertThat(local.errors()).isEmpty();
+                leaveLocalConsole();
+            } finally {
+                console.interrupt();
+                console.join();
+            }
+        }
+    }
+
+    private static Thread startConsole(Terminal terminal, int port) {
+        Thread console = new Thread(
+                () -> terminal.run("console", "--port", Integer.toString(port), "--name", "legacy"), "console");
+        console.start();
+        return console;
+    }
+
+    /** A page that keeps polling a stopped console would log errors during the next test. */
+    private static void leaveLocalConsole() {
+        browser.open("settings", "tickTime");
+    }
+
+    private static void awaitListener(int port) {
+        await("the console").atMost(Duration.ofSeconds(60)).ignoreExceptions().until(() -> {
+            new Socket(InetAddress.getLoopbackAddress(), port).close();
+            return true;
+        });
+    }
+
+    /** The members share a host and their list has no client ports, so the console cannot tell which is which. */
+    @Test
+    @Order(3)
+    void withAnApacheEnsembleUnknownMembersAreNotShownAsNone() throws InterruptedException {
+        int port = Ports.free();
+        try (EnsembleUnderTest apache = EnsembleUnderTest.of(APACHE, APACHE, APACHE)) {
+            Thread console = startConsole(
+                    new Terminal(Map.of("CONNECT", apache.connectString(), "ADMIN", "http://127.0.0.1:1")), port);
+            try {
+                awaitListener(port);
+                Browser local = browser.at("http://127.0.0.1:" + port);
+                local.open("members", "Updated at");
+                String beforeStart = local.text();
+                apache.start();
+                local.follow("tree", "Modified");
+                local.follow("members", "One member may fail.");
+                String running = local.text();
+                local.follow("tree", "Modified");
+                apache.kill(1);
+                apache.kill(2);
+                // Requests that wait for a connection would delay the verdict.
+                local.awaitText("Not connected to any server");
+                local.awaitText("No quorum");
+                assertThat(beforeStart).contains("The members are unknown");
+                assertThat(running).contains("3 voters");
+                leaveLocalConsole();
             } finally {
                 console.interrupt();
                 console.join();
