@@ -1,5 +1,6 @@
 package dev.baton.integration.console;
 
+import static dev.baton.testing.harness.EnsembleUnderTest.Part.APACHE;
 import static dev.baton.testing.harness.EnsembleUnderTest.Part.BATON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
@@ -347,6 +348,153 @@ class ConsoleIT {
         assertThat(header()).contains("Health unknown").doesNotContain("may fail");
     }
 
+    /** The operator switches pages more often than the ten-second timer, which is shortened to one second. */
+    @Test
+    @Order(1)
+    void switchingPagesDoesNotKeepAVerdictWhileTheServerHangs() {
+        browser.open("now", "One member may fail.");
+        browser.run("window.fetch = () => new Promise(() => {}); const schedule = setTimeout;"
+                + "window.setTimeout = (task, millis, ...rest) => schedule(task, millis === 10000 ? 1000 : millis, ...rest);"
+                + "setInterval(() => dispatchEvent(new Event('hashchange')), 50)");
+        browser.awaitText("Waiting for the server.");
+        assertThat(browser.text()).contains("Health unknown").doesNotContain("Fine.");
+    }
+
+    @Test
+    @Order(1)
+    void aTabThatReturnsFromTheBackgroundDoesNotShowItsOldVerdict() {
+        browser.open("now", "One member may fail.");
+        assertThat(browser.run("window.fetch = () => new Promise(() => {});"
+                        + "const anHourLater = Date.now() + 3600000; Date.now = () => anHourLater;"
+                        + "document.dispatchEvent(new Event('visibilitychange')); return document.body.innerText"))
+                .asString()
+                .contains("Health unknown")
+                .doesNotContain("Fine.");
+    }
+
+    @Test
+    @Order(1)
+    void anErrorResponseFromAProxyIsNotASuccess() {
+        browser.open("settings", "One member may fail.");
+        signIn();
+        browser.click("Change…");
+        browser.run("window.fetch = async () => Response.json({message: 'no healthy upstream'}, {status: 503})");
+        browser.click("Change the log level");
+        await().atMost(Duration.ofSeconds(60)).until(() -> count("dialog [role=status]:empty") == 0);
+        assertThat(browser.text()).contains("may or may not have been made").doesNotContain("Done.");
+        browser.awaitText("Health unknown: the server is not responding.");
+    }
+
+    /** The first response breaks the page while it loads, and the second one while it renders. */
+    @ParameterizedTest
+    @Order(1)
+    @CsvSource(
+            delimiter = '|',
+            value = {"{}", "{\"locks\": [{\"path\": \"/a\", \"participants\": []}]}"})
+    void aPageThatCannotBeShownSaysSoAndKeepsRefreshing(String response) {
+        browser.open("locks", "Locks and leaders");
+        browser.run(
+                "window.original = fetch;"
+                        + "window.fetch = async (url, options) => url.endsWith('/locks') ? new Response(arguments[0]) : original(url, options)",
+                response);
+        browser.awaitText("Internal error in the console");
+        assertThat(header()).contains("orders-production");
+        browser.run("window.fetch = original");
+        browser.awaitText("Locks and leaders");
+        assertThat(browser.errors()).allMatch(message -> message.contains("TypeError"));
+    }
+
+    /** Browsers offer the Clipboard API only over HTTPS and on localhost. */
+    @Test
+    @Order(1)
+    void aCommandCanBeCopiedOverPlainHttp() {
+        browser.open("tree", "baton get -s /");
+        browser.run("Object.defineProperty(navigator, 'clipboard', {value: undefined});"
+                + "addEventListener('copy', () => { window.copied = String(getSelection()); })");
+        browser.click("Copy");
+        assertThat(browser.errors()).isEmpty();
+        assertThat(browser.run("return window.copied")).isEqualTo("baton get -s /");
+    }
+
+    @Test
+    @Order(1)
+    void aPasswordThatHttpCannotCarryIsRejectedInTheForm() {
+        browser.open("settings", "One member may fail.");
+        browser.click("Read-only");
+        browser.type("input[type=password]", "pass€" + Keys.ENTER);
+        assertThat(count("dialog[open] input[type=password]:invalid")).isOne();
+    }
+
+    @Test
+    @Order(1)
+    void theNamesInADeepTreeStayVisible() throws InterruptedException {
+        String path = "";
+        for (int level = 0; level < 30; level++) {
+            path += "/deep";
+            client.create(path, null);
+        }
+        browser.open("tree?path=" + path, "Modified");
+        assertThat((Long) browser.run("return document.querySelector('[aria-selected=true] .label').clientWidth"))
+                .isGreaterThan(80);
+    }
+
+    @Test
+    @Order(1)
+    void aTypedPathOpensExactlyThatZnode() throws InterruptedException {
+        client.transaction()
+                .create("/typed", text("plain"))
+                .create("/typed ", text("with a space"))
+                .create("/typed?", text("with a question mark"))
+                .commit();
+        browser.open("tree?path=/typed?", "Modified");
+        assertThat(browser.text()).contains("with a question mark");
+        browser.press("/", "/typed ", Keys.ENTER);
+        browser.awaitText("with a space");
+    }
+
+    @Test
+    @Order(1)
+    void aPathThatIsTooLongForHttpBreaksNeitherTheTreeNorTheSearch() throws InterruptedException {
+        String tooLong = "/long/" + "a".repeat(5_000);
+        Transaction tree = client.transaction().create("/long", null).create(tooLong, null);
+        tree = tree.create(tooLong + "/child", null).create("/long/b", null);
+        // Each level takes another step of the search.
+        tree.create("/long/b/c", null).create("/long/b/c/needle", null).commit();
+        browser.open("tree?path=" + tooLong, "too long");
+        assertThat(count("[role=tree]")).isOne();
+        assertThat(browser.run("const search = new (await import('/console/znodes.js')).Search('needle', '/long');"
+                        + "await search.run(() => {}); return [search.complete, ...search.matches].join()"))
+                .isEqualTo("false,/long/b/c/needle");
+    }
+
+    @Test
+    @Order(1)
+    void formattedJsonKeepsEveryValueAsItIsStored() throws InterruptedException {
+        client.create("/json", text("{\"id\":9007199254740993, \"2\":[1.10,{ }],\"id\":\"a\\\",{ \\\\\"}"));
+        browser.open("tree?path=/json", "Modified");
+        assertThat(browser.run("return document.querySelector('pre').textContent"))
+                .isEqualTo("""
+                {
+                  "id": 9007199254740993,
+                  "2": [
+                    1.10,
+                    {}
+                  ],
+                  "id": "a\\",{ \\\\"
+                }""");
+    }
+
+    @Test
+    @Order(1)
+    void theHistoryDoesNotCallDataUnchangedThatDiffersBeyondTheHexDump() throws InterruptedException {
+        byte[] data = new byte[5_000];
+        client.create("/binary", data);
+        data[data.length - 1] = 1;
+        client.setData("/binary", data);
+        browser.open("tree?path=/binary&history", "Data changed");
+        assertThat(browser.text()).doesNotContain("Data unchanged.");
+    }
+
     @Test
     @Order(1)
     void theKeyboardSelectsATimeInTheCharts() {
@@ -640,17 +788,9 @@ class ConsoleIT {
             // Apache's admin HTTP API needs Jetty, which these tests lack, so the console uses four-letter words.
             Terminal terminal = new Terminal(
                     Map.of("CONNECT", server.connectString(), "ADMIN", "http://127.0.0.1:1", "TIMEOUT", "60"));
-            Thread console = new Thread(
-                    () -> terminal.run("console", "--port", Integer.toString(port), "--name", "legacy"), "console");
-            console.start();
+            Thread console = startConsole(terminal, port);
             try {
-                await("the console")
-                        .atMost(Duration.ofSeconds(60))
-                        .ignoreExceptions()
-                        .until(() -> {
-                            new Socket(InetAddress.getLoopbackAddress(), port).close();
-                            return true;
-                        });
+                awaitListener(port);
                 Browser local = browser.at("http://127.0.0.1:" + port);
                 local.open("slow", "Apache ZooKeeper does not record slow writes.");
                 assertThat(header()).contains("legacy", "Sessions").doesNotContain("Slow", "Members");
@@ -679,6 +819,59 @@ class ConsoleIT {
                 local.click("Close");
                 local.follow("tree?path=/apache/vault", "secret data");
                 assertThat(local.errors()).isEmpty();
+                leaveLocalConsole();
+            } finally {
+                console.interrupt();
+                console.join();
+            }
+        }
+    }
+
+    private static Thread startConsole(Terminal terminal, int port) {
+        Thread console = new Thread(
+                () -> terminal.run("console", "--port", Integer.toString(port), "--name", "legacy"), "console");
+        console.start();
+        return console;
+    }
+
+    /** A page that keeps polling a stopped console would log errors during the next test. */
+    private static void leaveLocalConsole() {
+        browser.open("settings", "tickTime");
+    }
+
+    private static void awaitListener(int port) {
+        await("the console").atMost(Duration.ofSeconds(60)).ignoreExceptions().until(() -> {
+            new Socket(InetAddress.getLoopbackAddress(), port).close();
+            return true;
+        });
+    }
+
+    /** The members share a host and their list has no client ports, so the console cannot tell which is which. */
+    @Test
+    @Order(3)
+    void withAnApacheEnsembleUnknownMembersAreNotShownAsNone() throws InterruptedException {
+        int port = Ports.free();
+        try (EnsembleUnderTest apache = EnsembleUnderTest.of(APACHE, APACHE, APACHE)) {
+            Thread console = startConsole(
+                    new Terminal(Map.of("CONNECT", apache.connectString(), "ADMIN", "http://127.0.0.1:1")), port);
+            try {
+                awaitListener(port);
+                Browser local = browser.at("http://127.0.0.1:" + port);
+                local.open("members", "Updated at");
+                String beforeStart = local.text();
+                apache.start();
+                local.follow("tree", "Modified");
+                local.follow("members", "One member may fail.");
+                String running = local.text();
+                local.follow("tree", "Modified");
+                apache.kill(1);
+                apache.kill(2);
+                // Requests that wait for a connection would delay the verdict.
+                local.awaitText("Not connected to any server");
+                local.awaitText("No quorum");
+                assertThat(beforeStart).contains("The members are unknown");
+                assertThat(running).contains("3 voters");
+                leaveLocalConsole();
             } finally {
                 console.interrupt();
                 console.join();
