@@ -60,6 +60,12 @@ if [ -n "$client_file${CLIENT_JVMFLAGS:-}${JVMFLAGS:-}" ]; then
         use_password ssl.trustStore.password BATON_TLS_TRUST_PASSWORD
         use ssl.keyStore.location BATON_TLS_CERTIFICATE
         use_password ssl.keyStore.password BATON_TLS_PASSWORD
+        for name in protocol enabledProtocols ciphersuites crl ocsp context.supplier.class; do
+            case $(setting "zookeeper.ssl.$name") in
+                '' | false) ;;
+                *) echo "Warning: this shell ignores zookeeper.ssl.$name, and uses the JVM's TLS settings." >&2 ;;
+            esac
+        done
     fi
     jaas=$(setting java.security.auth.login.config)
     section=$(setting zookeeper.sasl.clientconfig)

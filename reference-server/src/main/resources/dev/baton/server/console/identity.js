@@ -6,8 +6,8 @@ import { Command, facts as list, html } from './components.js';
 
 const dialog = document.getElementById('dialog');
 
-/** A browser refuses to send other characters in a header, and that failure looks like a server that is down. */
-const LATIN_1 = { pattern: '[\\x20-\\xff]*', title: 'HTTP authentication supports only Latin-1 characters.' };
+/** Encodes text in UTF-8 with one character for each byte, because a browser sends only such characters in a header. */
+const headerText = (text) => String.fromCharCode(...new TextEncoder().encode(text));
 
 function open(content) {
   render(null, dialog); // The new content must not inherit the state of the old one.
@@ -22,7 +22,7 @@ export function askForIdentity(done) {
   const submit = (event) => {
     event.preventDefault();
     const { user, password, changes } = event.target.elements;
-    operator.authorization = user.value || password.value ? `digest ${user.value || 'operator'}:${password.value}` : null;
+    operator.authorization = user.value || password.value ? headerText(`digest ${user.value || 'operator'}:${password.value}`) : null;
     operator.changes = changes.checked;
     close();
     done();
@@ -33,8 +33,8 @@ export function askForIdentity(done) {
       <p>The ensemble's ACLs determine what you can see and change. Changes require the ADMIN permission on the root znode.${' '}
         From another machine, that ACL must name you explicitly, unless you are the super user.${' '}
         On the server's own machine with the default ACL, leave both fields empty.</p>
-      <label>User <input name="user" type="text" autocomplete="username" ...${LATIN_1} /></label>
-      <label>Password <input name="password" type="password" autocomplete="current-password" ...${LATIN_1} /></label>
+      <label>User <input name="user" type="text" autocomplete="username" /></label>
+      <label>Password <input name="password" type="password" autocomplete="current-password" /></label>
       <label><input name="changes" type="checkbox" defaultChecked=${operator.changes} /> Allow changes in this tab</label>
       <div class="row"><button type="submit">Sign in</button><button type="button" onClick=${close}>Cancel</button></div>
     </form>`);

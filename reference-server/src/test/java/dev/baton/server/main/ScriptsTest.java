@@ -389,7 +389,8 @@ class ScriptsTest {
     void theShellReadsTheFilesWithSettings() throws IOException, InterruptedException {
         Files.writeString(dir.resolve("password"), "secret\n");
         Files.writeString(dir.resolve("jaas.conf"), "Client {\n};\n");
-        Files.writeString(dir.resolve("client.cfg"), "zookeeper.ssl.keyStore.location = file.p12\r\n");
+        Files.writeString(
+                dir.resolve("client.cfg"), "zookeeper.ssl.keyStore.location = file.p12\r\nzookeeper.ssl.crl=true\r\n");
         Files.writeString(conf.resolve("java.env"), """
                 CLIENT_JVMFLAGS='-Dzookeeper.client.secure=true -Dzookeeper.ssl.keyStore.location=flag.p12'
                 JVMFLAGS='-Dzookeeper.ssl.keyStore.passwordPath=password -Djava.security.auth.login.config=jaas.conf'
@@ -397,7 +398,8 @@ class ScriptsTest {
         assertThat(succeed("zkCli.sh", "-client-configuration", "client.cfg", "ls", "/")
                         .lines())
                 .contains("BATON_TLS=true", "BATON_TLS_CERTIFICATE=file.p12", "BATON_TLS_PASSWORD=secret")
-                .anyMatch(line -> line.contains("does not support SASL"));
+                .anyMatch(line -> line.contains("does not support SASL"))
+                .anyMatch(line -> line.contains("ignores zookeeper.ssl.crl"));
         assertThat(fail("zkCli.sh", "-client-configuration", "missing.cfg", "ls", "/"))
                 .contains("missing.cfg");
     }

@@ -418,7 +418,7 @@ final class AdminHttpHandler extends SimpleChannelInboundHandler<FullHttpRequest
         String sent = request.headers().get(HttpHeaderNames.AUTHORIZATION, proved.isEmpty() ? "" : X509);
         String header = sent.equals(X509) ? X509 + " " : sent;
         int space = Math.max(0, header.indexOf(' '));
-        byte[] proof = header.substring(space).strip().getBytes(StandardCharsets.UTF_8);
+        byte[] proof = HeaderText.toUtf8(header.substring(space).strip());
         InetAddress sender = remote(ctx).getAddress();
         boolean local = LocalRequests.isLocal(sender, request.headers());
         return new Operator(IpAddress.of(sender.getAddress()), local, proved, header.substring(0, space), proof);

@@ -186,7 +186,12 @@ abstract class PeerPort {
      * @param timeoutMillis timeout for each of the steps TCP, TLS and login
      * @param hello bytes that go before the login, or null
      */
-    final void dial(long peer, List<Address> addresses, @Nullable InetAddress seenAt, int timeoutMillis, byte @Nullable [] hello) {
+    final void dial(
+            long peer,
+            List<Address> addresses,
+            @Nullable InetAddress seenAt,
+            int timeoutMillis,
+            byte @Nullable [] hello) {
         if (network.isClosed()) {
             return;
         }
@@ -250,7 +255,12 @@ abstract class PeerPort {
         private @Nullable Call connected;
         private @Nullable SocketChannel loggingIn;
 
-        Attempt(long peer, List<Address> addresses, @Nullable InetAddress seenAt, int timeoutMillis, byte @Nullable [] hello) {
+        Attempt(
+                long peer,
+                List<Address> addresses,
+                @Nullable InetAddress seenAt,
+                int timeoutMillis,
+                byte @Nullable [] hello) {
             this.peer = peer;
             addresses.forEach(address -> waiting.add(new Target(address, null)));
             // With several addresses, it is unknown which entry, and so which port, the source address belongs to.

@@ -23,6 +23,8 @@ public record PeerSecurity(@Nullable Tls tls, @Nullable Sasl sasl) {
      * @param admitsPlain whether it also accepts connections without TLS
      * @param checksHost whether the certificate must contain the host to which this member connects
      * @param checksCallers whether the certificate of a connecting member must contain the host of its server entry
+     * @param sharedCertificate whether all members have the same certificate, so that the certificate of an unlisted
+     *     member must contain this member's own host
      * @param detectionMillis timeout for the first byte of a connection
      */
     public record Tls(
@@ -31,6 +33,7 @@ public record PeerSecurity(@Nullable Tls tls, @Nullable Sasl sasl) {
             boolean admitsPlain,
             boolean checksHost,
             boolean checksCallers,
+            boolean sharedCertificate,
             long detectionMillis) {}
 
     /**

@@ -150,16 +150,21 @@ final class PeerTls {
 
     /**
      * Returns whether the certificate of an accepted connection may belong to this member. It must contain a host of
-     * the member's server entry. An unlisted member has no entry, so any trusted certificate is enough. A connection
-     * without TLS or without a certificate passes, since the settings have already allowed it.
+     * the member's server entry. An unlisted member has no entry, so any trusted certificate is enough unless the
+     * members share one. A connection without TLS or without a certificate passes, since the settings have already
+     * allowed it.
      */
     static boolean mayBelongTo(long sid, SocketChannel channel, PeerSettings members) {
         PeerSecurity.Tls settings = members.security().tls();
         SslHandler tls = channel.pipeline().get(SslHandler.class);
-        if (tls == null || settings == null || !settings.checksCallers() || !members.isPeer(sid)) {
+        if (tls == null || settings == null || !settings.checksCallers()) {
             return true;
         }
-        List<String> hosts = members.member(sid).hosts();
+        boolean listed = members.isPeer(sid);
+        if (!listed && !settings.sharedCertificate()) {
+            return true;
+        }
+        List<String> hosts = members.member(listed ? sid : members.self()).hosts();
         try {
             Certificate[] chain = tls.engine().getSession().getPeerCertificates();
             return chain[0] instanceof X509Certificate own

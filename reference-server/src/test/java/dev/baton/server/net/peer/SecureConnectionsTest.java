@@ -27,6 +27,8 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -58,7 +60,7 @@ class SecureConnectionsTest extends PeerSuite {
 
     private static PeerSecurity.Tls tls(String key, boolean connects, boolean admitsPlain, boolean checksHost) {
         TlsMaterial material = material(key, "trusted.pem", Revocation.UNCHECKED);
-        return new PeerSecurity.Tls(material, connects, admitsPlain, checksHost, checksHost, HANDSHAKE_MILLIS);
+        return new PeerSecurity.Tls(material, connects, admitsPlain, checksHost, checksHost, false, HANDSHAKE_MILLIS);
     }
 
     private static PeerSecurity withTls(String key) {
@@ -200,7 +202,7 @@ class SecureConnectionsTest extends PeerSuite {
 
     private static PeerSecurity withRevocationList(String key) {
         TlsMaterial material = material(key, "authority.pem", Revocation.LISTS);
-        return new PeerSecurity(new PeerSecurity.Tls(material, true, false, true, true, HANDSHAKE_MILLIS), null);
+        return new PeerSecurity(new PeerSecurity.Tls(material, true, false, true, true, false, HANDSHAKE_MILLIS), null);
     }
 
     @Test
@@ -226,6 +228,41 @@ class SecureConnectionsTest extends PeerSuite {
                 .anyMatch(input ->
                         input.is("unreachable") && input.detail().toString().contains("127.0.0.1")));
         assertNoConnection(one);
+    }
+
+    /** The leader, member 3, does not list member 1. Both certificates are trusted, but only one names the leader. */
+    @ParameterizedTest
+    @ValueSource(strings = {"member.pem", "other.pem"})
+    void withASharedCertificateAnUnlistedMemberNeedsThatCertificate(String key) throws IOException {
+        SortedMap<Long, EnsembleMember> listed = new TreeMap<>(members.tailMap(2L));
+        TlsMaterial material = material("member.pem", "trusted.pem", Revocation.UNCHECKED);
+        PeerSecurity shared =
+                new PeerSecurity(new PeerSecurity.Tls(material, true, false, true, true, true, HANDSHAKE_MILLIS), null);
+        TestPeer leader = kept(new TestPeer(new PeerSettings(
+                        3,
+                        listed,
+                        5_000,
+                        5_000,
+                        HANDSHAKE_MILLIS,
+                        5_000,
+                        PACKET_BYTES_MAX,
+                        true,
+                        false,
+                        false,
+                        shared)))
+                .accepting();
+        TestPeer stranger = member(1, withTls(key));
+
+        stranger.order(new PeerCommand.Connect(3));
+        stranger.awaitTold(up(3, PeerConnectionType.QUORUM));
+        stranger.send(3, learner(1));
+
+        if (key.equals("member.pem")) {
+            leader.awaitTold(event(listener -> listener.received(1, learner(1))));
+        } else {
+            leader.awaitRefused(PeerRefusalReason.WRONG_CERTIFICATE);
+            assertThat(leader.told).isEmpty();
+        }
     }
 
     @Test

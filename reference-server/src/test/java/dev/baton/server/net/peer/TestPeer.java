@@ -35,7 +35,8 @@ final class TestPeer implements AutoCloseable {
 
     TestPeer(PeerSettings settings, NameLookup.Resolver resolver) throws IOException {
         PeerNetwork.Blocking blocking = PeerNetwork.Blocking.threads(eventLoop, resolver);
-        network = new PeerNetwork(eventLoop, settings, storage, () -> 0, call -> told.add(event(call)), change -> {}, blocking);
+        network = new PeerNetwork(
+                eventLoop, settings, storage, () -> 0, call -> told.add(event(call)), change -> {}, blocking);
         storage.onReceived(
                 (receiver, ok) -> eventLoop.executor().execute(() -> network.snapshotReceived(receiver, ok)));
         EnsembleMember own = settings.members().get(settings.self());

@@ -11,6 +11,7 @@ import dev.baton.client.error.BatonException;
 import dev.baton.client.error.NoAuthException;
 import dev.baton.client.error.NoNodeException;
 import dev.baton.server.net.http.ConsoleFiles;
+import dev.baton.server.net.http.HeaderText;
 import dev.baton.server.net.http.WebPages;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -144,8 +145,7 @@ final class ConsoleServer implements AutoCloseable {
         int space = header == null ? -1 : header.indexOf(' ');
         return header == null || space < 1
                 ? null
-                : AuthInfo.of(
-                        header.substring(0, space), header.substring(space + 1).getBytes(StandardCharsets.UTF_8));
+                : AuthInfo.of(header.substring(0, space), HeaderText.toUtf8(header.substring(space + 1)));
     }
 
     private static void send(HttpExchange exchange, int status, Map<String, ? extends @Nullable Object> json)

@@ -418,11 +418,15 @@ class ConsoleIT {
 
     @Test
     @Order(1)
-    void aPasswordThatHttpCannotCarryIsRejectedInTheForm() {
-        browser.open("settings", "One member may fail.");
+    void aPasswordCanContainAnyCharacter() throws InterruptedException {
+        client.create("/euro", text("only for the owner"));
+        AclId owner = new AclId("digest", "operator:bFbZ+jbB+3dRNKWVijEVVi93Wu4=");
+        client.setAcl("/euro", List.of(new Acl(Perms.ALL, owner)), BatonClient.ANY_VERSION);
+        browser.open("tree?path=/euro", "permission");
         browser.click("Read-only");
-        browser.type("input[type=password]", "pass€" + Keys.ENTER);
-        assertThat(count("dialog[open] input[type=password]:invalid")).isOne();
+        browser.type("input[type=password]", "pässword€" + Keys.ENTER);
+        browser.awaitText("only for the owner");
+        client.delete("/euro");
     }
 
     @Test
