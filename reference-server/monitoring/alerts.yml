@@ -34,8 +34,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Not all voters are in sync with the leader. If another member fails, the ensemble can lose its quorum.
+      # A member also looks for the leader once when it starts, which is not an election.
       - alert: FrequentElections
-        expr: increase(looking_count[15m]) > 3
+        expr: increase(looking_count[15m]) - resets(looking_count[15m]) > 3
         labels: {severity: warning}
         annotations:
           summary: Leader elections are happening repeatedly. Look for slow disks, long pauses and network faults.

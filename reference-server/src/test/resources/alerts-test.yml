@@ -79,6 +79,13 @@ tests:
     promql_expr_test:
       - {expr: *firing, eval_time: 30m, exp_samples: []}
       - {expr: *firing, eval_time: 48m, exp_samples: [{labels: '{alertname="FrequentElections"}', value: 1}]}
+  # Members 3 and 2 each lead when they stop, and then this member restarts. Every start counts as looking.
+  - name: a rolling restart
+    interval: 35s
+    input_series:
+      - {series: 'looking_count{job="zk",instance="1"}', values: 1x34 2 3 1x30}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 25m, exp_samples: []}
   - name: the disk is slow
     interval: 1m
     input_series:
