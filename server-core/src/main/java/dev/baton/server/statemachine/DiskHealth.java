@@ -5,6 +5,9 @@ import java.util.TreeSet;
 
 /** Decides whether this server's disks count as low on space or as slow. Every report of either comes from here. */
 final class DiskHealth {
+    /** How long a write must be pending for the disk to count as hung. This is the default {@code syncLimit}. */
+    static final long HUNG_NANOS = 10_000_000_000L;
+
     /** How long the disk counts as slow after a single slow or stalled sync. */
     private static final long SLOW_NANOS = 60_000_000_000L;
 

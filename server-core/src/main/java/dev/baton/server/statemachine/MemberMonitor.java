@@ -10,6 +10,7 @@ import dev.baton.server.zab.LearnerStatus;
 import dev.baton.server.zab.PeerMessage;
 import dev.baton.server.zab.PeerMessage.StateChange.State;
 import dev.baton.server.zab.RoleChange;
+import dev.baton.server.zab.Severity;
 import dev.baton.server.zab.TransitionReason;
 import dev.baton.server.zab.Wait;
 import dev.baton.server.zab.ZabMachine;
@@ -179,7 +180,8 @@ final class MemberMonitor {
         boolean leaderLeft = isLearning()
                 && next.role() == PeerState.LOOKING
                 && next.reason() != TransitionReason.RECONFIGURED
-                && next.reason() != TransitionReason.STORAGE_FAILED;
+                && next.reason() != TransitionReason.STORAGE_FAILED
+                && next.reason() != TransitionReason.STORAGE_BEHIND;
         if (leaderLeft && !peer(master).lost) {
             lose(master, textOf(next.reason()));
         }
@@ -433,6 +435,11 @@ final class MemberMonitor {
 
     private void reportNoLeader(long now) {
         nextReportNanos = now + REPEAT_NANOS;
+        if (context.isDiskHung()) {
+            context.out.report(events -> events.ensembleProblem(
+                    Severity.WARN, "this member cannot rejoin the ensemble while its disk is not responding"));
+            return;
+        }
         SortedSet<Long> reachable = new TreeSet<>();
         SortedMap<Long, String> unreachable = new TreeMap<>();
         for (long member : others()) {
@@ -528,6 +535,10 @@ final class MemberMonitor {
 
     private Evidence withoutLeader(Peer peer) {
         if (!isReachable(peer)) {
+            if (peer.connected && context.isDiskHung()) {
+                // The others only answer votes, and this member casts none until its disk has caught up.
+                return Evidence.unknown("this member is not voting, so it hears nothing from it");
+            }
             return Evidence.missing(peer.connected ? NO_ANSWER : peer.failure);
         }
         // Votes are resent at growing intervals, so a short silence doesn't mean that the member is down.
@@ -664,6 +675,10 @@ final class MemberMonitor {
             return Verdict.startingWith(notServing(all), all);
         }
         if (zab.isStandalone()) {
+            if (context.isDiskHung()) {
+                String sentence = "The disk is not responding: clients cannot write.";
+                return Verdict.startingWith(new Verdict.Finding(Verdict.Level.ERROR, sentence, ""), all);
+            }
             return Verdict.ofStandalone(own);
         }
         if (isLearning() && own.has(Condition.NO_CONTACT)) {
@@ -674,19 +689,26 @@ final class MemberMonitor {
     }
 
     private Verdict.Finding notServing(List<MemberHealth> all) {
-        if (hasLeader() && role.phase() == ZabPhase.SYNCHRONIZATION) {
+        if (context.isCatchingUp()) {
             return new Verdict.Finding(
                     Verdict.Level.WARNING,
                     "This member is catching up.",
                     "It serves clients once it has received the data of member " + role.leader() + ".");
         }
-        Wait wait = zab.waiting();
-        String cause = zab.isStandalone()
-                ? "It is loading its data."
-                : wait == null ? "It has no leader." : "It " + wait.text();
         return new Verdict.Finding(
                 Verdict.Level.ERROR,
                 context.isReadOnly() ? "This member serves only reads." : "This member does not serve clients.",
-                (cause + " " + Verdict.problems(all)).strip());
+                (causeOfNotServing() + " " + Verdict.problems(all)).strip());
+    }
+
+    private String causeOfNotServing() {
+        if (zab.isStandalone()) {
+            return "It is loading its data.";
+        }
+        if (context.isDiskHung()) {
+            return "Its disk is not responding.";
+        }
+        Wait wait = zab.waiting();
+        return wait == null ? "It has no leader." : "It " + wait.text();
     }
 }

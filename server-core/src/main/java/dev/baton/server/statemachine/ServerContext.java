@@ -11,6 +11,8 @@ import dev.baton.server.zab.PersistentZabState;
 import dev.baton.server.zab.RoleChange;
 import dev.baton.server.zab.ZabConfig;
 import dev.baton.server.zab.ZabMachine;
+import dev.baton.server.zab.ZabPhase;
+import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.log.ZxidRanges;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +87,16 @@ final class ServerContext implements EnsembleView {
     /** Returns whether this server serves reads and writes. */
     boolean isServing() {
         return mode != ServerView.Mode.NOT_SERVING && mode != ServerView.Mode.READ_ONLY;
+    }
+
+    /** Returns whether this member has found its leader, and is receiving the data that it lacks. */
+    boolean isCatchingUp() {
+        return role.phase() == ZabPhase.SYNCHRONIZATION && role.role() != PeerState.LEADING;
+    }
+
+    /** Returns whether the disk has stopped completing writes, as opposed to being slow. */
+    boolean isDiskHung() {
+        return zab.storageStalledNanos(nowNanos) >= DiskHealth.HUNG_NANOS;
     }
 
     /** Returns whether serving is briefly suspended for a leadership transfer. */

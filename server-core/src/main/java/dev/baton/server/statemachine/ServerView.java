@@ -278,7 +278,8 @@ public final class ServerView {
      * @param syncedFollowerCount how many of them are serving clients
      * @param observerCount the number of other members connected to this leader
      * @param committedZxid the last zxid that this server knows to be committed
-     * @param quorum whether this leader serves a quorum; always true if this server is not a serving leader
+     * @param quorum whether this leader serves a quorum, or the disk of this standalone server responds; true in any
+     *     other role
      * @param waiting what this member is waiting for in order to protect data, or null if it is not waiting
      *     deliberately
      */
@@ -388,8 +389,21 @@ public final class ServerView {
                 zab.syncedFollowerCount(),
                 zab.observerCount(),
                 zab.committedZxid(),
-                context.mode != Mode.LEADER || zab.isQuorumSynced(QuorumVerifier.of(zab.ensembleConfig())),
+                hasQuorum(),
                 zab.waiting());
+    }
+
+    private boolean hasQuorum() {
+        if (zab.isStandalone()) {
+            // Its own disk is the quorum. Unlike a member, it keeps its role when the disk hangs.
+            return !context.isDiskHung();
+        }
+        return context.mode != Mode.LEADER || zab.isQuorumSynced(QuorumVerifier.of(zab.ensembleConfig()));
+    }
+
+    /** Returns whether this member has found its leader, and is receiving the data that it lacks. */
+    public boolean isCatchingUp() {
+        return context.isCatchingUp();
     }
 
     /** Returns the active configuration, or null for a standalone server. */

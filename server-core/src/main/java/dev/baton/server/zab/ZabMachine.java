@@ -602,6 +602,11 @@ public final class ZabMachine {
         return context.waits.current(role instanceof LookingState);
     }
 
+    /** Returns for how long the storage has had work without completing any, or 0 if it is idle. */
+    public long storageStalledNanos(long nowNanos) {
+        return context.isStorageIdle() ? 0 : nowNanos - context.storageWaitingSince();
+    }
+
     /** Returns the last zxid in the log, committed or not. */
     public long lastZxid() {
         return context.log.last();

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.baton.server.health.Presence;
 import dev.baton.server.health.Verdict;
+import dev.baton.server.session.SessionPasswords;
 import dev.baton.server.statemachine.Server;
+import dev.baton.server.statemachine.ServerConfig;
 import dev.baton.server.statemachine.ServerView.MemberStatus;
 import dev.baton.server.zab.PeerFeatures;
 import dev.baton.server.zab.ZabConfig;
@@ -22,6 +24,7 @@ class VerdictTest {
     private static final long TICK = 2 * Ensemble.SECOND;
     private static final long REPORT_NANOS = 4 * Ensemble.SECOND;
     private static final long FAILOVER_NANOS = 30 * Ensemble.SECOND;
+    private static final long HANG_NANOS = 100_000 * Ensemble.SECOND;
     private static final String FINE = "Fine. One member may fail.";
 
     private static Ensemble started(int voters, int observers, UnaryOperator<ZabConfig> change) {
@@ -185,6 +188,44 @@ class VerdictTest {
         assertThat(sentences(ensemble)).containsOnly("The disk is slow on member 4. One member may fail.");
         ensemble.run(60 * Ensemble.SECOND);
         assertThat(sentences(ensemble)).containsOnly(FINE);
+    }
+
+    @Test
+    void aMemberWhoseDiskHangsDoesNotBlameTheOthers() {
+        Ensemble ensemble = started(3, 0, zab -> zab);
+        SimServer victim = ensemble.follower();
+        SimServer leader = ensemble.leader();
+        int earlierReports = ensemble.events(victim, "noLeader[").size();
+        victim.disk().slow(HANG_NANOS);
+        ensemble.open(leader);
+        ensemble.run(FAILOVER_NANOS);
+
+        assertThat(victim.view().verdict().findings().get(0).detail()).startsWith("Its disk is not responding.");
+        assertThat(seen(victim, leader).reachable()).isNull();
+        assertThat(ensemble.events(victim, "memberLost[")).isEmpty();
+        assertThat(ensemble.events(victim, "noLeader[")).hasSize(earlierReports);
+        assertThat(ensemble.events(victim, "ensembleProblem[WARN, this member cannot rejoin"))
+                .singleElement()
+                .asString()
+                .contains("disk is not responding");
+    }
+
+    @Test
+    void aStandaloneServerWhoseDiskHangsIsNotReady() {
+        Ensemble ensemble =
+                new Ensemble(7, 1, 0, config -> ServerConfig.standalone(SessionPasswords.apacheCompatible()));
+        SimServer server = ensemble.member(1);
+        server.start();
+        ensemble.await("the start", () -> server.view().ensemble().isReady());
+        ScriptedClient client = ensemble.open(server);
+        server.disk().slow(HANG_NANOS);
+        client.send(ScriptedClient.create("/pending", 0));
+        ensemble.run(FAILOVER_NANOS);
+        server.step(Server::diskSlow);
+
+        assertThat(server.view().ensemble().isReady()).isFalse();
+        assertThat(server.view().verdict().level()).isEqualTo(Verdict.Level.ERROR);
+        assertThat(server.view().verdict().sentence()).isEqualTo("The disk is not responding: clients cannot write.");
     }
 
     @Test
