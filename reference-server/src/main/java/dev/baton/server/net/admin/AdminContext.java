@@ -31,7 +31,12 @@ record AdminContext(ServerView view, ServerInfo info, FileFacts files, AdminRequ
     /** @throws AdminException if the server does not serve clients */
     void requireServing() {
         if (!isServing()) {
-            throw AdminException.unavailable((NOT_SERVING + "\n" + waiting() + dataProblem()).strip());
+            // Without these lines, an operator cannot tell a routine start or a hung disk from a lost quorum.
+            String catchingUp = view.isCatchingUp()
+                    ? "Catching up: with member " + view.ensemble().leader() + "\n"
+                    : "";
+            String reasons = catchingUp + waiting() + dataProblem() + HealthCommands.line(view.conditions());
+            throw AdminException.unavailable((NOT_SERVING + "\n" + reasons).strip());
         }
     }
 
