@@ -244,7 +244,7 @@ final class EnsembleAnswers implements AutoCloseable {
         for (MemberState state : members()) {
             Member member = state.member();
             Map<String, @Nullable Object> row = new LinkedHashMap<>();
-            boolean isSeparate = state.isSeparate(members());
+            boolean isSeparate = state.isSeparate(members()) || ensemble.isForeign(state);
             row.put("id", member == null ? null : member.id());
             row.put("address", state.address());
             row.put("voter", member == null || member.voter());
@@ -254,7 +254,8 @@ final class EnsembleAnswers implements AutoCloseable {
             row.put(
                     "problem",
                     isSeparate
-                            ? "running standalone, with data that the others do not have"
+                            ? (state.isStandalone() ? "running standalone" : "in another ensemble")
+                                    + ", with data that the others do not have"
                             : state.isOutOfContact() ? "no contact with the others" : state.problem());
             long lag = leading == null || state.isLeader() ? -1 : state.lag(leading);
             row.put("lag_transactions", lag < 0 ? null : lag);

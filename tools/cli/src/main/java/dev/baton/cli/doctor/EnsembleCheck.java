@@ -53,6 +53,8 @@ final class EnsembleCheck {
         String dataProblem = state.dataProblem();
         if (state.isSeparate(members)) {
             findings.add(Finding.error(name, MemberState.SEPARATE));
+        } else if (ensemble.isForeign(state)) {
+            findings.add(Finding.error("server " + state.address(), MemberState.FOREIGN));
         } else if (dataProblem != null) {
             findings.add(Finding.error(name, dataProblem));
         } else if (state.isOutOfContact()) {
@@ -69,8 +71,12 @@ final class EnsembleCheck {
             findings.add(Finding.warn(name, MemberState.DISK_SLOW));
         } else if (state.isServing()) {
             findings.add(Finding.ok(name, "is serving as " + state.role()));
+        } else if (state.isCatchingUp()) {
+            findings.add(Finding.warn(name, MemberState.CATCHING_UP));
+        } else if (state.isReadOnly() && !state.isDiskSlow()) {
+            findings.add(Finding.error(name, "has no leader, and serves only reads."));
         } else {
-            findings.add(Finding.error(name, "is not serving: " + state.problem()));
+            findings.add(Finding.error(name, "is not serving: " + state.reasonForAbsence()));
         }
     }
 
@@ -96,6 +102,10 @@ final class EnsembleCheck {
         Map<Object, List<String>> lists = new TreeMap<>();
         List<String> silent = new ArrayList<>();
         for (MemberState state : members) {
+            if (ensemble.isForeign(state)) {
+                // Its server ID and member list would be reported as mistakes in this ensemble.
+                continue;
+            }
             AdminClient admin = state.admin();
             if (admin == null) {
                 silent.add(state.address().toString());

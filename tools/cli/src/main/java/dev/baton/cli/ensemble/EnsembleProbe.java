@@ -451,7 +451,17 @@ public final class EnsembleProbe {
             // so a brief run queries only the gateway's own member.
             states = relayed.complete(states, gateway, port, isBrief, isListFinal || !isBrief, wait);
         }
-        return new EnsembleState(list, states, groups);
+        List<ServerAddress> foreign = states.stream()
+                .filter(state -> state.member() == null && relayed.isForeign(state.address(), listOf(state.address())))
+                .map(MemberState::address)
+                .toList();
+        return new EnsembleState(list, states, groups, foreign);
+    }
+
+    /** Returns the members according to a session on a server, or an empty list if it has not named them. */
+    private List<Member> listOf(ServerAddress server) {
+        Config session = sessions.get(server);
+        return session == null || session.text() == null ? List.of() : Member.ofConfig(session.text());
     }
 
     /** Returns an admin port that can relay commands, preferably one on this machine; or null. */
@@ -504,7 +514,10 @@ public final class EnsembleProbe {
         // With TLS, the member list may contain plaintext ports, which do not respond. So match a server to a member by
         // its address only if it has responded there.
         boolean isAddressCertain = !queries.usesTls() || answer != null && answer.isFromServer();
+        // Server IDs are unique only within an ensemble.
+        boolean isForeign = admin != null && relayedMembers().isForeign(server, admin.voters());
         Member member = list.stream()
+                .filter(one -> !isForeign)
                 .filter(one -> admin == null ? isAddressCertain && server.equals(one.client()) : one.id() == admin.id())
                 .findFirst()
                 .orElse(null);

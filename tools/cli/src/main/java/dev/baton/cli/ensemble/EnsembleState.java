@@ -1,5 +1,6 @@
 package dev.baton.cli.ensemble;
 
+import dev.baton.cli.ServerAddress;
 import dev.baton.server.quorum.QuorumVerifier;
 import java.util.List;
 import java.util.function.Predicate;
@@ -12,14 +13,16 @@ import org.jspecify.annotations.Nullable;
  *     them
  * @param members the servers ordered by server ID, which may be unknown for some
  * @param groups the quorum rule if the configuration has groups or weights; null if a majority is a quorum
+ * @param foreignServers the servers whose own member list has no voter in common with {@code namedMembers}
  */
 public record EnsembleState(
         List<Member> namedMembers,
         List<MemberState> members,
-        @Nullable QuorumVerifier groups) {
+        @Nullable QuorumVerifier groups,
+        List<ServerAddress> foreignServers) {
     /** Creates the state of an ensemble in which a majority is a quorum. */
     public EnsembleState(List<Member> namedMembers, List<MemberState> members) {
-        this(namedMembers, members, null);
+        this(namedMembers, members, null, List.of());
     }
 
     /** Returns the number of members with a vote. */
@@ -48,6 +51,11 @@ public record EnsembleState(
                 && state.isServing()
                 && !namedMembers.isEmpty()
                 && namedMembers.size() == count(other -> other.member() != null);
+    }
+
+    /** Returns whether a server belongs to another ensemble than the one that the member list describes. */
+    public boolean isForeign(MemberState state) {
+        return foreignServers.contains(state.address());
     }
 
     private long votersWithoutServer() {

@@ -1,6 +1,7 @@
 package dev.baton.cli.ensemble;
 
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.ServerAddress;
 import dev.baton.server.health.MemberHealth;
 import dev.baton.server.health.Presence;
 import dev.baton.server.health.Verdict;
@@ -40,6 +41,11 @@ public record Health(Verdict verdict, int exitCode) {
         List<MemberHealth> members = membersOf(ensemble);
         if (states.stream().noneMatch(MemberState::isAnswering)) {
             return stating(Level.ERROR, "No server is reachable.", members, ExitCode.NOT_CONNECTED);
+        }
+        if (states.stream().allMatch(MemberState::isCatchingUp)) {
+            // These servers have a leader, so this is not a lost quorum, although their clients cannot write yet.
+            String sentence = states.get(0).address() + " " + MemberState.CATCHING_UP + ADD_MISSING;
+            return stating(Level.WARNING, sentence, members, ExitCode.FAILED);
         }
         String fault = faultOf(ensemble);
         if (fault != null) {
@@ -113,10 +119,12 @@ public record Health(Verdict verdict, int exitCode) {
         // Two leaders mean two separate ensembles. A deposed leader that has not noticed yet does not count: it is
         // either blocked, which is handled above, or out of contact.
         List<MemberState> leaders = select(serving, state -> state.isLeader() && !state.isOutOfContact());
-        return leaders.size() < 2
-                ? null
-                : addresses(leaders) + " each lead a separate ensemble, so their data is diverging."
-                        + " Stop the members of the ensemble that you do not want.";
+        if (leaders.size() > 1) {
+            return addresses(leaders) + " each lead a separate ensemble, so their data is diverging."
+                    + " Stop the members of the ensemble that you do not want.";
+        }
+        List<ServerAddress> foreign = ensemble.foreignServers();
+        return foreign.isEmpty() ? null : foreign.get(0) + " " + MemberState.FOREIGN;
     }
 
     /**
@@ -157,8 +165,11 @@ public record Health(Verdict verdict, int exitCode) {
     }
 
     private static MemberHealth healthOf(MemberState state, long id, String name, boolean voter) {
-        String problem = state.isWithoutQuorum()
-                ? "it has no leader"
+        if (state.isCatchingUp()) {
+            return new MemberHealth(id, name, voter, Presence.JOINING, state.conditions(), "synchronizing");
+        }
+        String problem = !state.isServing()
+                ? state.reasonForAbsence()
                 : state.isOutOfContact() ? "it has lost contact with the others" : state.problem();
         return new MemberHealth(
                 id, name, voter, state.isServing() ? Presence.SERVING : Presence.MISSING, state.conditions(), problem);

@@ -30,6 +30,13 @@ public record MemberState(
     public static final String SEPARATE = "is running standalone, so its clients write data that the other servers do"
             + " not have. Stop it, and correct the server.N entries in its zoo.cfg.";
 
+    /** Explains {@link EnsembleState#isForeign} to the operator. The text follows the server's address. */
+    public static final String FOREIGN = "belongs to another ensemble than the members listed here, so clients see"
+            + " different data. Check the connect string, and the server.N entries in each zoo.cfg.";
+
+    /** Explains {@link #isCatchingUp} to the operator. The text follows the server's address. */
+    public static final String CATCHING_UP = "is catching up, and serves clients once it has the leader's data.";
+
     /** Explains {@link #isDiskFull} to the operator. The text follows the server's address. */
     public static final String DISK_FULL =
             "has less than 10% free disk space. It will stop when the transaction log cannot grow.";
@@ -76,8 +83,23 @@ public record MemberState(
         return answer.get("Data problem");
     }
 
-    private boolean isReadOnly() {
+    /** Returns whether the member has found its leader, and is receiving the data that it lacks. */
+    public boolean isCatchingUp() {
+        return answer.containsKey("Catching up");
+    }
+
+    /** Returns whether the member has no quorum, but answers reads. */
+    public boolean isReadOnly() {
         return "read-only".equals(role());
+    }
+
+    /** Returns the reason why a member that does not serve clients is missing, as a clause. */
+    public String reasonForAbsence() {
+        if (!isWithoutQuorum()) {
+            return String.valueOf(problem);
+        }
+        // A member leaves the ensemble when its disk hangs, and then has no leader either.
+        return isDiskSlow() ? "it has no leader, and its disk is slow or not responding" : "it has no leader";
     }
 
     /** Returns whether the server accepts clients, but creates no sessions for them in time. */

@@ -8,6 +8,7 @@ import dev.baton.cli.ensemble.ServerQueries.Srvr;
 import dev.baton.cli.net.AdminClient;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -69,6 +70,27 @@ final class RelayedMembers {
                 && String.valueOf(metrics.get("version")).contains("-baton-")
                 && !list.isEmpty()
                 && hasSameVoters(admin.voters());
+    }
+
+    /**
+     * Returns whether a server belongs to another ensemble. Lists that merely differ do not show that, because they
+     * also differ while the membership changes.
+     *
+     * @param itsList the members according to that server; empty if they are unknown
+     */
+    boolean isForeign(ServerAddress server, List<Member> itsList) {
+        Set<String> ours = explicitVoters(list);
+        Set<String> theirs = explicitVoters(itsList);
+        // In an ensemble of two, the wildcard entries can leave each member naming only the other one.
+        return isUnlisted(server)
+                && !ours.isEmpty()
+                && !theirs.isEmpty()
+                && Collections.disjoint(ours, theirs)
+                && !hasSameVoters(itsList);
+    }
+
+    private static Set<String> explicitVoters(List<Member> members) {
+        return voters(members.stream().filter(one -> !one.hasWildcardHost()).toList(), Set.of());
     }
 
     private boolean hasSameVoters(List<Member> others) {

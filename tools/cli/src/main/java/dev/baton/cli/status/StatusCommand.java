@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
         description = {
             "Shows the role, state, lag and version of each member.",
             "Discovers the other members from the given servers. Also works with Apache ZooKeeper.",
-            "Exits with 0 if all voters are serving, 7 if one is missing, 1 if clients cannot write, and 3 if no server is reachable."
+            "Exits with 0 if no voter is known to be missing, 7 if one is, 1 if clients cannot write, and 3 if no server is reachable."
         },
         footer = {"", "Examples:", "  baton status --connect zk1:2181", "  baton status --watch"})
 public final class StatusCommand implements Callable<Integer> {
@@ -90,7 +90,7 @@ public final class StatusCommand implements Callable<Integer> {
                 .column("ADDRESS", "address", state -> state.address().toString())
                 .column("STATE", "state", state -> stateIn(ensemble, state))
                 .colour(state -> colourOf(stateIn(ensemble, state)))
-                .column("LAG", "lagTransactions", state -> lagOf(state, leader))
+                .column("LAG", "lagTransactions", state -> ensemble.isForeign(state) ? null : lagOf(state, leader))
                 .optionalColumns()
                 .column(
                         "SYNC P99",
@@ -124,7 +124,7 @@ public final class StatusCommand implements Callable<Integer> {
                     baton.printLine(state.address() + " is unreachable: " + state.problem());
                 } else if (state.isDiskFull()) {
                     baton.printLine(state.address() + " " + MemberState.DISK_FULL);
-                } else if (state.isServing() && state.isDiskSlow()) {
+                } else if (state.isDiskSlow()) {
                     baton.printLine(state.address() + " " + MemberState.DISK_SLOW);
                 }
             }
@@ -162,13 +162,13 @@ public final class StatusCommand implements Callable<Integer> {
     private static Colour colourOf(String state) {
         return switch (state) {
             case "ok" -> Colour.NONE;
-            case "SLOW DISK", "DISK FULL", "NO MEMBER" -> Colour.YELLOW;
+            case "SLOW DISK", "DISK FULL", "NO MEMBER", "CATCHING UP" -> Colour.YELLOW;
             default -> Colour.RED;
         };
     }
 
     private static String stateIn(EnsembleState ensemble, MemberState state) {
-        if (state.isSeparate(ensemble.members())) {
+        if (state.isSeparate(ensemble.members()) || ensemble.isForeign(state)) {
             return "SEPARATE";
         }
         return ensemble.isRemoved(state) ? "NO MEMBER" : stateOf(state);
@@ -177,6 +177,9 @@ public final class StatusCommand implements Callable<Integer> {
     private static String stateOf(MemberState state) {
         if (state.dataProblem() != null) {
             return "DATA DIFFERS";
+        }
+        if (state.isCatchingUp()) {
+            return "CATCHING UP";
         }
         if (!state.isServing()) {
             return state.isWithoutQuorum() ? "NO QUORUM" : UNREACHABLE;

@@ -51,6 +51,28 @@ class EnsembleCheckTest {
                 .contains(Finding.ok("member zk2:2181", "is serving as follower"));
     }
 
+    @Test
+    void aMemberThatDoesNotServeIsExplained() {
+        String notServing = "This ZooKeeper instance is not currently serving requests";
+        assertThat(findingOf(Map.of("Mode", "read-only"), null))
+                .isEqualTo(Finding.error("member zk1:2181", "has no leader, and serves only reads."));
+        assertThat(findingOf(Map.of("Catching up", "with member 3"), notServing).level())
+                .isEqualTo(Finding.Level.WARN);
+        assertThat(findingOf(Map.of("Conditions", "disk-slow"), notServing + "\nConditions: disk-slow")
+                        .detail())
+                .contains("disk is slow")
+                .doesNotContain("\n");
+    }
+
+    private static Finding findingOf(Map<String, String> answer, @Nullable String problem) {
+        MemberState state = new MemberState(new ServerAddress("zk1", 2181), null, answer, problem, Map.of(), null);
+        return new EnsembleCheck(new EnsembleState(List.of(), List.of(state)))
+                .findings().stream()
+                        .filter(finding -> finding.check().equals("member zk1:2181"))
+                        .findFirst()
+                        .orElseThrow();
+    }
+
     private static MemberState serving(String host, @Nullable Member member) {
         return new MemberState(new ServerAddress(host, 2181), member, Map.of("Mode", "follower"), null, Map.of(), null);
     }

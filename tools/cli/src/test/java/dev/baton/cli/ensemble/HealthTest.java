@@ -89,7 +89,8 @@ class HealthTest {
         EnsembleState ensemble = new EnsembleState(
                 Member.ofConfig(config),
                 List.of(state(1, "leader"), state(2, "follower"), state(3, "follower")),
-                QuorumVerifier.of(EnsembleConfig.parse(config)));
+                QuorumVerifier.of(EnsembleConfig.parse(config)),
+                List.of());
         assertThat(resultOf(ensemble).sentence()).isEqualTo("Fine. No member may fail.");
     }
 
@@ -151,6 +152,21 @@ class HealthTest {
                         "No quorum: clients of these servers cannot write."
                                 + " If a member is missing here, add it to --connect.",
                         ExitCode.FAILED));
+    }
+
+    @Test
+    void aMemberThatReceivesItsDataIsCatchingUp() {
+        MemberState joining = notServing(1, Map.of("Catching up", "with member 3"));
+        assertThat(healthOf(joining, state(2, "follower"), state(3, "leader")))
+                .isEqualTo(new Result("Member 1 is catching up. No other member may fail.", ExitCode.VOTER_MISSING));
+        assertThat(resultOf(new EnsembleState(List.of(), List.of(joining))).sentence())
+                .startsWith("h1:3 is catching up");
+    }
+
+    private static MemberState notServing(int id, Map<String, String> lines) {
+        MemberState state = state(id, null);
+        String problem = "This ZooKeeper instance is not currently serving requests";
+        return new MemberState(state.address(), state.member(), lines, problem, Map.of(), null);
     }
 
     /** The servers can require a login before they show the configuration. */

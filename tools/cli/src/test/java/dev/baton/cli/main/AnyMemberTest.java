@@ -88,7 +88,8 @@ class AnyMemberTest {
             int port = place == Place.MEMBER ? members.get(id - 1).clientPort() : 0;
             Path file = Files.writeString(
                     dir.resolve(id + ".cfg"),
-                    "dataDir=" + dir.resolve("data" + id) + "\nclientPort=" + port + "\nadmin.serverPort=0\n"
+                    "dataDir=" + Files.createTempDirectory(dir, "data") + "\nclientPort=" + port
+                            + "\nadmin.serverPort=0\n"
                             + "admin.serverAddress=127.0.0.1\nadmin.rateLimiterIntervalInMS=0\n"
                             + "forceSync=no\npreAllocSize=64\ninitLimit=30\nsyncLimit=30\nmaxSessionTimeout=120000\n"
                             + "DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4=\n"
@@ -302,6 +303,26 @@ class AnyMemberTest {
             }
             socket.getOutputStream().write((request + "\r\n").getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Clients with such a connect string see different data, depending on the server that they pick. */
+    @Test
+    @Tag("extended")
+    void aFollowerOfAnotherEnsembleIsAnError() throws IOException {
+        start(Place.MEMBER, "");
+        String otherConnect = connect;
+        String otherAdmin = admin;
+        start(Place.MEMBER, "");
+        connect += "," + otherConnect;
+
+        // An admin port reveals the server's ID, which a member of the other ensemble has too.
+        for (String admins : List.of(admin, admin + "," + otherAdmin)) {
+            admin = admins;
+            assertThat(run(ExitCode.FAILED, "status")).contains("SEPARATE", "belongs to another ensemble");
+            assertThat(run(ExitCode.FAILED, "doctor"))
+                    .contains(connect.split(","))
+                    .contains("belongs to another ensemble");
         }
     }
 }
