@@ -28,11 +28,12 @@ import java.util.function.Consumer;
  * take part in the locks, and only {@link #forceUnlock} modifies them. It is thread-safe and does not need to be
  * closed.
  *
- * <p>It recognizes the mutexes and read-write locks of Baton, Curator and kazoo clients. For a semaphore, it shows the
- * queue but not the permits. Results come from the connected server, which can lag slightly behind the leader.
+ * <p>It recognizes the mutexes and read-write locks of Baton, Curator and kazoo clients. It also recognizes the
+ * semaphores of Baton and Curator, and shows each as one lock at {@code <path>/leases}. Results come from the connected server, which can lag slightly behind the leader.
  */
 public final class LockInspector {
     private static final int BATCH_MAX = 256;
+    private static final String LEASES = "leases";
 
     private final RecipeContext context;
     private final BatonClient client;
@@ -42,7 +43,7 @@ public final class LockInspector {
      * A lock and its participants.
      *
      * @param path the path of the lock
-     * @param holders the holder, or several readers in order
+     * @param holders the holder, or several readers or permits in order
      * @param waiters the waiting participants in order. A Curator reader is also listed here while its own process
      *     holds the write lock
      */
@@ -162,8 +163,13 @@ public final class LockInspector {
 
         private void listed(String parent, List<String> names) {
             for (String name : names) {
-                (AdmissionRule.isOfLock(name) ? unread : unlisted).add(ZnodePath.child(parent, name));
+                boolean isParticipant = AdmissionRule.isOfLock(name) || isPermit(parent, name);
+                (isParticipant ? unread : unlisted).add(ZnodePath.child(parent, name));
             }
+        }
+
+        private static boolean isPermit(String parent, String name) {
+            return parent.endsWith("/" + LEASES) && "lease-".equals(AdmissionRule.labelOf(name));
         }
 
         private void read(String path, NodeData node) {
@@ -177,16 +183,62 @@ public final class LockInspector {
         }
 
         private List<LockStatus> entries() {
-            List<LockStatus> entries = new ArrayList<>();
+            SortedMap<String, LockStatus> entries = new TreeMap<>();
+            List<String> queues = new ArrayList<>();
             found.forEach((path, participants) -> {
-                List<String> names = QueuePosition.inOrder(List.copyOf(participants.keySet()));
-                List<LockParticipant> inOrder =
-                        names.stream().map(participants::get).toList();
-                int holders = AdmissionRule.holderCount(names);
-                entries.add(
-                        new LockStatus(path, inOrder.subList(0, holders), inOrder.subList(holders, inOrder.size())));
+                List<LockParticipant> inOrder = inOrder(path);
+                List<String> names =
+                        inOrder.stream().map(one -> ZnodePath.name(one.path())).toList();
+                if (isPermit(path, names.get(0))) {
+                    // A semaphore's waiters queue for a mutex beside its permits, so even that mutex's holder waits.
+                    String queue = ZnodePath.child(ZnodePath.parent(path), "locks");
+                    queues.add(queue);
+                    List<LockParticipant> waiters = inOrder(queue);
+                    entries.put(path, new LockStatus(path, granted(inOrder, waiters), waiters));
+                } else {
+                    int holders = AdmissionRule.holderCount(names);
+                    entries.put(
+                            path,
+                            new LockStatus(
+                                    path, inOrder.subList(0, holders), inOrder.subList(holders, inOrder.size())));
+                }
             });
-            return entries;
+            queues.forEach(entries::remove);
+            return entries.values().stream()
+                    .filter(lock -> !lock.holders().isEmpty())
+                    .toList();
+        }
+
+        private List<LockParticipant> inOrder(String path) {
+            Map<String, LockParticipant> participants = found.getOrDefault(path, Map.of());
+            return QueuePosition.inOrder(List.copyOf(participants.keySet())).stream()
+                    .map(participants::get)
+                    .toList();
+        }
+
+        /**
+         * Returns a semaphore's permits without those that its first waiter may have created in advance. The znodes do
+         * not record the limit. The console's {@code queues.js} applies the same rule.
+         */
+        private static List<LockParticipant> granted(List<LockParticipant> permits, List<LockParticipant> waiters) {
+            if (waiters.isEmpty()) {
+                return permits;
+            }
+            LockParticipant first = waiters.get(0);
+            List<LockParticipant> granted = new ArrayList<>();
+            for (int i = 0; i < permits.size(); i++) {
+                LockParticipant permit = permits.get(i);
+                boolean mayBeRequested =
+                        permit.sessionId() == first.sessionId() && permit.fencingToken() > first.fencingToken();
+                // Curator requests one permit at a time. Baton requests several at once, all with the same owner.
+                // The oldest of several permits is within any limit but zero.
+                boolean isOfSameOwner =
+                        first.owner().isPresent() && first.owner().equals(permit.owner());
+                if (!mayBeRequested || i < permits.size() - 1 && (i == 0 || !isOfSameOwner)) {
+                    granted.add(permit);
+                }
+            }
+            return granted;
         }
     }
 }

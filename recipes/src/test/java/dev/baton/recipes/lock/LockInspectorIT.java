@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests {@link LockInspector}: participants of many locks and forced releases. */
@@ -72,18 +73,21 @@ class LockInspectorIT extends RecipeSuite {
         assertThat(locks)
                 .extracting(LockInspector.LockStatus::path)
                 .containsExactly(
-                        mine.path().substring(0, mine.path().lastIndexOf('/')), shared.path(), path + "/theirs");
+                        mine.path().substring(0, mine.path().lastIndexOf('/')),
+                        path + "/permits/leases",
+                        shared.path(),
+                        path + "/theirs");
         assertThat(locks.get(0).holders())
                 .extracting(LockParticipant::fencingToken)
                 .containsExactly(mine.fencingToken());
-        assertThat(locks.get(1).holders())
+        assertThat(locks.get(2).holders())
                 .extracting(LockParticipant::fencingToken)
                 .containsExactlyElementsOf(
                         readers.stream().map(LockHandle::fencingToken).toList());
-        assertThat(locks.get(1).waiters())
+        assertThat(locks.get(2).waiters())
                 .extracting(DistributedReadWriteLock::isWriter)
                 .containsExactly(true, false);
-        LockParticipant foreign = locks.get(2).holders().get(0);
+        LockParticipant foreign = locks.get(3).holders().get(0);
         assertThat(foreign.owner()).isEmpty();
         assertThat(foreign.sessionId())
                 .isEqualTo(curator.getZookeeperClient().getZooKeeper().getSessionId());
@@ -131,5 +135,31 @@ class LockInspectorIT extends RecipeSuite {
 
     private static Throwable failureOf(CompletableFuture<?> future) throws Exception {
         return get(future.handle((done, error) -> error));
+    }
+
+    @ParameterizedTest
+    @OnBackEnds(simulated = false)
+    void theHeadOfASemaphoresQueueIsAWaiter(BackEnd kind) throws Exception {
+        BatonClient waiting = client(kind);
+        new InterProcessSemaphoreV2(curator(kind), path, 2).acquire();
+        LockHandle held = DistributedSemaphore.on(waiting, path, 2).acquire(LIMIT);
+        awaitChildren(kind, path + "/locks", 0);
+        CompletableFuture<LockHandle> first =
+                DistributedSemaphore.on(waiting, path, 2).acquireAsync(2, LIMIT);
+        awaitChildren(kind, path + "/leases", 4);
+        CompletableFuture<LockHandle> second =
+                DistributedSemaphore.on(client(kind), path, 2).acquireAsync(LIMIT);
+        awaitChildren(kind, path + "/locks", 2);
+
+        assertThat(LockInspector.on(observer(kind), path).locks())
+                .singleElement()
+                .satisfies(semaphore -> {
+                    assertThat(semaphore.path()).isEqualTo(path + "/leases");
+                    assertThat(semaphore.holders()).hasSize(2);
+                    assertThat(semaphore.holders().get(1).path()).isEqualTo(held.path());
+                    assertThat(semaphore.waiters()).hasSize(2);
+                    assertThat(semaphore.waiters().get(0).sessionId()).isEqualTo(waiting.sessionId());
+                });
+        assertThat(List.of(first, second)).noneMatch(CompletableFuture::isDone);
     }
 }

@@ -38,11 +38,41 @@ function unescaped(text) {
 export const heldSince = (holder, childrenZxid) =>
   (holder.name.endsWith('0000000000') || holder.fencing_token === childrenZxid ? holder.created : null);
 
-/** Returns how many participants hold the lock: the first one, or all readers before the first writer. */
-export function holderCount(names) {
-  if (kindOf(names) === 'semaphore') {
-    return names.length;
-  }
+/**
+ * Returns how many participants hold the lock: the first one, or all readers before the first writer. A writer that also
+ * reads has two znodes with the same number.
+ */
+function holderCount(names) {
   const writer = names.findIndex((name) => !READER.test(name));
-  return Math.max(1, writer < 0 ? names.length : writer);
+  const twins = names.filter((name) => name.slice(-10) === names[0].slice(-10)).length;
+  return Math.max(twins, writer < 0 ? names.length : writer);
+}
+
+/** Returns a semaphore's permits without those that its first waiter may only have requested, as LockInspector does. */
+function granted(permits, first) {
+  return permits.filter((permit, i) => {
+    const mayBeRequested = permit.session_id === first?.session_id && BigInt(permit.fencing_token) > BigInt(first.fencing_token);
+    const isOfSameOwner = first?.owner.thread !== undefined && permit.data === first.data;
+    return !mayBeRequested || (i < permits.length - 1 && (i === 0 || !isOfSameOwner));
+  });
+}
+
+/** Splits the participants of each queue into holders and waiters, and leaves out what nobody holds. */
+export function locksOf(queues) {
+  const byPath = new Map(queues.map((queue) => [queue.path, queue]));
+  const merged = new Set();
+  const locks = queues.map(({ participants, ...lock }) => {
+    const names = participants.map((one) => one.name);
+    const kind = kindOf(names);
+    if (kind !== 'semaphore') {
+      const count = holderCount(names);
+      return { ...lock, kind, holders: participants.slice(0, count), waiters: participants.slice(count) };
+    }
+    // A semaphore's waiters queue for a mutex beside its permits, so even that mutex's holder waits.
+    const mutex = lock.path.endsWith('/leases') ? lock.path.replace(/leases$/, 'locks') : null;
+    merged.add(mutex);
+    const waiters = byPath.get(mutex)?.participants ?? [];
+    return { ...lock, kind, holders: granted(participants, waiters[0]), waiters };
+  });
+  return locks.filter((lock) => lock.holders.length > 0 && !merged.has(lock.path));
 }

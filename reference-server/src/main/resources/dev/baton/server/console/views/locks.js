@@ -5,23 +5,21 @@ import { Filter, Table, breakable, html, when } from '../components.js';
 import { counted, decoded, duration, number, text, time, word } from '../format.js';
 import { confirmChange } from '../identity.js';
 import { Queue } from '../pictures/queue.js';
-import { heldSince, holderCount, kindOf, ownerOf } from '../queues.js';
+import { heldSince, locksOf, ownerOf } from '../queues.js';
 
 let filter = '';
 
 export async function load() {
   const { locks, participants_left: left } = await read('locks');
-  const known = locks.map(({ path, participants, children_zxid: childrenZxid }) => {
-    const all = participants.map((one) => {
+  const queues = locks.map(({ path, participants, children_zxid: childrenZxid }) => ({
+    path,
+    participants: participants.map((one) => {
       const data = decoded(one.data);
-      return { ...one, path: path === '/' ? `/${one.name}` : `${path}/${one.name}`, owner: ownerOf(data && text(data)) };
-    });
-    const names = participants.map((one) => one.name);
-    const holders = holderCount(names);
-    const withTime = (one) => ({ ...one, held: heldSince(one, childrenZxid) });
-    return { path, kind: kindOf(names), holders: all.slice(0, holders).map(withTime), waiters: all.slice(holders) };
-  });
-  return { locks: known, left };
+      const owner = ownerOf(data && text(data));
+      return { ...one, path: path === '/' ? `/${one.name}` : `${path}/${one.name}`, owner, held: heldSince(one, childrenZxid) };
+    }),
+  }));
+  return { locks: locksOf(queues), left };
 }
 
 /** The URL selects the lock whose queue is expanded. */
@@ -74,7 +72,7 @@ function release({ path, kind, holders, waiters }, done) {
     ],
     consequences: `The holder loses the ${kind}, and the next client acquires it immediately. The old holder may still be running:`
       + ' only resources that check the fencing token are protected from it.',
-    shell: `baton locks --release ${word(path)}`,
+    shell: `baton locks --release ${word(kind === 'semaphore' ? path.replace(/(.)\/leases$/, '$1') : path)}`,
     command: {
       name: 'release_lock',
       parameters: { path, holders: holders.map((one) => one.fencing_token).join(',') },

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
         name = "locks",
         description = {
             "Shows who holds each lock and how many clients are waiting.",
-            "Recognizes Baton, Curator and kazoo locks. Only Baton's record the holder's host and thread."
+            "Recognizes Baton, Curator and kazoo locks, and Baton and Curator semaphores. Only Baton's record the holder's host and thread."
         },
         footer = {"", "Examples:", "  baton locks /locks", "  baton locks --release /locks/stock"})
 public final class LocksCommand implements Callable<Integer> {

@@ -16,6 +16,7 @@ import dev.baton.data.AclId;
 import dev.baton.data.Perms;
 import dev.baton.integration.harness.Terminal;
 import dev.baton.recipes.LostReason;
+import dev.baton.recipes.lock.DistributedSemaphore;
 import dev.baton.recipes.lock.LockHandle;
 import dev.baton.recipes.lock.Mutex;
 import dev.baton.server.backup.Backup;
@@ -422,6 +423,26 @@ class ConsoleIT {
                 assertThat(terminal.run("locks", path)).containsPattern("unknown +\\d+ \\w+ ago");
                 assertThat(next.isHeld()).isTrue();
             }
+        }
+    }
+
+    @Test
+    @Order(2)
+    void theFirstWaiterOfASemaphoreIsNotAHolder() throws InterruptedException {
+        String path = "/locks/permits";
+        try (BatonClient other = BatonClient.connect(ensemble.member(LEADER).connectString());
+                LockHandle held = DistributedSemaphore.on(client, path, 1).acquire(Duration.ofSeconds(30))) {
+            CompletableFuture<LockHandle> waiting =
+                    DistributedSemaphore.on(other, path, 1).acquireAsync(Duration.ofMinutes(5));
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> other.getChildren(path + "/leases").names().size() == 2);
+
+            browser.open("locks?path=" + path + "/leases", "1 client is waiting");
+            assertThat(browser.text()).doesNotContain(path + "/locks");
+            assertThat(browser.run("return document.querySelectorAll('.track.holder').length"))
+                    .isEqualTo(1L);
+            assertThat(held.isHeld()).isTrue();
+            assertThat(waiting).isNotDone();
         }
     }
 
