@@ -21,13 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Checks the health of the server in its container. It exits with 0 if the server serves clients, and prints its mode,
  * for example {@code Mode: follower}. Otherwise it exits with 1 and prints the reason.
  *
- * <p>The check sends {@code srvr} to the port in the configuration file. Two kinds of servers count as healthy with
- * less evidence:
- *
- * <ul>
- *   <li>a server whose whitelist lacks {@code srvr}, if it answers.
- *   <li>a server that only has a TLS port, if it accepts a connection, because the check has no certificate.
- * </ul>
+ * <p>The check sends {@code srvr} to the port in the configuration file. A server that only has a TLS port counts as
+ * healthy if it accepts a connection, because the check has no certificate.
  *
  * <p>With {@code --tls} after the file name, the check asks a server that only has a TLS port. It takes its key and the
  * trusted certificates from the system properties of Apache ZooKeeper's client.
@@ -102,9 +97,6 @@ public final class HealthProbe {
     }
 
     private static Health judge(String answer) {
-        if (answer.contains("not in the whitelist")) {
-            return new Health(true, UNKNOWN_MODE);
-        }
         return answer.lines()
                 .filter(line -> line.startsWith(MODE))
                 .map(line -> new Health(true, line))

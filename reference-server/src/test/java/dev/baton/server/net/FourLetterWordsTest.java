@@ -52,7 +52,10 @@ class FourLetterWordsTest {
                 BatonServer.start(TestServers.options(dir).withText(OptionTable.FOUR_LETTER_WORDS, "ruok, isro"))) {
             assertThat(ask(server, "ruok")).isEqualTo("imok");
             assertThat(ask(server, "isro")).isEqualTo("rw");
-            assertThat(ask(server, "srvr")).contains("not in the whitelist");
+            assertThat(ask(server, "stat")).contains("not in the whitelist");
+            assertThat(ask(server, "srvr"))
+                    .as("Apache ZooKeeper always answers it")
+                    .contains("Mode: standalone");
         }
     }
 
