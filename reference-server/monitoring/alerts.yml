@@ -1,4 +1,5 @@
 # Alert rules for Prometheus. They assume that one job scrapes all members of one ensemble.
+# Apache ZooKeeper has no baton_ready, so in a mixed ensemble AllServersDown and NoQuorum judge only the Baton members.
 groups:
   - name: baton
     rules:
@@ -8,13 +9,13 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: All servers of {{ $labels.job }} are down or cannot be scraped.
+          summary: All Baton servers of {{ $labels.job }} are down or cannot be scraped.
       - alert: NoQuorum
         expr: max by (job) (baton_ready) == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: No member is serving clients. The 'members' admin command shows which are missing.
+          summary: No Baton member is serving clients. The 'members' admin command shows which are missing.
       - alert: MemberNotReady
         expr: baton_ready == 0
         for: 5m
