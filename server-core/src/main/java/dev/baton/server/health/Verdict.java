@@ -77,6 +77,15 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
      * @param members all members, including the one that asks
      */
     public static Verdict of(List<MemberHealth> members, QuorumVerifier quorum) {
+        return of(members, quorum, List.of());
+    }
+
+    /**
+     * Judges an ensemble that has a leader, from outside.
+     *
+     * @param observed the problems that the members cannot see themselves
+     */
+    public static Verdict of(List<MemberHealth> members, QuorumVerifier quorum, List<Finding> observed) {
         List<MemberHealth> unknown = select(members, member -> member.presence() == Presence.UNKNOWN);
         List<MemberHealth> joining = select(members, member -> member.presence() == Presence.JOINING);
         List<MemberHealth> missing = select(
@@ -99,6 +108,7 @@ public record Verdict(List<Finding> findings, @Nullable Integer spare) {
                     "A member serves clients once it has received the leader's data."));
         }
         findings.addAll(ofConditions(members));
+        findings.addAll(observed);
         if (!unknown.isEmpty()) {
             findings.add(
                     new Finding(Level.UNKNOWN, "The state of " + names(unknown) + " is unknown.", problems(unknown)));

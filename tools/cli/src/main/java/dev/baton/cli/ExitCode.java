@@ -12,7 +12,10 @@ public final class ExitCode {
     /** The znode version does not match, or a server is too old for the command. */
     public static final int VERSION = 6;
 
-    /** A member is missing. For {@code baton status}, clients can still write; other results are incomplete. */
+    /**
+     * A member is missing, or its state is unknown. For {@code baton status}, clients can still write; other results are
+     * incomplete.
+     */
     public static final int VOTER_MISSING = 7;
 
     private ExitCode() {}

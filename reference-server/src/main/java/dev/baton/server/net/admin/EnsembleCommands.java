@@ -85,7 +85,11 @@ final class EnsembleCommands {
                                 .with("learner_type", "participant"));
             }
         }
-        return new JsonObject().with("current_config", voters);
+        JsonObject view = new JsonObject().with("current_config", voters);
+        // With groups, the voters alone do not show how many of them may fail.
+        return ensemble.config().groups().isEmpty()
+                ? view
+                : view.with("hierarchical_config", ensemble.config().text());
     }
 
     private static String clientAddress(Ensemble ensemble, EnsembleMember member) {

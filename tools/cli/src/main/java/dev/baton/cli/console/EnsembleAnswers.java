@@ -244,23 +244,18 @@ final class EnsembleAnswers implements AutoCloseable {
         for (MemberState state : members()) {
             Member member = state.member();
             Map<String, @Nullable Object> row = new LinkedHashMap<>();
-            boolean isSeparate = state.isSeparate(members()) || ensemble.isForeign(state);
             row.put("id", member == null ? null : member.id());
             row.put("address", state.address());
             row.put("voter", member == null || member.voter());
             row.put("leader", state.isLeader());
             row.put("role", state.role());
-            row.put("reachable", state.isServing() && !state.isBlocked() && !state.isOutOfContact() && !isSeparate);
-            row.put(
-                    "problem",
-                    isSeparate
-                            ? (state.isStandalone() ? "running standalone" : "in another ensemble")
-                                    + ", with data that the others do not have"
-                            : state.isOutOfContact() ? "no contact with the others" : state.problem());
+            String problem = problemOf(state);
+            row.put("reachable", state.isServing() && problem == null);
+            row.put("problem", problem);
             long lag = leading == null || state.isLeader() ? -1 : state.lag(leading);
             row.put("lag_transactions", lag < 0 ? null : lag);
             row.put("sync_millis", state.syncMillis());
-            row.put("connections", state.metric("num_alive_connections"));
+            row.put("connections", state.connections());
             row.put("disk_free_bytes", state.metric("baton_disk_free_bytes{dir=\"dataLogDir\"}"));
             row.put("version", state.version());
             rows.add(row);
@@ -272,6 +267,17 @@ final class EnsembleAnswers implements AutoCloseable {
         answer.put("ready", leading != null);
         answer.put("members", rows);
         return answer;
+    }
+
+    private @Nullable String problemOf(MemberState state) {
+        if (state.isSeparate(ensemble.members()) || ensemble.isForeign(state)) {
+            return (state.isStandalone() ? "running standalone" : "in another ensemble")
+                    + ", with data that the others do not have";
+        }
+        if (state.isOutOfContact()) {
+            return "no contact with the others";
+        }
+        return state.isServingOutOfReach() ? "serving, but unreachable from this machine" : state.problem();
     }
 
     private Map<String, @Nullable Object> monitor() throws InterruptedException {

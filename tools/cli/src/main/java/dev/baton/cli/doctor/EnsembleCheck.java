@@ -65,6 +65,8 @@ final class EnsembleCheck {
             findings.add(Finding.warn(
                     "server " + state.address(),
                     "is running, but is not a member of the ensemble. Stop it, or add it with 'baton member add'."));
+        } else if (state.isServingOutOfReach()) {
+            findings.add(Finding.warn(name, state.outOfReach()));
         } else if (state.isServing() && state.isDiskFull()) {
             findings.add(Finding.warn(name, MemberState.DISK_FULL));
         } else if (state.isServing() && state.isDiskSlow()) {

@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -283,6 +284,11 @@ public final class EnsembleProbe {
             }
         } else if (answer instanceof Admin admin) {
             admins.put(admin.url(), admin);
+            if (!isListFinal
+                    && admin.groups() != null
+                    && (list.isEmpty() || relayedMembers().canRelay(admin))) {
+                groups = admin.groups();
+            }
             if (list.isEmpty() && !isListFinal) {
                 list = servers.keySet().stream()
                         .filter(server -> adminUrls(server).contains(admin.url())
@@ -449,7 +455,8 @@ public final class EnsembleProbe {
             Duration wait = timeout.apply(isBrief ? WAIT_FOR_RELAY : WAIT).plusNanos(slowestAnswerNanos.get());
             // Relayed queries pass through the leader. If no session could be created, the leader is missing or hangs,
             // so a brief run queries only the gateway's own member.
-            states = relayed.complete(states, gateway, port, isBrief, isListFinal || !isBrief, wait);
+            boolean hasSession = sessions.values().stream().anyMatch(session -> session.problem() == null);
+            states = relayed.complete(states, gateway, port, isBrief, hasSession || !isBrief, wait);
         }
         List<ServerAddress> foreign = states.stream()
                 .filter(state -> state.member() == null && relayed.isForeign(state.address(), listOf(state.address())))
@@ -473,7 +480,8 @@ public final class EnsembleProbe {
                         || servers.keySet().stream()
                                 .anyMatch(server -> HERE.equals(machineOf(server.host()))
                                         && adminUrls(server).contains(admin.url()));
-                gateway = new RelayedMembers.Gateway(clientOf(admin), admin.id(), local);
+                gateway = new RelayedMembers.Gateway(
+                        clientOf(admin), admin.id(), local, Objects.requireNonNull(admin.metrics()));
             }
         }
         return gateway;

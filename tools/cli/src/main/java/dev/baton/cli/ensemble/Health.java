@@ -58,17 +58,20 @@ public record Health(Verdict verdict, int exitCode) {
                             healthOf(server, NO_ID, server.address().toString(), true)),
                     ExitCode.OK);
         }
-        boolean voterMissing = members.stream()
-                .anyMatch(member -> member.voter() && !member.isAvailable() && member.presence() != Presence.UNKNOWN);
-        int exitCode = voterMissing ? ExitCode.VOTER_MISSING : ExitCode.OK;
         if (ensemble.namedMembers().isEmpty()) {
+            boolean voterMissing = members.stream().anyMatch(member -> member.voter() && !member.isAvailable());
             return stating(
                     voterMissing ? Level.WARNING : Level.UNKNOWN,
                     "Clients can write, but the member list could not be read. Pass"
-                            + " credentials with --auth, or list all servers in --connect.",
+                            + " credentials with --auth, or the address of an admin port with --admin.",
                     members,
-                    exitCode);
+                    ExitCode.VOTER_MISSING);
         }
+        List<MemberState> outOfReach = select(states, MemberState::isServingOutOfReach);
+        // A monitoring script must not take an unknown state for a good one.
+        boolean isComplete = members.stream().allMatch(member -> !member.voter() || member.isAvailable())
+                && outOfReach.stream().allMatch(Health::isObserver);
+        int exitCode = isComplete ? ExitCode.OK : ExitCode.VOTER_MISSING;
         QuorumVerifier quorum = quorumOf(ensemble);
         if (!quorum.isQuorum(id -> members.stream()
                 .anyMatch(member ->
@@ -82,7 +85,16 @@ public record Health(Verdict verdict, int exitCode) {
                     members,
                     exitCode);
         }
-        return withExitCode(Verdict.of(members, quorum), exitCode);
+        List<Verdict.Finding> observed =
+                outOfReach.stream().map(Health::findingOfOutOfReach).toList();
+        return withExitCode(Verdict.of(members, quorum, observed), exitCode);
+    }
+
+    private static Verdict.Finding findingOfOutOfReach(MemberState state) {
+        return new Verdict.Finding(
+                Level.WARNING,
+                "Member " + MemberMatch.number(state) + " is serving, but is unreachable from this machine.",
+                "Clients here cannot connect to " + state.address() + ".");
     }
 
     private static Health stating(Level level, String sentence, List<MemberHealth> members, int exitCode) {
@@ -156,12 +168,24 @@ public record Health(Verdict verdict, int exitCode) {
                 MemberState state = standIn.get();
                 unnamed.remove(state);
                 members.add(healthOf(state, member.id(), state.address().toString(), member.voter()));
+            } else if (member.voter() && areAllVotersSynced(ensemble)) {
+                members.add(new MemberHealth(member.id(), name, true, Presence.SERVING, null, null));
             } else {
                 String problem = "its client address is unknown; add it to --connect";
                 members.add(new MemberHealth(member.id(), name, member.voter(), Presence.UNKNOWN, null, problem));
             }
         }
         return members;
+    }
+
+    /** Returns whether the leader reports that all other voters follow it. */
+    private static boolean areAllVotersSynced(EnsembleState ensemble) {
+        return select(ensemble.members(), MemberState::isLeader).stream().anyMatch(leader -> {
+            Double synced = leader.metric("synced_followers");
+            // Apache ZooKeeper includes the followers that wait to be added, which must not stand in for a voter.
+            Double nonVoting = leader.metric("synced_non_voting_followers");
+            return synced != null && nonVoting != null && synced - nonVoting >= ensemble.voters() - 1;
+        });
     }
 
     private static MemberHealth healthOf(MemberState state, long id, String name, boolean voter) {

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param problem why the server does not serve clients, or is degraded; otherwise null
  * @param metrics the metrics of its admin HTTP; empty if it does not answer
  * @param admin its admin HTTP, or null if it does not answer
+ * @param isRelayed whether another member has relayed the answer
+ * @param unreachable why this machine cannot reach the client port although it reaches those of other members; null
+ *     unless the answer is relayed
  */
 public record MemberState(
         ServerAddress address,
@@ -25,7 +28,9 @@ public record MemberState(
         Map<String, String> answer,
         @Nullable String problem,
         Map<String, @Nullable Object> metrics,
-        @Nullable AdminClient admin) {
+        @Nullable AdminClient admin,
+        boolean isRelayed,
+        @Nullable String unreachable) {
     /** Explains {@link #isSeparate} to the operator. The text follows the server's address. */
     public static final String SEPARATE = "is running standalone, so its clients write data that the other servers do"
             + " not have. Stop it, and correct the server.N entries in its zoo.cfg.";
@@ -49,6 +54,35 @@ public record MemberState(
             "has a slow disk, which delays writes whenever the quorum depends on it. See 'Slow writes' in the runbook.";
 
     private static final long COUNTER = 0xffff_ffffL;
+
+    /** Creates the state of a server that was queried directly. */
+    public MemberState(
+            ServerAddress address,
+            @Nullable Member member,
+            Map<String, String> answer,
+            @Nullable String problem,
+            Map<String, @Nullable Object> metrics,
+            @Nullable AdminClient admin) {
+        this(address, member, answer, problem, metrics, admin, false, null);
+    }
+
+    /** Returns whether the member serves clients, but not those on this machine, which cannot reach it. */
+    public boolean isServingOutOfReach() {
+        return isServing() && unreachable != null;
+    }
+
+    /** Explains {@link #isServingOutOfReach} to the operator. The text follows the server's address. */
+    public String outOfReach() {
+        return "is serving as " + role() + ", but is unreachable from this machine: " + unreachable
+                + ". Check DNS and the firewall.";
+    }
+
+    /** Returns the number of client connections, or null if that is unknown. */
+    public @Nullable Long connections() {
+        String count = answer.get("Connections");
+        // A direct query counts its own connection. A relayed one does not use the client port.
+        return count == null ? null : (Long) Math.max(0, Long.parseLong(count) - (isRelayed ? 0 : 1));
+    }
 
     /** Returns {@code leader}, {@code follower}, {@code observer} or {@code standalone}, or null. */
     public @Nullable String role() {

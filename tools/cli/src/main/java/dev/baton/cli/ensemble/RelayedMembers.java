@@ -42,8 +42,16 @@ final class RelayedMembers {
      *
      * @param id the member that it belongs to
      * @param local whether it is on this machine, where commands may need no credentials
+     * @param metrics the metrics of that member
      */
-    record Gateway(AdminClient client, long id, boolean local) {}
+    record Gateway(AdminClient client, long id, boolean local, Map<String, @Nullable Object> metrics) {
+        /** Returns whether the gateway or its leader is in contact with a member, so that a relayed query is fast. */
+        boolean hearsFrom(Member member) {
+            return member.id() == id
+                    || metrics.get("baton_member_reachable{member=\"" + member.id() + "\"}") instanceof Number number
+                            && number.doubleValue() == 1;
+        }
+    }
 
     /** @param machineOf maps a host name to its machine, as {@link EnsembleProbe#machineOf} does */
     RelayedMembers(List<Member> list, ServerQueries queries, UnaryOperator<String> machineOf) {
@@ -165,7 +173,8 @@ final class RelayedMembers {
             MemberState state = stateOf(member, found);
             boolean direct = state != null && isDirect(state);
             boolean known = state != null && direct && (state.admin() != null || state.isApache());
-            if (!known && (direct || !brief || !reachesOthers) && (relays || member.id() == gateway.id())) {
+            boolean probablyDown = !direct && reachesOthers && !gateway.hearsFrom(member);
+            if (!known && !(brief && probablyDown) && (relays || member.id() == gateway.id())) {
                 tasks.put(member, start(gateway.client().forMember(member.id())));
             }
         }
@@ -179,9 +188,9 @@ final class RelayedMembers {
             if (relayed != null) {
                 states.remove(state);
                 states.add(
-                        state != null && (isDirect(state) || reachesOthers)
+                        state != null && (isDirect(state) || reachesOthers && state.isAnswering())
                                 ? withAdmin(state, relayed.metrics(), admin)
-                                : relayedState(member, state, relayed, admin, port));
+                                : relayedState(member, state, relayed, admin, port, reachesOthers));
             } else if (state != null && state.admin() != null && gateway.local() && !state.isApache()) {
                 // The member's own admin port may require credentials from this machine that the local gateway does
                 // not, so fall back to the gateway if permission is denied.
@@ -199,12 +208,22 @@ final class RelayedMembers {
     }
 
     private MemberState relayedState(
-            Member member, @Nullable MemberState before, Relayed relayed, AdminClient admin, int port) {
+            Member member,
+            @Nullable MemberState before,
+            Relayed relayed,
+            AdminClient admin,
+            int port,
+            boolean reachesOthers) {
         ServerAddress client = member.client();
         ServerAddress address = client == null ? new ServerAddress(member.hostForClients(), port) : client;
+        String unreachable = null;
+        if (reachesOthers && before != null) {
+            address = before.address();
+            unreachable = before.problem();
+        }
         Srvr srvr = queries.parseSrvr(address, relayed.srvr());
         String problem = before != null && before.isBlocked() ? before.problem() : srvr.problem();
-        return new MemberState(address, member, srvr.lines(), problem, relayed.metrics(), admin);
+        return new MemberState(address, member, srvr.lines(), problem, relayed.metrics(), admin, true, unreachable);
     }
 
     private static MemberState withAdmin(MemberState state, Map<String, @Nullable Object> metrics, AdminClient admin) {

@@ -7,6 +7,8 @@ import dev.baton.cli.net.AdminClient;
 import dev.baton.cli.net.FourLetterWord;
 import dev.baton.cli.net.ShortSession;
 import dev.baton.client.AuthInfo;
+import dev.baton.server.ensemble.EnsembleConfig;
+import dev.baton.server.quorum.QuorumVerifier;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -62,6 +64,7 @@ final class ServerQueries {
      *
      * @param clientPorts the server's plaintext and TLS client ports
      * @param voters the members with a vote; empty for a standalone server
+     * @param groups the quorum rule if the server reports groups or weights; otherwise null
      * @param metrics null if it does not answer
      */
     record Admin(
@@ -69,6 +72,7 @@ final class ServerQueries {
             long id,
             List<Long> clientPorts,
             List<Member> voters,
+            @Nullable QuorumVerifier groups,
             @Nullable Map<String, @Nullable Object> metrics)
             implements Answer {}
 
@@ -145,14 +149,18 @@ final class ServerQueries {
             long id = number(configuration, "server_id");
             // Pin the following requests to this member, because a load balancer could send each to a different one.
             AdminClient same = id < 0 ? admin : admin.forMember(id);
+            Map<String, @Nullable Object> view = votingView(admin);
             return new Admin(
                     url,
                     id,
                     clientPorts(admin, number(configuration, "client_port")),
-                    votersOf(admin),
+                    votersOf(view),
+                    view.get("hierarchical_config") instanceof String text
+                            ? QuorumVerifier.of(EnsembleConfig.parse(text))
+                            : null,
                     same.get("monitor"));
         } catch (CommandException e) {
-            return new Admin(url, -1, List.of(), List.of(), null);
+            return new Admin(url, -1, List.of(), List.of(), null, null);
         }
     }
 
@@ -183,13 +191,19 @@ final class ServerQueries {
         return -1;
     }
 
-    private static List<Member> votersOf(AdminClient admin) {
+    private static Map<String, @Nullable Object> votingView(AdminClient admin) {
         try {
-            return admin.get("voting_view").get("current_config") instanceof Map<?, ?> voters
-                    ? Member.ofVotingView(voters)
-                    : List.of();
-        } catch (CommandException | IllegalArgumentException e) {
+            return admin.get("voting_view");
+        } catch (CommandException e) {
             // A standalone server has no voters.
+            return Map.of();
+        }
+    }
+
+    private static List<Member> votersOf(Map<String, @Nullable Object> view) {
+        try {
+            return view.get("current_config") instanceof Map<?, ?> voters ? Member.ofVotingView(voters) : List.of();
+        } catch (IllegalArgumentException e) {
             return List.of();
         }
     }

@@ -128,6 +128,10 @@ public final class RestartCommand implements Callable<Integer> {
     /** Refuses to begin if a member is missing, because the restart of another could then stop all writes. */
     private static void requireSpare(List<MemberState> members) {
         for (MemberState member : members) {
+            if (member.isServingOutOfReach()) {
+                // Clients may be unable to move to this member while another one restarts.
+                throw new CommandException(ExitCode.FAILED, "Refused: " + member.address() + " " + member.outOfReach());
+            }
             if (!member.isServing() || member.isBlocked() || member.isSeparate(members)) {
                 throw new CommandException(
                         ExitCode.FAILED,
@@ -232,7 +236,8 @@ public final class RestartCommand implements Callable<Integer> {
         return leader != null
                 && members.size() >= count
                 && members.stream().allMatch(state -> {
-                    long lag = state.isServing() && !state.isBlocked() ? state.lag(leader) : -1;
+                    boolean isUsable = state.isServing() && !state.isBlocked() && !state.isServingOutOfReach();
+                    long lag = isUsable ? state.lag(leader) : -1;
                     return lag >= 0 && lag <= LAG_MAX;
                 });
     }

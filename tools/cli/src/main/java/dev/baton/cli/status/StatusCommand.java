@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
         description = {
             "Shows the role, state, lag and version of each member.",
             "Discovers the other members from the given servers. Also works with Apache ZooKeeper.",
-            "Exits with 0 if no voter is known to be missing, 7 if one is, 1 if clients cannot write, and 3 if no server is reachable."
+            "Exits with 0 if all voters are serving, 7 if one is missing, unreachable or unknown, 1 if clients cannot write, and 3 if no server is reachable."
         },
         footer = {"", "Examples:", "  baton status --connect zk1:2181", "  baton status --watch"})
 public final class StatusCommand implements Callable<Integer> {
@@ -97,7 +97,7 @@ public final class StatusCommand implements Callable<Integer> {
                         "syncMillisP99",
                         MemberState::syncMillis,
                         state -> withUnit(state.syncMillis(), 1, "ms"))
-                .column("CONNECTIONS", "connections", StatusCommand::connections)
+                .column("CONNECTIONS", "connections", MemberState::connections)
                 .column(
                         "DISK FREE",
                         "diskFreeBytes",
@@ -105,7 +105,7 @@ public final class StatusCommand implements Callable<Integer> {
                         state -> withUnit(state.diskFreeBytes(), GIBIBYTE, "GiB"))
                 .column("VERSION", "version", MemberState::version)
                 .field("zxid", state -> state.zxid() < 0 ? null : "0x" + Long.toHexString(state.zxid()))
-                .field("problem", state -> state.dataProblem() == null ? state.problem() : state.dataProblem())
+                .field("problem", StatusCommand::problemOf)
                 .field("waiting", MemberState::waiting);
         printer.print(table, members);
         Health health = Health.of(ensemble);
@@ -120,6 +120,8 @@ public final class StatusCommand implements Callable<Integer> {
                     baton.printLine(state.address() + " " + state.problem() + ".");
                 } else if (state.isOutOfContact()) {
                     baton.printLine(state.address() + " " + MemberState.NO_CONTACT);
+                } else if (state.isServingOutOfReach()) {
+                    baton.printLine(state.address() + " " + state.outOfReach());
                 } else if (stateOf(state).equals(UNREACHABLE)) {
                     baton.printLine(state.address() + " is unreachable: " + state.problem());
                 } else if (state.isDiskFull()) {
@@ -162,7 +164,7 @@ public final class StatusCommand implements Callable<Integer> {
     private static Colour colourOf(String state) {
         return switch (state) {
             case "ok" -> Colour.NONE;
-            case "SLOW DISK", "DISK FULL", "NO MEMBER", "CATCHING UP" -> Colour.YELLOW;
+            case "SLOW DISK", "DISK FULL", "NO MEMBER", "CATCHING UP", "OUT OF REACH" -> Colour.YELLOW;
             default -> Colour.RED;
         };
     }
@@ -187,10 +189,20 @@ public final class StatusCommand implements Callable<Integer> {
         if (state.isBlocked() || state.isOutOfContact()) {
             return "NO WRITES";
         }
+        if (state.isServingOutOfReach()) {
+            return "OUT OF REACH";
+        }
         if (state.isDiskFull()) {
             return "DISK FULL";
         }
         return state.isDiskSlow() ? "SLOW DISK" : "ok";
+    }
+
+    private static @Nullable String problemOf(MemberState state) {
+        if (state.dataProblem() != null) {
+            return state.dataProblem();
+        }
+        return state.problem() == null ? state.unreachable() : state.problem();
     }
 
     private static @Nullable Object lagOf(MemberState state, @Nullable MemberState leader) {
@@ -199,12 +211,6 @@ public final class StatusCommand implements Callable<Integer> {
         }
         long lag = state.lag(leader);
         return lag < 0 ? null : (Object) lag;
-    }
-
-    private static @Nullable Object connections(MemberState state) {
-        String count = state.answer().get("Connections");
-        // Do not count the connection of this query.
-        return count == null ? null : (Object) Math.max(0, Long.parseLong(count) - 1);
     }
 
     private static String withUnit(@Nullable Double value, double unit, String name) {

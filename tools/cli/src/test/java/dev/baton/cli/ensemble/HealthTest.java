@@ -111,8 +111,8 @@ class HealthTest {
     }
 
     @Test
-    void withoutAListEachMissingServerCanBeAVoter() {
-        assertThat(healthOf(state(0, "follower")).exitCode()).isEqualTo(ExitCode.OK);
+    void withoutAListAnyVoterCanBeMissing() {
+        assertThat(healthOf(state(0, "follower")).exitCode()).isEqualTo(ExitCode.VOTER_MISSING);
         assertThat(healthOf(state(0, "follower"), state(0, null)).exitCode()).isEqualTo(ExitCode.VOTER_MISSING);
     }
 
@@ -252,5 +252,25 @@ class HealthTest {
     void aReadOnlyServerHasNoQuorum() {
         assertThat(healthOf(state(1, "read-only"), state(2, null), state(3, null)))
                 .isEqualTo(new Result("No quorum: clients cannot write.", ExitCode.FAILED));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "2 | 0 | All members are available. One member may fail. | 0",
+                "1 | 0 | The state of members 2 and 3 is unknown. | 7",
+                "2 | 1 | The state of members 2 and 3 is unknown. | 7"
+            })
+    void onlyTheLeaderCanVouchForVotersWithoutAnAddress(int synced, int nonVoting, String sentence, int exitCode) {
+        List<Member> list = Member.ofConfig("server.1=h:1:2\nserver.2=h:3:4\nserver.3=h:5:6");
+        MemberState leader = new MemberState(
+                new ServerAddress("h", 7),
+                list.get(0),
+                Map.of("Mode", "leader"),
+                null,
+                Map.of("synced_followers", synced, "synced_non_voting_followers", nonVoting),
+                null);
+        assertThat(resultOf(new EnsembleState(list, List.of(leader)))).isEqualTo(new Result(sentence, exitCode));
     }
 }

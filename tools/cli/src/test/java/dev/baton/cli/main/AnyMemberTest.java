@@ -49,6 +49,7 @@ class AnyMemberTest {
     private final List<AutoCloseable> resources = new ArrayList<>();
     private String connect = "";
     private String admin = "";
+    private String groups = "";
 
     private record Result(int code, String output) {}
 
@@ -56,7 +57,7 @@ class AnyMemberTest {
     enum Place {
         /** Reaches all client ports, and one admin port. */
         MEMBER,
-        /** Reaches both ports of one member, and none under its listed address. */
+        /** Reaches both ports of one member. The member list does not reveal the other client ports. */
         PORT_FORWARD,
         /** Reaches another member with every connection. */
         LOAD_BALANCER
@@ -81,9 +82,12 @@ class AnyMemberTest {
     private void start(Place place, String settings) throws IOException {
         List<EnsembleMember> members = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
-            members.add(EnsembleMember.of(id, "127.0.0.1", freePort(), freePort())
-                    .withClientAddress("127.0.0.1", freePort()));
+            EnsembleMember member = EnsembleMember.of(id, "127.0.0.1", freePort(), freePort());
+            // A server listens on the client port of its entry, so a listed port would always be reachable.
+            members.add(place == Place.PORT_FORWARD ? member : member.withClientAddress("127.0.0.1", freePort()));
         }
+        EnsembleConfig config =
+                EnsembleConfig.parse(groups + EnsembleConfig.of(members).text());
         for (int id = 1; id <= 3; id++) {
             int port = place == Place.MEMBER ? members.get(id - 1).clientPort() : 0;
             Path file = Files.writeString(
@@ -98,7 +102,7 @@ class AnyMemberTest {
                     id,
                     keep(BatonServer.start(ConfigLoader.load(file, new Properties(), true)
                             .options()
-                            .withEnsembleConfig(EnsembleConfig.of(members), id))));
+                            .withEnsembleConfig(config, id))));
         }
         BatonServer follower = servers.get(awaitFollower());
         boolean balanced = place == Place.LOAD_BALANCER;
@@ -324,5 +328,32 @@ class AnyMemberTest {
                     .contains(connect.split(","))
                     .contains("belongs to another ensemble");
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMBER", "PORT_FORWARD"})
+    @Tag("extended")
+    void statusCountsTheConnectionsOfClientsOnly(Place place) throws IOException, InterruptedException {
+        start(place, "");
+        for (int id : servers.keySet()) {
+            session(id);
+        }
+
+        // A server may not have noticed yet that the command has closed its own session.
+        await().atMost(Duration.ofSeconds(20))
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(run(0, "status --output ndjson").lines())
+                        .hasSize(3)
+                        .allMatch(line -> line.matches(".*\"connections\": ?1,.*")));
+    }
+
+    /** Without a login, the member list comes from the admin port. */
+    @Test
+    @Tag("extended")
+    void weightsCountEvenIfNoSessionMayReadTheConfiguration() throws IOException {
+        groups = "group.1=1:2:3\nweight.1=3\n";
+        start(Place.MEMBER, "enforce.auth.enabled=true\nenforce.auth.schemes=digest\n");
+
+        assertThat(run("status").output()).contains("No member may fail.");
     }
 }
