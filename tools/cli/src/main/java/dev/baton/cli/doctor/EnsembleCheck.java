@@ -64,7 +64,8 @@ final class EnsembleCheck {
         } else if (ensemble.isRemoved(state)) {
             findings.add(Finding.warn(
                     "server " + state.address(),
-                    "is running, but is not a member of the ensemble. Stop it, or add it with 'baton member add'."));
+                    "is running, but is not a member of the ensemble. Stop it, or add it with 'baton member add'."
+                            + " If you are adding it to the server.N entries, finish the rolling restart."));
         } else if (state.isServingOutOfReach()) {
             findings.add(Finding.warn(name, state.outOfReach()));
         } else if (state.isServing() && state.isDiskFull()) {

@@ -33,6 +33,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,6 +117,9 @@ public final class EnsembleProbe {
 
     /** Whether the list comes from a session of this run. */
     private boolean isListFinal;
+
+    /** The server whose session supplied the list, or null. */
+    private @Nullable ServerAddress listSource;
 
     /** The longest time that a server took to answer a query, which shows how slow the network or this machine is. */
     private final AtomicLong slowestAnswerNanos = new AtomicLong();
@@ -285,9 +290,9 @@ public final class EnsembleProbe {
         } else if (answer instanceof Admin admin) {
             admins.put(admin.url(), admin);
             if (!isListFinal
-                    && admin.groups() != null
+                    && !admin.hierarchicalConfig().isEmpty()
                     && (list.isEmpty() || relayedMembers().canRelay(admin))) {
-                groups = admin.groups();
+                groups = groupsOf(admin.hierarchicalConfig());
             }
             if (list.isEmpty() && !isListFinal) {
                 list = servers.keySet().stream()
@@ -299,19 +304,52 @@ public final class EnsembleProbe {
                 askMembers();
             }
         }
+        if (listSource != null) {
+            preferActiveVoters(listSource);
+        }
         if (sessionRequests.isEmpty()) {
             requestSession();
         }
+    }
+
+    /**
+     * Replaces the listed voters by those that the server's admin port reports, if they are other members. While the
+     * files of a static ensemble differ, a session shows the server's own file, but the leader's voters form the quorum.
+     */
+    private void preferActiveVoters(ServerAddress source) {
+        Admin admin = adminOf(source);
+        if (admin == null
+                || admin.voters().isEmpty()
+                || voterIds(admin.voters()).equals(voterIds(list))
+                || relayedMembers().isForeign(source, admin.voters())) {
+            return;
+        }
+        Set<Long> voters = voterIds(admin.voters());
+        list = Stream.concat(
+                        listedBy(source, admin.voters()).stream(),
+                        list.stream().filter(member -> !member.voter() && !voters.contains(member.id())))
+                .toList();
+        groups = groupsOf(admin.hierarchicalConfig());
+        askMembers();
+    }
+
+    private static Set<Long> voterIds(List<Member> members) {
+        return members.stream().filter(Member::voter).map(Member::id).collect(Collectors.toSet());
     }
 
     private static List<Member> listedBy(ServerAddress source, List<Member> members) {
         return members.stream().map(member -> member.listedBy(source)).toList();
     }
 
+    private static @Nullable QuorumVerifier groupsOf(String config) {
+        return config.contains("group.") ? QuorumVerifier.of(EnsembleConfig.parse(config)) : null;
+    }
+
     private void onList(ServerAddress source, String config) {
         isListFinal = true;
+        listSource = source;
         list = listedBy(source, Member.ofConfig(config));
-        groups = config.contains("group.") ? QuorumVerifier.of(EnsembleConfig.parse(config)) : null;
+        groups = groupsOf(config);
         sessionCandidates.clear();
         // Query the servers again. Creating the probe's session was a transaction, so their earlier responses would
         // make them appear to lag.
@@ -513,12 +551,30 @@ public final class EnsembleProbe {
                         .anyMatch(member -> machineOf(member.hostForClients()).equals(machineOf(server.host())));
     }
 
-    private MemberState stateOf(ServerAddress server, @Nullable Srvr answer) {
-        Admin admin = adminUrls(server).stream()
+    private @Nullable Admin adminOf(ServerAddress server) {
+        return adminUrls(server).stream()
                 .map(admins::get)
                 .filter(one -> one != null && isAdminOf(server, one))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /**
+     * Returns the ID of the member that a server stands for. That is the ID that it reports, unless the list has another
+     * member at its address. A server with the wrong {@code myid} would otherwise vanish as an alias of the real owner.
+     */
+    private long memberIdOf(ServerAddress server, Admin admin) {
+        List<Long> listedHere = list.stream()
+                .filter(one -> !one.hasWildcardHost())
+                .filter(one -> one.client() == null ? one.host().equals(server.host()) : server.equals(one.client()))
+                .map(Member::id)
+                .toList();
+        boolean isListed = list.stream().anyMatch(one -> one.id() == admin.id());
+        return isListed && listedHere.size() == 1 ? listedHere.get(0) : admin.id();
+    }
+
+    private MemberState stateOf(ServerAddress server, @Nullable Srvr answer) {
+        Admin admin = adminOf(server);
         // With TLS, the member list may contain plaintext ports, which do not respond. So match a server to a member by
         // its address only if it has responded there.
         boolean isAddressCertain = !queries.usesTls() || answer != null && answer.isFromServer();
@@ -526,7 +582,9 @@ public final class EnsembleProbe {
         boolean isForeign = admin != null && relayedMembers().isForeign(server, admin.voters());
         Member member = list.stream()
                 .filter(one -> !isForeign)
-                .filter(one -> admin == null ? isAddressCertain && server.equals(one.client()) : one.id() == admin.id())
+                .filter(one -> admin == null
+                        ? isAddressCertain && server.equals(one.client())
+                        : one.id() == memberIdOf(server, admin))
                 .findFirst()
                 .orElse(null);
         String problem = answer == null ? "timed out" : answer.problem();

@@ -7,8 +7,6 @@ import dev.baton.cli.net.AdminClient;
 import dev.baton.cli.net.FourLetterWord;
 import dev.baton.cli.net.ShortSession;
 import dev.baton.client.AuthInfo;
-import dev.baton.server.ensemble.EnsembleConfig;
-import dev.baton.server.quorum.QuorumVerifier;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -64,7 +62,7 @@ final class ServerQueries {
      *
      * @param clientPorts the server's plaintext and TLS client ports
      * @param voters the members with a vote; empty for a standalone server
-     * @param groups the quorum rule if the server reports groups or weights; otherwise null
+     * @param hierarchicalConfig the configuration if the server reports groups or weights; otherwise empty
      * @param metrics null if it does not answer
      */
     record Admin(
@@ -72,7 +70,7 @@ final class ServerQueries {
             long id,
             List<Long> clientPorts,
             List<Member> voters,
-            @Nullable QuorumVerifier groups,
+            String hierarchicalConfig,
             @Nullable Map<String, @Nullable Object> metrics)
             implements Answer {}
 
@@ -155,12 +153,10 @@ final class ServerQueries {
                     id,
                     clientPorts(admin, number(configuration, "client_port")),
                     votersOf(view),
-                    view.get("hierarchical_config") instanceof String text
-                            ? QuorumVerifier.of(EnsembleConfig.parse(text))
-                            : null,
+                    view.get("hierarchical_config") instanceof String text ? text : "",
                     same.get("monitor"));
         } catch (CommandException e) {
-            return new Admin(url, -1, List.of(), List.of(), null, null);
+            return new Admin(url, -1, List.of(), List.of(), "", null);
         }
     }
 

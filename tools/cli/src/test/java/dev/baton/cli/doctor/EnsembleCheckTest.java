@@ -40,10 +40,10 @@ class EnsembleCheckTest {
         MemberState removed = serving("zk2", null);
 
         assertThat(new EnsembleCheck(new EnsembleState(List.of(member), List.of(first, removed))).findings())
-                .contains(
-                        Finding.warn(
-                                "server zk2:2181",
-                                "is running, but is not a member of the ensemble. Stop it, or add it with 'baton member add'."));
+                .contains(Finding.warn(
+                        "server zk2:2181",
+                        "is running, but is not a member of the ensemble. Stop it, or add it with 'baton member add'."
+                                + " If you are adding it to the server.N entries, finish the rolling restart."));
 
         // The address of a member is not known, so the second server can be this member.
         Member other = Member.parse("server.2=10.0.0.2:2888:3888");

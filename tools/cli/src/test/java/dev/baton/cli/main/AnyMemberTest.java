@@ -46,6 +46,7 @@ class AnyMemberTest {
     private Path dir;
 
     private final Map<Integer, BatonServer> servers = new TreeMap<>();
+    private final List<EnsembleMember> members = new ArrayList<>();
     private final List<AutoCloseable> resources = new ArrayList<>();
     private String connect = "";
     private String admin = "";
@@ -80,7 +81,7 @@ class AnyMemberTest {
     }
 
     private void start(Place place, String settings) throws IOException {
-        List<EnsembleMember> members = new ArrayList<>();
+        members.clear();
         for (int id = 1; id <= 3; id++) {
             EnsembleMember member = EnsembleMember.of(id, "127.0.0.1", freePort(), freePort());
             // A server listens on the client port of its entry, so a listed port would always be reachable.
@@ -89,25 +90,28 @@ class AnyMemberTest {
         EnsembleConfig config =
                 EnsembleConfig.parse(groups + EnsembleConfig.of(members).text());
         for (int id = 1; id <= 3; id++) {
-            int port = place == Place.MEMBER ? members.get(id - 1).clientPort() : 0;
-            Path file = Files.writeString(
-                    dir.resolve(id + ".cfg"),
-                    "dataDir=" + Files.createTempDirectory(dir, "data") + "\nclientPort=" + port
-                            + "\nadmin.serverPort=0\n"
-                            + "admin.serverAddress=127.0.0.1\nadmin.rateLimiterIntervalInMS=0\n"
-                            + "forceSync=no\npreAllocSize=64\ninitLimit=30\nsyncLimit=30\nmaxSessionTimeout=120000\n"
-                            + "DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4=\n"
-                            + settings);
-            servers.put(
-                    id,
-                    keep(BatonServer.start(ConfigLoader.load(file, new Properties(), true)
-                            .options()
-                            .withEnsembleConfig(config, id))));
+            servers.put(id, startServer(id, config, settings));
         }
         BatonServer follower = servers.get(awaitFollower());
         boolean balanced = place == Place.LOAD_BALANCER;
         connect = "127.0.0.1:" + (balanced ? balance(BatonServer::clientPort) : follower.clientPort());
         admin = "http://127.0.0.1:" + (balanced ? balance(BatonServer::adminPort) : follower.adminPort());
+    }
+
+    private BatonServer startServer(int id, EnsembleConfig config, String settings) throws IOException {
+        Path file = Files.writeString(
+                Files.createTempFile(dir, "zoo", ".cfg"),
+                "dataDir=" + Files.createTempDirectory(dir, "data") + "\nclientPort=0\nadmin.serverPort=0\n"
+                        + "admin.serverAddress=127.0.0.1\nadmin.rateLimiterIntervalInMS=0\n"
+                        + "forceSync=no\npreAllocSize=64\ninitLimit=30\nsyncLimit=30\nmaxSessionTimeout=120000\n"
+                        + "DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4=\n"
+                        + settings);
+        return keep(BatonServer.start(
+                ConfigLoader.load(file, new Properties(), true).options().withEnsembleConfig(config, id)));
+    }
+
+    private EnsembleMember newMember(int id, int clientPort) {
+        return EnsembleMember.of(id, "127.0.0.1", freePort(), freePort()).withClientAddress("127.0.0.1", clientPort);
     }
 
     private String srvr(int id) throws IOException {
@@ -355,5 +359,37 @@ class AnyMemberTest {
         start(Place.MEMBER, "enforce.auth.enabled=true\nenforce.auth.schemes=digest\n");
 
         assertThat(run("status").output()).contains("No member may fail.");
+    }
+
+    /** While a static ensemble grows, the new servers list five voters, but the leader still counts three. */
+    @Test
+    @Tag("extended")
+    void theVotersOfTheLeaderCountOnAServerThatListsMore() throws IOException {
+        start(Place.MEMBER, "");
+        members.addAll(List.of(newMember(4, freePort()), newMember(5, freePort())));
+        for (int id : List.of(4, 5)) {
+            servers.put(id, startServer(id, EnsembleConfig.of(members), ""));
+        }
+        awaitFollower();
+        connect = servers.get(5).connectString();
+        admin = "http://127.0.0.1:" + servers.get(5).adminPort();
+
+        assertThat(run(0, "status")).contains("Fine. One member may fail.").doesNotContain("SEPARATE");
+    }
+
+    @Test
+    @Tag("extended")
+    void doctorFindsAServerWithTheIdOfAnother() throws IOException {
+        start(Place.MEMBER, "");
+        int original = awaitFollower();
+        int replaced = srvr(3).contains("Mode: follower") ? 3 : 3 - original;
+        servers.get(replaced).close();
+        int port = members.get(replaced - 1).clientPort();
+        members.set(original - 1, newMember(original, port));
+        members.set(replaced - 1, newMember(replaced, freePort()));
+        BatonServer twin = startServer(original, EnsembleConfig.of(members), "");
+        admin += ",http://127.0.0.1:" + twin.adminPort();
+
+        assertThat(run(ExitCode.FAILED, "doctor")).contains("Server ID " + original + " is used by ");
     }
 }
