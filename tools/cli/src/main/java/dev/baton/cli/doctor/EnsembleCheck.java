@@ -53,6 +53,8 @@ final class EnsembleCheck {
         String dataProblem = state.dataProblem();
         if (state.isSeparate(members)) {
             findings.add(Finding.error(name, MemberState.SEPARATE));
+        } else if (ensemble.isForeign(state)) {
+            findings.add(Finding.error("server " + state.address(), MemberState.FOREIGN));
         } else if (dataProblem != null) {
             findings.add(Finding.error(name, dataProblem));
         } else if (state.isOutOfContact()) {
@@ -62,15 +64,22 @@ final class EnsembleCheck {
         } else if (ensemble.isRemoved(state)) {
             findings.add(Finding.warn(
                     "server " + state.address(),
-                    "is running, but is not a member of the ensemble. Stop it, or add it with 'baton member add'."));
+                    "is running, but is not a member of the ensemble. Stop it, or add it with 'baton member add'."
+                            + " If you are adding it to the server.N entries, finish the rolling restart."));
+        } else if (state.isServingOutOfReach()) {
+            findings.add(Finding.warn(name, state.outOfReach()));
         } else if (state.isServing() && state.isDiskFull()) {
             findings.add(Finding.warn(name, MemberState.DISK_FULL));
         } else if (state.isServing() && state.isDiskSlow()) {
             findings.add(Finding.warn(name, MemberState.DISK_SLOW));
         } else if (state.isServing()) {
             findings.add(Finding.ok(name, "is serving as " + state.role()));
+        } else if (state.isCatchingUp()) {
+            findings.add(Finding.warn(name, MemberState.CATCHING_UP));
+        } else if (state.isReadOnly() && !state.isDiskSlow()) {
+            findings.add(Finding.error(name, "has no leader, and serves only reads."));
         } else {
-            findings.add(Finding.error(name, "is not serving: " + state.problem()));
+            findings.add(Finding.error(name, "is not serving: " + state.reasonForAbsence()));
         }
     }
 
@@ -96,6 +105,10 @@ final class EnsembleCheck {
         Map<Object, List<String>> lists = new TreeMap<>();
         List<String> silent = new ArrayList<>();
         for (MemberState state : members) {
+            if (ensemble.isForeign(state)) {
+                // Its server ID and member list would be reported as mistakes in this ensemble.
+                continue;
+            }
             AdminClient admin = state.admin();
             if (admin == null) {
                 silent.add(state.address().toString());

@@ -1,6 +1,7 @@
 package dev.baton.cli.ensemble;
 
 import dev.baton.cli.ExitCode;
+import dev.baton.cli.ServerAddress;
 import dev.baton.server.health.MemberHealth;
 import dev.baton.server.health.Presence;
 import dev.baton.server.health.Verdict;
@@ -41,6 +42,11 @@ public record Health(Verdict verdict, int exitCode) {
         if (states.stream().noneMatch(MemberState::isAnswering)) {
             return stating(Level.ERROR, "No server is reachable.", members, ExitCode.NOT_CONNECTED);
         }
+        if (states.stream().allMatch(MemberState::isCatchingUp)) {
+            // These servers have a leader, so this is not a lost quorum, although their clients cannot write yet.
+            String sentence = states.get(0).address() + " " + MemberState.CATCHING_UP + ADD_MISSING;
+            return stating(Level.WARNING, sentence, members, ExitCode.FAILED);
+        }
         String fault = faultOf(ensemble);
         if (fault != null) {
             return stating(Level.ERROR, fault, members, ExitCode.FAILED);
@@ -52,17 +58,20 @@ public record Health(Verdict verdict, int exitCode) {
                             healthOf(server, NO_ID, server.address().toString(), true)),
                     ExitCode.OK);
         }
-        boolean voterMissing = members.stream()
-                .anyMatch(member -> member.voter() && !member.isAvailable() && member.presence() != Presence.UNKNOWN);
-        int exitCode = voterMissing ? ExitCode.VOTER_MISSING : ExitCode.OK;
         if (ensemble.namedMembers().isEmpty()) {
+            boolean voterMissing = members.stream().anyMatch(member -> member.voter() && !member.isAvailable());
             return stating(
                     voterMissing ? Level.WARNING : Level.UNKNOWN,
                     "Clients can write, but the member list could not be read. Pass"
-                            + " credentials with --auth, or list all servers in --connect.",
+                            + " credentials with --auth, or the address of an admin port with --admin.",
                     members,
-                    exitCode);
+                    ExitCode.VOTER_MISSING);
         }
+        List<MemberState> outOfReach = select(states, MemberState::isServingOutOfReach);
+        // A monitoring script must not take an unknown state for a good one.
+        boolean isComplete = members.stream().allMatch(member -> !member.voter() || member.isAvailable())
+                && outOfReach.stream().allMatch(Health::isObserver);
+        int exitCode = isComplete ? ExitCode.OK : ExitCode.VOTER_MISSING;
         QuorumVerifier quorum = quorumOf(ensemble);
         if (!quorum.isQuorum(id -> members.stream()
                 .anyMatch(member ->
@@ -76,7 +85,16 @@ public record Health(Verdict verdict, int exitCode) {
                     members,
                     exitCode);
         }
-        return withExitCode(Verdict.of(members, quorum), exitCode);
+        List<Verdict.Finding> observed =
+                outOfReach.stream().map(Health::findingOfOutOfReach).toList();
+        return withExitCode(Verdict.of(members, quorum, observed), exitCode);
+    }
+
+    private static Verdict.Finding findingOfOutOfReach(MemberState state) {
+        return new Verdict.Finding(
+                Level.WARNING,
+                "Member " + MemberMatch.number(state) + " is serving, but is unreachable from this machine.",
+                "Clients here cannot connect to " + state.address() + ".");
     }
 
     private static Health stating(Level level, String sentence, List<MemberHealth> members, int exitCode) {
@@ -113,10 +131,12 @@ public record Health(Verdict verdict, int exitCode) {
         // Two leaders mean two separate ensembles. A deposed leader that has not noticed yet does not count: it is
         // either blocked, which is handled above, or out of contact.
         List<MemberState> leaders = select(serving, state -> state.isLeader() && !state.isOutOfContact());
-        return leaders.size() < 2
-                ? null
-                : addresses(leaders) + " each lead a separate ensemble, so their data is diverging."
-                        + " Stop the members of the ensemble that you do not want.";
+        if (leaders.size() > 1) {
+            return addresses(leaders) + " each lead a separate ensemble, so their data is diverging."
+                    + " Stop the members of the ensemble that you do not want.";
+        }
+        List<ServerAddress> foreign = ensemble.foreignServers();
+        return foreign.isEmpty() ? null : foreign.get(0) + " " + MemberState.FOREIGN;
     }
 
     /**
@@ -148,6 +168,8 @@ public record Health(Verdict verdict, int exitCode) {
                 MemberState state = standIn.get();
                 unnamed.remove(state);
                 members.add(healthOf(state, member.id(), state.address().toString(), member.voter()));
+            } else if (member.voter() && areAllVotersSynced(ensemble)) {
+                members.add(new MemberHealth(member.id(), name, true, Presence.SERVING, null, null));
             } else {
                 String problem = "its client address is unknown; add it to --connect";
                 members.add(new MemberHealth(member.id(), name, member.voter(), Presence.UNKNOWN, null, problem));
@@ -156,9 +178,22 @@ public record Health(Verdict verdict, int exitCode) {
         return members;
     }
 
+    /** Returns whether the leader reports that all other voters follow it. */
+    private static boolean areAllVotersSynced(EnsembleState ensemble) {
+        return select(ensemble.members(), MemberState::isLeader).stream().anyMatch(leader -> {
+            Double synced = leader.metric("synced_followers");
+            // Apache ZooKeeper includes the followers that wait to be added, which must not stand in for a voter.
+            Double nonVoting = leader.metric("synced_non_voting_followers");
+            return synced != null && nonVoting != null && synced - nonVoting >= ensemble.voters() - 1;
+        });
+    }
+
     private static MemberHealth healthOf(MemberState state, long id, String name, boolean voter) {
-        String problem = state.isWithoutQuorum()
-                ? "it has no leader"
+        if (state.isCatchingUp()) {
+            return new MemberHealth(id, name, voter, Presence.JOINING, state.conditions(), "synchronizing");
+        }
+        String problem = !state.isServing()
+                ? state.reasonForAbsence()
                 : state.isOutOfContact() ? "it has lost contact with the others" : state.problem();
         return new MemberHealth(
                 id, name, voter, state.isServing() ? Presence.SERVING : Presence.MISSING, state.conditions(), problem);

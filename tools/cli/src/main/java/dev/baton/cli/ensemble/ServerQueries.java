@@ -62,6 +62,7 @@ final class ServerQueries {
      *
      * @param clientPorts the server's plaintext and TLS client ports
      * @param voters the members with a vote; empty for a standalone server
+     * @param hierarchicalConfig the configuration if the server reports groups or weights; otherwise empty
      * @param metrics null if it does not answer
      */
     record Admin(
@@ -69,6 +70,7 @@ final class ServerQueries {
             long id,
             List<Long> clientPorts,
             List<Member> voters,
+            String hierarchicalConfig,
             @Nullable Map<String, @Nullable Object> metrics)
             implements Answer {}
 
@@ -145,14 +147,16 @@ final class ServerQueries {
             long id = number(configuration, "server_id");
             // Pin the following requests to this member, because a load balancer could send each to a different one.
             AdminClient same = id < 0 ? admin : admin.forMember(id);
+            Map<String, @Nullable Object> view = votingView(admin);
             return new Admin(
                     url,
                     id,
                     clientPorts(admin, number(configuration, "client_port")),
-                    votersOf(admin),
+                    votersOf(view),
+                    view.get("hierarchical_config") instanceof String text ? text : "",
                     same.get("monitor"));
         } catch (CommandException e) {
-            return new Admin(url, -1, List.of(), List.of(), null);
+            return new Admin(url, -1, List.of(), List.of(), "", null);
         }
     }
 
@@ -183,13 +187,19 @@ final class ServerQueries {
         return -1;
     }
 
-    private static List<Member> votersOf(AdminClient admin) {
+    private static Map<String, @Nullable Object> votingView(AdminClient admin) {
         try {
-            return admin.get("voting_view").get("current_config") instanceof Map<?, ?> voters
-                    ? Member.ofVotingView(voters)
-                    : List.of();
-        } catch (CommandException | IllegalArgumentException e) {
+            return admin.get("voting_view");
+        } catch (CommandException e) {
             // A standalone server has no voters.
+            return Map.of();
+        }
+    }
+
+    private static List<Member> votersOf(Map<String, @Nullable Object> view) {
+        try {
+            return view.get("current_config") instanceof Map<?, ?> voters ? Member.ofVotingView(voters) : List.of();
+        } catch (IllegalArgumentException e) {
             return List.of();
         }
     }

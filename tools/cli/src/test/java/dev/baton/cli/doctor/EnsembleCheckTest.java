@@ -40,10 +40,10 @@ class EnsembleCheckTest {
         MemberState removed = serving("zk2", null);
 
         assertThat(new EnsembleCheck(new EnsembleState(List.of(member), List.of(first, removed))).findings())
-                .contains(
-                        Finding.warn(
-                                "server zk2:2181",
-                                "is running, but is not a member of the ensemble. Stop it, or add it with 'baton member add'."));
+                .contains(Finding.warn(
+                        "server zk2:2181",
+                        "is running, but is not a member of the ensemble. Stop it, or add it with 'baton member add'."
+                                + " If you are adding it to the server.N entries, finish the rolling restart."));
 
         // The address of a member is not known, so the second server can be this member.
         Member other = Member.parse("server.2=10.0.0.2:2888:3888");
@@ -51,7 +51,48 @@ class EnsembleCheckTest {
                 .contains(Finding.ok("member zk2:2181", "is serving as follower"));
     }
 
+    @Test
+    void aMemberThatDoesNotServeIsExplained() {
+        String notServing = "This ZooKeeper instance is not currently serving requests";
+        assertThat(findingOf(Map.of("Mode", "read-only"), null))
+                .isEqualTo(Finding.error("member zk1:2181", "has no leader, and serves only reads."));
+        assertThat(findingOf(Map.of("Catching up", "with member 3"), notServing).level())
+                .isEqualTo(Finding.Level.WARN);
+        assertThat(findingOf(Map.of("Conditions", "disk-slow"), notServing + "\nConditions: disk-slow")
+                        .detail())
+                .contains("disk is slow")
+                .doesNotContain("\n");
+    }
+
+    private static Finding findingOf(Map<String, String> answer, @Nullable String problem) {
+        MemberState state = new MemberState(new ServerAddress("zk1", 2181), null, answer, problem, Map.of(), null);
+        return new EnsembleCheck(new EnsembleState(List.of(), List.of(state)))
+                .findings().stream()
+                        .filter(finding -> finding.check().equals("member zk1:2181"))
+                        .findFirst()
+                        .orElseThrow();
+    }
+
     private static MemberState serving(String host, @Nullable Member member) {
         return new MemberState(new ServerAddress(host, 2181), member, Map.of("Mode", "follower"), null, Map.of(), null);
+    }
+
+    @Test
+    void aMemberThatOnlyThisMachineCannotReachIsAWarning() {
+        MemberState state = new MemberState(
+                new ServerAddress("zk1", 2181),
+                null,
+                Map.of("Mode", "follower"),
+                null,
+                Map.of(),
+                null,
+                true,
+                "timed out");
+
+        assertThat(new EnsembleCheck(new EnsembleState(List.of(), List.of(state))).findings())
+                .contains(
+                        Finding.warn(
+                                "member zk1:2181",
+                                "is serving as follower, but is unreachable from this machine: timed out. Check DNS and the firewall."));
     }
 }

@@ -46,9 +46,11 @@ class AnyMemberTest {
     private Path dir;
 
     private final Map<Integer, BatonServer> servers = new TreeMap<>();
+    private final List<EnsembleMember> members = new ArrayList<>();
     private final List<AutoCloseable> resources = new ArrayList<>();
     private String connect = "";
     private String admin = "";
+    private String groups = "";
 
     private record Result(int code, String output) {}
 
@@ -56,7 +58,7 @@ class AnyMemberTest {
     enum Place {
         /** Reaches all client ports, and one admin port. */
         MEMBER,
-        /** Reaches both ports of one member, and none under its listed address. */
+        /** Reaches both ports of one member. The member list does not reveal the other client ports. */
         PORT_FORWARD,
         /** Reaches another member with every connection. */
         LOAD_BALANCER
@@ -79,30 +81,37 @@ class AnyMemberTest {
     }
 
     private void start(Place place, String settings) throws IOException {
-        List<EnsembleMember> members = new ArrayList<>();
+        members.clear();
         for (int id = 1; id <= 3; id++) {
-            members.add(EnsembleMember.of(id, "127.0.0.1", freePort(), freePort())
-                    .withClientAddress("127.0.0.1", freePort()));
+            EnsembleMember member = EnsembleMember.of(id, "127.0.0.1", freePort(), freePort());
+            // A server listens on the client port of its entry, so a listed port would always be reachable.
+            members.add(place == Place.PORT_FORWARD ? member : member.withClientAddress("127.0.0.1", freePort()));
         }
+        EnsembleConfig config =
+                EnsembleConfig.parse(groups + EnsembleConfig.of(members).text());
         for (int id = 1; id <= 3; id++) {
-            int port = place == Place.MEMBER ? members.get(id - 1).clientPort() : 0;
-            Path file = Files.writeString(
-                    dir.resolve(id + ".cfg"),
-                    "dataDir=" + dir.resolve("data" + id) + "\nclientPort=" + port + "\nadmin.serverPort=0\n"
-                            + "admin.serverAddress=127.0.0.1\nadmin.rateLimiterIntervalInMS=0\n"
-                            + "forceSync=no\npreAllocSize=64\ninitLimit=30\nsyncLimit=30\nmaxSessionTimeout=120000\n"
-                            + "DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4=\n"
-                            + settings);
-            servers.put(
-                    id,
-                    keep(BatonServer.start(ConfigLoader.load(file, new Properties(), true)
-                            .options()
-                            .withEnsembleConfig(EnsembleConfig.of(members), id))));
+            servers.put(id, startServer(id, config, settings));
         }
         BatonServer follower = servers.get(awaitFollower());
         boolean balanced = place == Place.LOAD_BALANCER;
         connect = "127.0.0.1:" + (balanced ? balance(BatonServer::clientPort) : follower.clientPort());
         admin = "http://127.0.0.1:" + (balanced ? balance(BatonServer::adminPort) : follower.adminPort());
+    }
+
+    private BatonServer startServer(int id, EnsembleConfig config, String settings) throws IOException {
+        Path file = Files.writeString(
+                Files.createTempFile(dir, "zoo", ".cfg"),
+                "dataDir=" + Files.createTempDirectory(dir, "data") + "\nclientPort=0\nadmin.serverPort=0\n"
+                        + "admin.serverAddress=127.0.0.1\nadmin.rateLimiterIntervalInMS=0\n"
+                        + "forceSync=no\npreAllocSize=64\ninitLimit=30\nsyncLimit=30\nmaxSessionTimeout=120000\n"
+                        + "DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4=\n"
+                        + settings);
+        return keep(BatonServer.start(
+                ConfigLoader.load(file, new Properties(), true).options().withEnsembleConfig(config, id)));
+    }
+
+    private EnsembleMember newMember(int id, int clientPort) {
+        return EnsembleMember.of(id, "127.0.0.1", freePort(), freePort()).withClientAddress("127.0.0.1", clientPort);
     }
 
     private String srvr(int id) throws IOException {
@@ -303,5 +312,84 @@ class AnyMemberTest {
             socket.getOutputStream().write((request + "\r\n").getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
+    }
+
+    /** Clients with such a connect string see different data, depending on the server that they pick. */
+    @Test
+    @Tag("extended")
+    void aFollowerOfAnotherEnsembleIsAnError() throws IOException {
+        start(Place.MEMBER, "");
+        String otherConnect = connect;
+        String otherAdmin = admin;
+        start(Place.MEMBER, "");
+        connect += "," + otherConnect;
+
+        // An admin port reveals the server's ID, which a member of the other ensemble has too.
+        for (String admins : List.of(admin, admin + "," + otherAdmin)) {
+            admin = admins;
+            assertThat(run(ExitCode.FAILED, "status")).contains("SEPARATE", "belongs to another ensemble");
+            assertThat(run(ExitCode.FAILED, "doctor"))
+                    .contains(connect.split(","))
+                    .contains("belongs to another ensemble");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"MEMBER", "PORT_FORWARD"})
+    @Tag("extended")
+    void statusCountsTheConnectionsOfClientsOnly(Place place) throws IOException, InterruptedException {
+        start(place, "");
+        for (int id : servers.keySet()) {
+            session(id);
+        }
+
+        // A server may not have noticed yet that the command has closed its own session.
+        await().atMost(Duration.ofSeconds(20))
+                .pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(run(0, "status --output ndjson").lines())
+                        .hasSize(3)
+                        .allMatch(line -> line.matches(".*\"connections\": ?1,.*")));
+    }
+
+    /** Without a login, the member list comes from the admin port. */
+    @Test
+    @Tag("extended")
+    void weightsCountEvenIfNoSessionMayReadTheConfiguration() throws IOException {
+        groups = "group.1=1:2:3\nweight.1=3\n";
+        start(Place.MEMBER, "enforce.auth.enabled=true\nenforce.auth.schemes=digest\n");
+
+        assertThat(run("status").output()).contains("No member may fail.");
+    }
+
+    /** While a static ensemble grows, the new servers list five voters, but the leader still counts three. */
+    @Test
+    @Tag("extended")
+    void theVotersOfTheLeaderCountOnAServerThatListsMore() throws IOException {
+        start(Place.MEMBER, "");
+        members.addAll(List.of(newMember(4, freePort()), newMember(5, freePort())));
+        for (int id : List.of(4, 5)) {
+            servers.put(id, startServer(id, EnsembleConfig.of(members), ""));
+        }
+        awaitFollower();
+        connect = servers.get(5).connectString();
+        admin = "http://127.0.0.1:" + servers.get(5).adminPort();
+
+        assertThat(run(0, "status")).contains("Fine. One member may fail.").doesNotContain("SEPARATE");
+    }
+
+    @Test
+    @Tag("extended")
+    void doctorFindsAServerWithTheIdOfAnother() throws IOException {
+        start(Place.MEMBER, "");
+        int original = awaitFollower();
+        int replaced = srvr(3).contains("Mode: follower") ? 3 : 3 - original;
+        servers.get(replaced).close();
+        int port = members.get(replaced - 1).clientPort();
+        members.set(original - 1, newMember(original, port));
+        members.set(replaced - 1, newMember(replaced, freePort()));
+        BatonServer twin = startServer(original, EnsembleConfig.of(members), "");
+        admin += ",http://127.0.0.1:" + twin.adminPort();
+
+        assertThat(run(ExitCode.FAILED, "doctor")).contains("Server ID " + original + " is used by ");
     }
 }
