@@ -215,8 +215,8 @@ public final class BatonServer implements AutoCloseable {
         LocalServerInfo info =
                 new LocalServerInfo(options, storage, driver, eventLoop, tls == null ? null : tls.material(), http);
         ClientLimits limits = OptionMapper.limits(options);
-        AdminCommands commands = new AdminCommands(
-                options.get(OptionTable.FOUR_LETTER_WORDS), eventLoop.executor(), server.view(), info);
+        AdminCommands commands =
+                new AdminCommands(OptionMapper.fourLetterWords(options), eventLoop.executor(), server.view(), info);
         ClientAcceptor acceptor = new ClientAcceptor(eventLoop, driver, limits, commands, security);
         served.set(acceptor);
         if (http != null) {

@@ -407,7 +407,7 @@ public final class OptionTable {
             "4lw.commands.whitelist",
             OptionType.words("four-letter words separated by commas, or *"),
             List.of("srvr"),
-            "Four-letter words that the server answers. It always answers srvr.");
+            "Four-letter words that the server answers. It always answers srvr, and with readonlymode.enabled also isro.");
 
     public static final ServerOption<Boolean> AUDIT = row(
             "audit.enable",

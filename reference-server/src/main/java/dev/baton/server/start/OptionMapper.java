@@ -31,6 +31,7 @@ import dev.baton.server.zab.election.ElectionSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -233,6 +234,18 @@ public final class OptionMapper {
      */
     static int packetBytesMax(long heapBytes, int requestBytesMax) {
         return (int) Math.max(Math.max(PACKET_BYTES, 3L * requestBytesMax), Math.min(heapBytes / 4, 1 << 30));
+    }
+
+    /** Returns the four-letter words that the server answers. Like Apache ZooKeeper, it adds some to the whitelist. */
+    public static List<String> fourLetterWords(ServerOptions options) {
+        List<String> words = new ArrayList<>(options.get(OptionTable.FOUR_LETTER_WORDS));
+        // Status checks depend on it.
+        words.add("srvr");
+        if (options.get(OptionTable.READ_ONLY_MODE)) {
+            // A read-only client sends it to find a server that accepts writes again.
+            words.add("isro");
+        }
+        return words;
     }
 
     /** Returns the files in which the server stores reconfigurations. */

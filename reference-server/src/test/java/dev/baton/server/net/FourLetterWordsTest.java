@@ -60,6 +60,13 @@ class FourLetterWordsTest {
     }
 
     @Test
+    void readOnlyClientsCanProbeTheServerWithoutAWhitelist() throws IOException {
+        try (BatonServer server = BatonServer.start(TestServers.options(dir).with(OptionTable.READ_ONLY_MODE, true))) {
+            assertThat(ask(server, "isro")).isEqualTo("rw");
+        }
+    }
+
+    @Test
     void allWordsHaveTheTextsOfApacheZooKeeper() throws IOException {
         try (BatonServer server =
                         BatonServer.start(TestServers.options(dir).withText(OptionTable.FOUR_LETTER_WORDS, "*"));

@@ -33,11 +33,9 @@ public final class AdminCommands {
     /** Completes when the event loop has done the work of the last request. */
     private CompletableFuture<@Nullable Void> lastWork = CompletableFuture.completedFuture(null);
 
-    /** @param allowedWords the four-letter words that the server answers besides {@code srvr}, or {@code *} for all */
+    /** @param allowedWords the four-letter words that the server answers, or {@code *} for all */
     public AdminCommands(List<String> allowedWords, Executor eventLoop, ServerView view, ServerInfo info) {
         this.allowedWords = new HashSet<>(allowedWords);
-        // Apache ZooKeeper always answers srvr, so whitelists often omit it although status checks depend on it.
-        this.allowedWords.add("srvr");
         this.eventLoop = eventLoop;
         this.view = view;
         this.info = info;
