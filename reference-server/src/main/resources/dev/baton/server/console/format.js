@@ -34,7 +34,7 @@ export function duration(value) {
 /** Returns a duration in words that can follow "the last", for example "19 minutes" or "minute". */
 export function span(value) {
   const [length, unit] = value < MINUTE ? [SECOND, 'second'] : value < 2 * HOUR ? [MINUTE, 'minute'] : [HOUR, 'hour'];
-  return counted(Math.max(1, Math.floor(value / length)), unit).replace(/^1 /, '');
+  return counted(Math.max(1, Math.round(value / length)), unit).replace(/^1 /, '');
 }
 
 export const ago = (time, now = Date.now()) => `${duration(Math.max(0, now - time))} ago`;

@@ -128,6 +128,13 @@ public record Health(Verdict verdict, int exitCode) {
             return "Clients" + (blocked.size() == serving.size() ? "" : " of " + addresses(blocked))
                     + " cannot write, or their writes are very slow." + (isPartial ? ADD_MISSING : "");
         }
+        // Unrelated ensembles have two leaders as well, but usually only the connect string is wrong, and nothing
+        // should
+        // be stopped.
+        List<ServerAddress> foreign = ensemble.foreignServers();
+        if (!foreign.isEmpty()) {
+            return foreign.get(0) + " " + MemberState.FOREIGN;
+        }
         // Two leaders mean two separate ensembles. A deposed leader that has not noticed yet does not count: it is
         // either blocked, which is handled above, or out of contact.
         List<MemberState> leaders = select(serving, state -> state.isLeader() && !state.isOutOfContact());
@@ -135,8 +142,7 @@ public record Health(Verdict verdict, int exitCode) {
             return addresses(leaders) + " each lead a separate ensemble, so their data is diverging."
                     + " Stop the members of the ensemble that you do not want.";
         }
-        List<ServerAddress> foreign = ensemble.foreignServers();
-        return foreign.isEmpty() ? null : foreign.get(0) + " " + MemberState.FOREIGN;
+        return null;
     }
 
     /**

@@ -192,6 +192,14 @@ class HealthTest {
         assertThat(members).extracting(one -> one.isSeparate(members)).containsExactly(true, false, false);
     }
 
+    @Test
+    void theLeaderOfAnUnrelatedEnsembleIsNoReasonToStopMembers() {
+        MemberState stranger = state(5, "leader");
+        List<MemberState> states = List.of(state(1, "follower"), state(3, "leader"), stranger);
+        Health health = Health.of(new EnsembleState(List.of(), states, null, List.of(stranger.address())));
+        assertThat(health.sentence()).contains("Check the connect string").doesNotContain("Stop");
+    }
+
     /** After a restore onto some of the members, the others can still be a quorum of their old list. */
     @Test
     void twoLeadersAreAnError() {

@@ -391,7 +391,7 @@ class ConsoleIT {
     @Order(1)
     @CsvSource(
             delimiter = '|',
-            value = {"{}", "{\"locks\": [{\"path\": \"/a\", \"participants\": []}]}"})
+            value = {"{}", "{\"locks\": [], \"participants_left\": {\"toString\": 0}}"})
     void aPageThatCannotBeShownSaysSoAndKeepsRefreshing(String response) {
         browser.open("locks", "Locks and leaders");
         browser.run(
