@@ -7,6 +7,7 @@ import dev.baton.recipes.lock.Mutex;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonConfigurationException;
 import dev.baton.spring.metrics.LockObservations;
+import dev.baton.spring.metrics.NamedLockMetrics;
 import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -35,13 +36,15 @@ public final class BatonLockRegistryAutoConfiguration {
             ObjectProvider<LockListener> listener,
             ObjectProvider<ObservationRegistry> observations) {
         LockListener unique = listener.getIfUnique();
-        LockOptions options = unique == null ? LockOptions.DEFAULT : LockOptions.DEFAULT.withListener(unique);
+        LockOptions options = unique == null
+                ? LockOptions.DEFAULT
+                : LockOptions.DEFAULT.withListener(NamedLockMetrics.forRegistry(unique));
         String root = BatonConfigurationException.checkedPath("baton.lock-registry.root", properties.root());
         return new BatonLockRegistry(
                 client,
                 root,
                 options.withLayout(properties.layout()),
                 properties.keyMapping(),
-                LockObservations.of(observations));
+                LockObservations.of(observations).forRegistry());
     }
 }

@@ -13,10 +13,20 @@ final class LockNames {
 
     private final Set<String> known = ConcurrentHashMap.newKeySet();
 
+    /** Whether a path without a colon is a bare key, as in the lock registry, rather than the name of a lock. */
+    private final boolean ofRegistry;
+
+    LockNames(boolean ofRegistry) {
+        this.ofRegistry = ofRegistry;
+    }
+
     /** Returns the name of the lock at a path: {@code orders} for {@code /locks/orders:7}. */
     String of(String path) {
         String key = path.substring(path.lastIndexOf('/') + 1);
         int end = key.indexOf(':');
+        if (end < 0 && ofRegistry) {
+            return OTHER;
+        }
         String name = end < 0 ? key : key.substring(0, end);
         if (known.contains(name)) {
             return name;

@@ -26,21 +26,29 @@ import org.springframework.util.function.SingletonSupplier;
  */
 public final class LockObservations {
     /** Creates no observations. */
-    public static final LockObservations NONE = new LockObservations(() -> ObservationRegistry.NOOP);
+    public static final LockObservations NONE =
+            new LockObservations(() -> ObservationRegistry.NOOP, new LockNames(false));
 
     private static final Logger LOG = LoggerFactory.getLogger(LockObservations.class);
 
     private final Supplier<ObservationRegistry> registry;
-    private final LockNames names = new LockNames();
+    private final LockNames names;
 
-    private LockObservations(Supplier<ObservationRegistry> registry) {
+    private LockObservations(Supplier<ObservationRegistry> registry, LockNames names) {
         this.registry = registry;
+        this.names = names;
     }
 
     /** Returns a factory that looks up the application's registry on first use, since locks are created before it. */
     public static LockObservations of(ObjectProvider<ObservationRegistry> registry) {
         return new LockObservations(
-                SingletonSupplier.of(() -> registry.getIfUnique(() -> ObservationRegistry.NOOP))::obtain);
+                SingletonSupplier.of(() -> registry.getIfUnique(() -> ObservationRegistry.NOOP))::obtain,
+                new LockNames(false));
+    }
+
+    /** Returns a copy for the lock registry, which reports a key without a {@code name:} prefix as {@code other}. */
+    public LockObservations forRegistry() {
+        return new LockObservations(registry, new LockNames(true));
     }
 
     /** Returns the current observation of this thread, or null if there is none. */

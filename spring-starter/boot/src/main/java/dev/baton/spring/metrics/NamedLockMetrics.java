@@ -12,15 +12,30 @@ import java.util.function.Supplier;
 
 /**
  * Measures the locks of {@code @ClusterLock} and of the {@code LockRegistry}. The {@code lock} tag holds the lock name;
- * see {@link LockNames}.
+ * see {@link LockObservations}.
  */
-final class NamedLockMetrics implements LockListener {
+public final class NamedLockMetrics implements LockListener {
     private final Supplier<MeterRegistry> registry;
-    private final LockNames names = new LockNames();
+    private final LockNames names;
     private final Map<String, LockMetrics> metrics = new ConcurrentHashMap<>();
 
     NamedLockMetrics(Supplier<MeterRegistry> registry) {
+        this(registry, new LockNames(false));
+    }
+
+    private NamedLockMetrics(Supplier<MeterRegistry> registry, LockNames names) {
         this.registry = registry;
+        this.names = names;
+    }
+
+    /**
+     * Adapts the application's listener for the lock registry, whose keys must not become tags. A listener of another
+     * class is returned unchanged.
+     */
+    public static LockListener forRegistry(LockListener listener) {
+        return listener instanceof NamedLockMetrics named
+                ? new NamedLockMetrics(named.registry, new LockNames(true))
+                : listener;
     }
 
     private LockMetrics of(String path) {

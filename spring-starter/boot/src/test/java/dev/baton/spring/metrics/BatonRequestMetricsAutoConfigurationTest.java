@@ -12,7 +12,10 @@ import dev.baton.spring.annotation.BatonAnnotationsAutoConfiguration;
 import dev.baton.spring.annotation.ClusterLock;
 import dev.baton.spring.autoconfigure.BatonAutoConfiguration;
 import dev.baton.spring.autoconfigure.BatonClientCustomizer;
+import dev.baton.spring.lock.BatonLockRegistry;
+import dev.baton.spring.lock.BatonLockRegistryAutoConfiguration;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.search.MeterNotFoundException;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.Observation;
@@ -22,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +88,35 @@ class BatonRequestMetricsAutoConfigurationTest {
                                                 .timer()
                                                 .count()
                                         == 1);
+                    });
+        }
+    }
+
+    @Test
+    void theKeysOfTheRegistryCreateNoMeters(@TempDir Path dir) {
+        try (TestServer server = TestServer.start(dir)) {
+            runner.withConfiguration(AutoConfigurations.of(BatonLockRegistryAutoConfiguration.class))
+                    .withPropertyValues("baton.connect-string=" + server.connectString(), "baton.metrics.detailed=true")
+                    .withBean(MeterRegistry.class, SimpleMeterRegistry::new)
+                    .withBean(Shop.class)
+                    .run(context -> {
+                        for (String key : List.of("order-1", "order-2", "invoices:1")) {
+                            Lock lock = context.getBean(BatonLockRegistry.class).obtain(key);
+                            lock.lock();
+                            lock.unlock();
+                        }
+                        context.getBean(Shop.class).ship(7);
+
+                        var holds = context.getBean(MeterRegistry.class).find("baton.lock.hold");
+                        await("the listener runs later")
+                                .atMost(Duration.ofSeconds(60))
+                                .until(() -> holds.timers().stream()
+                                                .mapToLong(Timer::count)
+                                                .sum()
+                                        == 4);
+                        assertThat(holds.timers())
+                                .extracting(timer -> timer.getId().getTag("lock"))
+                                .containsExactlyInAnyOrder("other", "invoices", "orders");
                     });
         }
     }

@@ -230,6 +230,19 @@ class LockObservationsTest {
     }
 
     @Test
+    void aKeyOfTheRegistryIsNotATag() {
+        Lock lock = context.getBean(BatonLockRegistry.class).obtain("order-8");
+        inRequest(() -> {
+            lock.lock();
+            lock.unlock();
+        });
+        assertThat(ofLocks())
+                .containsExactly(
+                        "request > acquire lock other acquired=true lock=other",
+                        "request > hold lock other lock=other lost=false");
+    }
+
+    @Test
     void aTimeoutIsAnError() throws InterruptedException {
         try (BatonClient other = BatonClient.connect(server.connectString());
                 LockHandle held = Mutex.on(other, "/locks/orders:9").acquire(PATIENCE)) {
