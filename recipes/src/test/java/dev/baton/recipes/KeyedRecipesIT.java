@@ -64,7 +64,7 @@ class KeyedRecipesIT extends RecipeSuite {
     private static final Map<ServerProduct, ServerUnderTest> RUNNING = new EnumMap<>(ServerProduct.class);
     private static final CreateOptions WITH_PARENTS = CreateOptions.DEFAULT.withParents();
 
-    /** The ways to acquire a lock, with the round trips that each takes for a name that exists. */
+    /** The ways to acquire a lock, with the round trips that each takes for a new name. */
     private enum Kind {
         MUTEX(1, (client, path) -> Mutex.on(client, path).acquire(LIMIT)),
         TRY(1, (client, path) -> Mutex.on(client, path).tryAcquire().orElseThrow()),
@@ -82,7 +82,8 @@ class KeyedRecipesIT extends RecipeSuite {
                 1,
                 (client, path) ->
                         DistributedSemaphore.on(client, path, 2).tryAcquire().orElseThrow()),
-        PERMIT(2, (client, path) -> DistributedSemaphore.on(client, path, 2).acquire(LIMIT)),
+        PERMIT(1, (client, path) -> DistributedSemaphore.on(client, path, 2).acquire(LIMIT)),
+        PERMITS(1, (client, path) -> DistributedSemaphore.on(client, path, 2).acquire(2, LIMIT)),
         MULTI(
                 2,
                 (client, path) -> MultiLock.of(List.of(Mutex.on(client, path + "a"), Mutex.on(client, path + "b")))
@@ -185,7 +186,7 @@ class KeyedRecipesIT extends RecipeSuite {
 
     @ParameterizedTest
     @MethodSource(SERVERS)
-    void aNewNameTakesNoMoreRoundTripsThanAnExistingOne(ServerProduct product) throws Exception {
+    void aNewNameTakesOneRoundTripForEachLock(ServerProduct product) throws Exception {
         RoundTrips requests = new RoundTrips();
         FaultProxy link = link(product);
         BatonClient client = client(link, LONG_SESSION, requests);
@@ -225,6 +226,97 @@ class KeyedRecipesIT extends RecipeSuite {
                 assertThat(requests.take()).containsExactly(List.of("create participant", "list " + name));
             });
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource(SERVERS)
+    void aClientThatIsNewToASemaphoreNeitherOvertakesNorBlocksTheQueue(ServerProduct product) throws Exception {
+        BatonClient operator = operator(product);
+        // Stands for an earlier caller that has not created its permit yet.
+        LockHandle head = Mutex.on(operator, path + "/locks").acquire(LIMIT);
+
+        CompletableFuture<LockHandle> newcomer =
+                DistributedSemaphore.on(client(product), path, 1).acquireAsync(LIMIT);
+
+        await("a permit that was created and returned")
+                .atMost(LIMIT)
+                .until(() -> operator.exists(path + "/leases")
+                        .filter(leases -> leases.cversion() > 0 && leases.numChildren() == 0)
+                        .isPresent());
+        assertThat(newcomer).isNotDone();
+        head.release();
+        assertHeld(get(newcomer));
+    }
+
+    @Tag("extended")
+    @ParameterizedTest
+    @MethodSource(SERVERS)
+    void aNameThatIsUsedEveryFewSecondsKeepsItsParent(ServerProduct product) throws Exception {
+        BatonClient operator = operator(product);
+        RoundTrips requests = new RoundTrips();
+        BatonClient client = client(link(product), LONG_SESSION, requests);
+        String name = path + "/regular/lock";
+
+        useOnce(client, name);
+        // It takes the client a few uses to notice that the name keeps coming back.
+        await().atMost(LIMIT).pollDelay(Duration.ZERO).untilAsserted(() -> {
+            awaitCleanup(client);
+            requests.take();
+            useOnce(client, name);
+            assertThat(requests.take()).containsExactly(List.of("create participant", "list " + name));
+        });
+
+        awaitLeft(operator);
+    }
+
+    @Tag("extended")
+    @ParameterizedTest
+    @MethodSource(SERVERS)
+    void anAncestorIsRemovedSoonAfterTheChildOfAnotherClient(ServerProduct product) {
+        BatonClient operator = operator(product);
+        BatonClient creator = client(product);
+        // A stall of the machine can use up the time for which the client waits for that child.
+        await().atMost(LIMIT).pollDelay(Duration.ZERO).untilAsserted(() -> {
+            String order = path + "/" + UUID.randomUUID();
+            LockHandle held = Mutex.on(creator, order + "/lock").acquire(LIMIT);
+            // The same state results if two clients race for a new name, and each creates one level of it.
+            operator.transaction()
+                    .delete(held.path())
+                    .delete(order + "/lock")
+                    .create(order + "/lock", null)
+                    .commit();
+            get(held.releaseAsync());
+            awaitCleanup(creator);
+
+            operator.delete(order + "/lock");
+
+            // One pass notices the change, and the next one finds the ancestor idle.
+            awaitCleanup(creator);
+            awaitCleanup(creator);
+            assertThat(operator.exists(order)).isEmpty();
+        });
+    }
+
+    /** Waits until the client has deleted a name that it used once, and so has checked all that it used earlier. */
+    private void awaitCleanup(BatonClient client) throws Exception {
+        String once = path + "/" + UUID.randomUUID();
+        useOnce(client, once);
+        await().atMost(LIMIT).until(() -> client.exists(once).isEmpty());
+    }
+
+    @ParameterizedTest
+    @MethodSource(SERVERS)
+    void aClientWarnsOnceThatResultsHaveNoTimeToLive(ServerProduct product) throws Exception {
+        BatonClient client = operator(product);
+        CapturedLog log = closing(new CapturedLog(IdempotentExecutor.class));
+
+        for (String key : List.of("a", "b")) {
+            IdempotentExecutor.on(client, path)
+                    .withTimeToLive(Duration.ofHours(1))
+                    .run(key, LIMIT, token -> CompletableFuture.completedFuture(bytes("result")));
+        }
+
+        assertThat(log.warningsWith(path)).hasSize(1);
     }
 
     @ParameterizedTest

@@ -76,7 +76,11 @@ public final class IdempotentExecutor {
     private final BatonClient client;
     private final String path;
     private final CreateOptions resultOptions;
-    private boolean warnedOfMissingTtl;
+
+    /** Shared by a client's executors, because applications may create one for each call. */
+    private static final class Warnings {
+        boolean ofMissingTtl;
+    }
 
     /** A task that runs once for a key. */
     @FunctionalInterface
@@ -288,11 +292,12 @@ public final class IdempotentExecutor {
     }
 
     private void warnOfMissingTtl(Throwable error) {
-        if (!warnedOfMissingTtl) {
-            warnedOfMissingTtl = true;
+        Warnings warned = context.shared(Warnings.class, Warnings::new);
+        if (!warned.ofMissingTtl) {
+            warned.ofMissingTtl = true;
             LOG.warn(
                     "the server does not support TTL nodes; results that have not expired when this client is closed"
-                            + " will remain until you delete them path={}",
+                            + " will remain until you delete them. This is logged only once path={}",
                     path,
                     error);
         }

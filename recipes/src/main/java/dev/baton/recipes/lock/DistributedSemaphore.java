@@ -368,6 +368,11 @@ public final class DistributedSemaphore implements AutoCloseable {
         return queue.with(LockOptions.DEFAULT.forCaller(owner, null));
     }
 
+    /** Returns whether this client has not queued for permits recently. */
+    boolean isNewName() {
+        return ContentionDriver.isNewName(context, queue.path());
+    }
+
     SessionMonitor monitor() {
         return monitor;
     }

@@ -30,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  * free. This is safe, since admission depends only on the order of the permit znodes. Nor can it overtake a blocked
  * acquisition, whose znodes already exist.
  *
+ * <p>A name that the client has not used recently is probably free. The acquisition then creates its permits early,
+ * pipelined behind its place in the queue, which saves a round trip. It keeps them only if it is at the head of the
+ * queue by the time they are admitted. Under contention that would waste writes, so other names do without it.
+ *
  * <p>Created on the caller's thread, and confined to the event loop from {@link #start} on.
  */
 final class PermitAcquisition {
@@ -99,6 +103,7 @@ final class PermitAcquisition {
             take(null);
             return;
         }
+        boolean isNewName = semaphore.isNewName();
         CompletableFuture<Optional<LockHandle>> queue =
                 semaphore.queueFor(owner).tryAcquireAsync(left());
         waiting = queue;
@@ -108,6 +113,8 @@ final class PermitAcquisition {
             }
             if (error != null) {
                 fail(error);
+            } else if (place.isPresent() && turn != null) {
+                turn.occupy(place.get());
             } else if (place.isPresent()) {
                 take(place.get());
             } else if (System.nanoTime() - startNanos
@@ -116,9 +123,13 @@ final class PermitAcquisition {
                 // well be free, so try once without waiting.
                 take(null);
             } else {
+                returnPermits();
                 timeOut(wanted());
             }
         });
+        if (isNewName && !queue.isDone()) {
+            take(null, true);
+        }
     }
 
     /**
@@ -126,7 +137,12 @@ final class PermitAcquisition {
      * up instead of waiting for permits.
      */
     private void take(@Nullable LockHandle place) {
-        Turn next = new Turn(place);
+        take(place, false);
+    }
+
+    private void take(@Nullable LockHandle place, boolean early) {
+        returnPermits();
+        Turn next = new Turn(early);
         turn = next;
         for (int i = 0; i < count; i++) {
             ContentionDriver driver =
@@ -135,7 +151,7 @@ final class PermitAcquisition {
             next.drivers.add(driver);
         }
         if (place != null) {
-            place.lost().thenAccept(next::lost);
+            next.occupy(place);
         }
     }
 
@@ -147,11 +163,19 @@ final class PermitAcquisition {
             wait.cancel(false);
         }
         Turn last = turn;
+        returnPermits();
+        if (last != null) {
+            last.leaveQueue();
+        }
+    }
+
+    /** Ends the current turn, if there is one, without leaving the queue. */
+    private void returnPermits() {
+        Turn last = turn;
         turn = null;
         if (last != null) {
             last.held.forEach(HeldNode::release);
             last.drivers.forEach(ContentionDriver::abandon);
-            last.leaveQueue();
         }
     }
 
@@ -176,17 +200,31 @@ final class PermitAcquisition {
 
     /** One turn at the head of the queue, with one participant per permit. */
     private final class Turn implements ContentionDriver.Listener {
-        private final @Nullable LockHandle place;
+        /** Whether the permits were created before the acquisition had reached the head of the queue. */
+        private final boolean early;
+
         private final List<ContentionDriver> drivers = new ArrayList<>();
         private final List<HeldNode> held = new ArrayList<>();
+        private @Nullable LockHandle place;
 
-        Turn(@Nullable LockHandle place) {
-            this.place = place;
+        Turn(boolean early) {
+            this.early = early;
+        }
+
+        /** Takes over the handle for the head of the queue. */
+        void occupy(LockHandle head) {
+            place = head;
+            head.lost().thenAccept(this::lost);
         }
 
         @Override
         public boolean admitted(HeldNode permit) {
             if (turn != this) {
+                return false;
+            }
+            if (early && place == null) {
+                // The permit belongs to those ahead in the queue, which would wait for it forever if we kept it.
+                returnPermits();
                 return false;
             }
             held.add(permit);
@@ -208,7 +246,11 @@ final class PermitAcquisition {
             if (turn != this) {
                 return;
             }
-            if (reason == NotAdmittedReason.BUSY && !waits) {
+            if (early && place == null) {
+                returnPermits(); // the wait in the queue continues, and reports any lasting problem
+            } else if (early && reason == NotAdmittedReason.BUSY) {
+                take(place);
+            } else if (reason == NotAdmittedReason.BUSY && !waits) {
                 outcome.complete(Optional.empty());
             } else if (reason == NotAdmittedReason.BUSY || reason == NotAdmittedReason.TIMEOUT) {
                 timeOut(wanted());

@@ -288,6 +288,11 @@ public final class ContentionDriver {
                 .toList();
     }
 
+    /** Returns whether this client has had no participant under a parent recently, as far as it remembers. */
+    public static boolean isNewName(RecipeContext context, String parent) {
+        return ParentPath.isNew(context, parent);
+    }
+
     /** Returns the participant of this client that has waited longest under a parent, or null if none is waiting. */
     public static @Nullable ContentionDriver longestWaiting(RecipeContext context, String parent) {
         return LocalParticipants.under(context, parent).stream()

@@ -16,6 +16,7 @@ import dev.baton.recipes.internal.node.NodeCleaner.Fingerprint;
 import dev.baton.recipes.internal.node.Requests;
 import dev.baton.recipes.internal.statemachine.NodeFailure;
 import dev.baton.wire.path.ZnodePath;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -46,6 +47,14 @@ final class ParentPath {
     /** A parent that already existed this many times in a row is probably persistent, or in constant use. */
     private static final int FOUND_LASTING = 2;
 
+    /** The longest pause after which a name still counts as in use, and how long such a name keeps its znodes. */
+    private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(15).toNanos();
+
+    /** A name that has come back after this many pauses is probably fixed. Many keys are used twice. */
+    private static final int PAUSES_REGULAR = 2;
+
+    private static final int LAST_USES = 1_024;
+
     private static final CreateOptions CONTAINER = CreateOptions.of(CreateMode.CONTAINER);
     private static final byte[] NO_DATA = {};
 
@@ -72,6 +81,9 @@ final class ParentPath {
 
         long lastUsedNanos;
 
+        /** How much longer than usual the cleaner keeps the znode after its last use. */
+        long graceNanos;
+
         /** Null unless this client has created the znode, or may have. */
         @Nullable
         Fingerprint claim;
@@ -90,12 +102,40 @@ final class ParentPath {
         }
     }
 
+    /** @param pauses how often the name was unused for long enough to be deleted, and then came back */
+    private record LastUse(int pathHash, long nanos, int pauses) {}
+
     /** The znodes of all participants of a client, by their path on the server. */
     private static final class OfClient {
         final Map<String, Node> inUse = new HashMap<>();
 
         /** Unused znodes that other clients created, least recently used first. */
         final Map<String, Node> remembered = new LinkedHashMap<>();
+
+        /**
+         * The last uses of parents, indexed by hash so that the size is fixed. A collision only causes a wrong guess.
+         */
+        private final @Nullable LastUse[] lastUses = new LastUse[LAST_USES];
+
+        /** Returns the last use of a parent, or null if there was none within the longest pause. */
+        @Nullable
+        LastUse lastUse(String serverPath) {
+            int hash = serverPath.hashCode();
+            LastUse last = lastUses[Math.floorMod(hash, LAST_USES)];
+            return last != null && last.pathHash() == hash && System.nanoTime() - last.nanos() < PAUSE_NANOS_MAX
+                    ? last
+                    : null;
+        }
+
+        /** Records a use of a parent, and returns whether the name keeps coming back. */
+        boolean recordUse(String serverPath) {
+            long now = System.nanoTime();
+            LastUse last = lastUse(serverPath);
+            int pauses = last == null ? 0 : last.pauses() + (now - last.nanos() > NodeCleaner.IDLE.toNanos() ? 1 : 0);
+            int hash = serverPath.hashCode();
+            lastUses[Math.floorMod(hash, LAST_USES)] = new LastUse(hash, now, pauses);
+            return pauses >= PAUSES_REGULAR;
+        }
     }
 
     private final BatonClient client;
@@ -136,6 +176,13 @@ final class ParentPath {
         }
     }
 
+    /** Returns whether the client has no participant under a parent, and does not remember a recent one. */
+    static boolean isNew(RecipeContext context, String parent) {
+        OfClient all = context.shared(OfClient.class, OfClient::new);
+        String serverPath = context.serverPath(parent);
+        return !all.inUse.containsKey(serverPath) && all.lastUse(serverPath) == null;
+    }
+
     private Node use(String serverPath, boolean isParent) {
         Node node = all.inUse.get(serverPath);
         if (node == null) {
@@ -162,9 +209,9 @@ final class ParentPath {
         }
         all.inUse.remove(node.serverPath);
         if (node.claim != null && node.isParent) {
-            cleaner.deleteWhenFree(node.serverPath, node.claim);
+            cleaner.deleteWhenFree(node.serverPath, node.claim, node.graceNanos);
         } else if (node.claim != null) {
-            cleaner.deleteLater(node.serverPath, node.claim, 0);
+            cleaner.deleteLater(node.serverPath, node.claim, node.graceNanos);
         } else if (node.expected) {
             node.lastUsedNanos = System.nanoTime();
             all.remembered.put(node.serverPath, node);
@@ -182,7 +229,10 @@ final class ParentPath {
      */
     void leave(boolean childStays) {
         left = true;
+        // A fixed name that is used every few seconds must not pay for a create and a delete of its parent each time.
+        boolean regular = !nodes.isEmpty() && all.recordUse(nodes.get(0).serverPath);
         for (Node node : nodes) {
+            node.graceNanos = regular ? PAUSE_NANOS_MAX - NodeCleaner.IDLE.toNanos() : 0;
             node.claim = childStays ? null : node.claim;
             release(node);
         }
