@@ -272,29 +272,20 @@ class KeyedRecipesIT extends RecipeSuite {
     @Tag("extended")
     @ParameterizedTest
     @MethodSource(SERVERS)
-    void anAncestorIsRemovedSoonAfterTheChildOfAnotherClient(ServerProduct product) {
+    void anAncestorIsRemovedAfterTheParentThatAnotherClientCreatedInIt(ServerProduct product) throws Exception {
         BatonClient operator = operator(product);
         BatonClient creator = client(product);
-        // A stall of the machine can use up the time for which the client waits for that child.
-        await().atMost(LIMIT).pollDelay(Duration.ZERO).untilAsserted(() -> {
-            String order = path + "/" + UUID.randomUUID();
-            LockHandle held = Mutex.on(creator, order + "/lock").acquire(LIMIT);
-            // The same state results if two clients race for a new name, and each creates one level of it.
-            operator.transaction()
-                    .delete(held.path())
-                    .delete(order + "/lock")
-                    .create(order + "/lock", null)
-                    .commit();
-            get(held.releaseAsync());
-            awaitCleanup(creator);
+        // Each client creates one level of the name, as they can when they race for it.
+        LockHandle first = Mutex.on(creator, path + "/order/first").acquire(LIMIT);
+        LockHandle held = Mutex.on(client(product), path + "/order/lock").acquire(LIMIT);
+        assertThat(Mutex.on(creator, path + "/order/lock").tryAcquire()).isEmpty();
+        get(first.releaseAsync());
+        awaitCleanup(creator);
+        awaitCleanup(creator);
 
-            operator.delete(order + "/lock");
+        held.release();
 
-            // One pass notices the change, and the next one finds the ancestor idle.
-            awaitCleanup(creator);
-            awaitCleanup(creator);
-            assertThat(operator.exists(order)).isEmpty();
-        });
+        awaitLeft(operator);
     }
 
     /** Waits until the client has deleted a name that it used once, and so has checked all that it used earlier. */

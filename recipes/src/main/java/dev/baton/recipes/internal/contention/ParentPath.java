@@ -68,6 +68,12 @@ final class ParentPath {
         /** Whether participants are its children, as opposed to further descendants. */
         boolean isParent;
 
+        /**
+         * Whether another client has created the next level of a name under it, as happens when clients race for a new
+         * name. That client deletes its level once the lock is free, so the znode is worth waiting for.
+         */
+        boolean hasForeignLevel;
+
         /** Whether the znode exists, or will when the server has processed the requests that were sent so far. */
         boolean expected;
 
@@ -208,7 +214,7 @@ final class ParentPath {
             return;
         }
         all.inUse.remove(node.serverPath);
-        if (node.claim != null && node.isParent) {
+        if (node.claim != null && (node.isParent || node.hasForeignLevel)) {
             cleaner.deleteWhenFree(node.serverPath, node.claim, node.graceNanos);
         } else if (node.claim != null) {
             cleaner.deleteLater(node.serverPath, node.claim, node.graceNanos);
@@ -312,6 +318,9 @@ final class ParentPath {
                 node.claim = persistent ? null : Fingerprint.of(created.stat());
             } else if (error instanceof NodeExistsException) {
                 node.timesFound = Math.min(FOUND_LASTING, node.timesFound + 1);
+                if (level + 1 < nodes.size()) {
+                    nodes.get(level + 1).hasForeignLevel = true;
+                }
             } else if (error instanceof NoAuthException) {
                 node.denied = true;
             } else if (!persistent && Failures.failureOf(error) == NodeFailure.OUTCOME_UNKNOWN) {

@@ -170,7 +170,7 @@ public final class NodeCleaner {
     }
 
     /**
-     * Schedules the deletion of a parent of participants, which is checked repeatedly while other clients hold its
+     * Schedules the deletion of a parent or ancestor of participants, which is checked repeatedly while other clients hold the
      * lock. Otherwise like {@link #deleteLater}.
      */
     public void deleteWhenFree(String path, Fingerprint fingerprint, long expiresInNanos) {
@@ -345,7 +345,7 @@ public final class NodeCleaner {
                 leaveToServer(item);
             } else if (!item.fingerprint.matches(stat) || stat.aversion() != 0) {
                 LOG.debug("not deleting a znode that another client has replaced or changed path={}", item.path);
-            } else if (hasChildren && !mayBecomeEmpty(item, stat)) {
+            } else if (hasChildren && !item.ofParticipants && !item.childPending) {
                 LOG.debug("not deleting a znode that has other children path={}", item.path);
             } else if (hasChildren || isInUse(item, stat)) {
                 item.seenZxid = stat.pzxid();
@@ -359,16 +359,6 @@ public final class NodeCleaner {
             }
         }
         return selected;
-    }
-
-    /**
-     * Returns whether a znode with children is worth another check. Children that stay unchanged from one check to the
-     * next are probably permanent, unless they are participants or this client is about to delete one.
-     */
-    private static boolean mayBecomeEmpty(Item item, Stat stat) {
-        // The first check is too early to tell. If clients race for a new name, each can create one level of it, and
-        // the other client deletes its level at about the same time as this one checks the ancestor.
-        return item.ofParticipants || item.childPending || !item.usedByOthers || stat.pzxid() > item.seenZxid;
     }
 
     private void markParent(Item child) {
