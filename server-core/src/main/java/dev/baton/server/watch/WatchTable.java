@@ -10,12 +10,16 @@ import org.jspecify.annotations.Nullable;
  * Stores registrations: path, watcher and mode bits. The table suits many paths with few watchers each. A path with one
  * watcher costs its string and about 28 bytes in arrays. Several watchers of a path share a {@link PackedIntMap}.
  *
- * <p>Paths are entries of arrays without gaps, and their numbers are stable. An index with open addressing finds them.
+ * <p>Paths are entries of arrays, and keep their numbers until another entry is removed. An index with open addressing finds them.
  * Its hash is seeded, because clients choose the paths, and incremental, so that it can find a prefix of a path without
  * creating a string.
  */
 final class WatchTable {
     private static final int CAPACITY_MIN = 16;
+
+    /** Smaller tables are not worth shrinking. */
+    private static final int SHRINK_CAPACITY_MIN = 256;
+
     private static final int NONE = -1;
 
     /** The heap that a path takes apart from its characters. */
@@ -43,8 +47,8 @@ final class WatchTable {
     /** The entry number plus one, 0 if free. */
     private int[] index = new int[2 * CAPACITY_MIN];
 
-    private final List<PackedIntMap> groups = new ArrayList<>();
-    private final List<Integer> freeGroups = new ArrayList<>();
+    private List<PackedIntMap> groups = new ArrayList<>();
+    private List<Integer> freeGroups = new ArrayList<>();
     private final List<@Nullable Watcher> watchers = new ArrayList<>();
     private final List<Integer> freeSlots = new ArrayList<>();
     private int dataCount;
@@ -77,8 +81,9 @@ final class WatchTable {
         int[] entries = new int[watcher.entries.size()];
         watcher.entries.copyTo(entries);
         for (int packed : entries) {
-            setBits(packed >>> WatchModes.BITS, watcher, 0);
+            replaceBits(packed >>> WatchModes.BITS, watcher, 0);
         }
+        shrinkIfSparse();
         watchers.set(watcher.slot, null);
         freeSlots.add(watcher.slot);
     }
@@ -184,6 +189,13 @@ final class WatchTable {
      * Replaces the bits of a watcher at an entry. 0 removes the watcher, and an entry without watchers is removed too.
      */
     void setBits(int entry, Watcher watcher, int bits) {
+        replaceBits(entry, watcher, bits);
+        if (paths[entry] == null) {
+            shrinkIfSparse();
+        }
+    }
+
+    private void replaceBits(int entry, Watcher watcher, int bits) {
         int before = bitsAt(entry, watcher.slot);
         if (before == bits) {
             return;
@@ -333,18 +345,48 @@ final class WatchTable {
         values[entry] = firstFree;
         firstFree = entry;
         pathCount--;
-        shrinkIfEmpty();
     }
 
-    private void shrinkIfEmpty() {
-        if (pathCount == 0 && paths.length > CAPACITY_MIN) {
-            paths = new @Nullable String[CAPACITY_MIN];
-            values = new int[CAPACITY_MIN];
-            hashes = new int[CAPACITY_MIN];
-            index = new int[2 * CAPACITY_MIN];
-            entriesUsed = 0;
-            firstFree = NONE;
+    /** Frees the memory that a burst of watches has left, by moving the remaining entries to the front. */
+    private void shrinkIfSparse() {
+        if (paths.length <= SHRINK_CAPACITY_MIN || pathCount >= paths.length / 16) {
+            return;
         }
+        List<PackedIntMap> oldGroups = groups;
+        groups = new ArrayList<>();
+        freeGroups = new ArrayList<>();
+        int next = 0;
+        for (int entry = 0; entry < entriesUsed; entry++) {
+            if (paths[entry] == null) {
+                continue;
+            }
+            int value = values[entry];
+            // Don't use registrations(): the caller may be iterating over its array.
+            int[] all = {value};
+            if (value < 0) {
+                PackedIntMap group = oldGroups.get(~value);
+                all = new int[group.size()];
+                group.copyTo(all);
+                value = ~newGroup(group);
+            }
+            for (int packed : all) {
+                PackedIntMap entries = watcher(packed >>> WatchModes.BITS).entries;
+                entries.put(entry, 0);
+                entries.put(next, WatchModes.ANY);
+            }
+            paths[next] = paths[entry];
+            values[next] = value;
+            hashes[next] = hashes[entry];
+            next++;
+        }
+        int capacity = Math.max(CAPACITY_MIN, 2 * Integer.highestOneBit(pathCount));
+        paths = Arrays.copyOf(paths, capacity);
+        Arrays.fill(paths, pathCount, capacity, null);
+        values = Arrays.copyOf(values, capacity);
+        hashes = Arrays.copyOf(hashes, capacity);
+        entriesUsed = pathCount;
+        firstFree = NONE;
+        rehash(2 * capacity);
     }
 
     private void rehash(int capacity) {

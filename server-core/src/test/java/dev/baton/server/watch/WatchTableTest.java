@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.server.auth.Identities;
 import dev.baton.server.auth.IpAddress;
 import dev.baton.server.tree.DataTree;
+import dev.baton.server.tree.LiveHeap;
 import dev.baton.server.tree.NameHash;
 import dev.baton.wire.io.WireWriter;
 import java.util.ArrayList;
@@ -12,6 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -55,6 +58,41 @@ class WatchTableTest {
         new ArrayList<>(watchers).forEach(this::close);
         compare();
         assertThat(table.pathCount()).isZero();
+    }
+
+    @Test
+    void theRemainingWatchesSurviveWhenMostAreRemoved() {
+        Random random = new Random(1);
+        for (int round = 0; round < 5; round++) {
+            for (int i = 0; i < 3_000; i++) {
+                step(random, 100);
+            }
+            while (!watchers.isEmpty() && table.pathCount() > 20) {
+                close(watchers.get(0));
+                compare();
+            }
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void theHeapReturnsToItsLevelWhileOneWatchRemains() {
+        Watcher first = table.addWatcher(new Nobody());
+        Watcher second = table.addWatcher(new Nobody());
+        long before = LiveHeap.bytes();
+        for (int i = 0; i < 100_000; i++) {
+            table.add("/p" + i, first, WatchModes.DATA);
+            table.add("/p" + i, second, WatchModes.DATA);
+        }
+        table.add("/last", first, WatchModes.DATA);
+
+        table.removeWatcher(second);
+        for (int i = 0; i < 100_000; i++) {
+            table.remove("/p" + i, first, WatchModes.DATA);
+        }
+
+        assertThat(LiveHeap.bytes() - before).isLessThan(750_000);
+        assertThat(table.bits("/last", first)).isEqualTo(WatchModes.DATA);
     }
 
     private void step(Random random, int growPercent) {
