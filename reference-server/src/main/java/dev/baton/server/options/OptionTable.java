@@ -318,7 +318,8 @@ public final class OptionTable {
             "znode.container.checkIntervalMs",
             withDefaultBelow(1L, OptionType.propertyLongs(1, MILLIS_PER_DAY, "milliseconds")),
             60_000L,
-            "Interval at which the server deletes empty container znodes and expired znodes.");
+            "Interval at which the server deletes empty container znodes and expired znodes. It starts earlier if they"
+                    + " pile up.");
     public static final ServerOption<Integer> CONTAINER_MAX_PER_MINUTE = property(
             "znode.container.maxPerMinute",
             "znode.container.maxPerMinute",

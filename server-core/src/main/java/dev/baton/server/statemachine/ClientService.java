@@ -195,6 +195,7 @@ final class ClientService {
             return;
         }
         expirer.expireDue();
+        reaper.treeChanged();
         admitWriters();
         snapshots.beginIfDue();
     }

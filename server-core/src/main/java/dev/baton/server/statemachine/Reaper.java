@@ -5,26 +5,36 @@ import dev.baton.server.prepare.TxnPreparer;
 import dev.baton.server.tree.DataTree;
 import dev.baton.wire.path.ZnodePath;
 import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /**
- * Deletes empty containers and expired TTL nodes. A pass starts at each interval and continues until nothing is left,
- * in small steps with pauses in between so that clients are not affected. Before each deletion, the znode is checked
- * again against the state that includes all pending proposals, so a child created in the meantime prevents the
- * deletion.
+ * Deletes empty containers and expired TTL nodes. A pass starts at each interval, or earlier if they pile up, and
+ * continues until nothing is left, in small steps with pauses in between so that clients are not affected. Before each
+ * deletion, the znode is checked again against the state that includes all pending proposals, so a child created in the
+ * meantime prevents the deletion.
  *
  * @protocol client-wire.md#7-operation-semantics
  */
 final class Reaper {
     /**
-     * The maximum number of znodes deleted in one step. A step checks up to twice as many, since it also checks their
-     * parents.
+     * The maximum number of znodes deleted in one timed step. A step checks up to twice as many, since it also checks
+     * their parents.
      */
     static final int STEP_ZNODES_MAX = 128;
 
     /**
-     * A step also stops after this many path characters, since checking a path takes time proportional to its length.
+     * A step also stops after this many path characters for each deletion that it may propose, since checking a path
+     * takes time proportional to its length.
      */
-    private static final int STEP_CHARS_MAX = 64 << 10;
+    private static final int CHARS_PER_ZNODE = 512;
+
+    /** A pass starts early once the znodes that may be due have grown by this much: about 17,000 empty containers. */
+    private static final long EARLY_PASS_BYTES = 4 << 20;
+
+    /** Bounds early passes, to one a second by default. An operator who sets a long interval also gets few of them. */
+    private static final int PASSES_PER_INTERVAL_MAX = 60;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long NANOS_PER_MINUTE = 60_000 * NANOS_PER_MILLI;
@@ -39,16 +49,22 @@ final class Reaper {
     private final Proposer proposer;
     private final TxnPreparer preparer;
     private final ArrayDeque<String> due = new ArrayDeque<>();
-    private final long stepDeletionsMax;
+    private final int stepDeletionsMax;
 
     // Deletions use at most half of the proposal capacity. Clients keep the rest, and session expiry has its reserve.
     private final int inFlightMax;
     private final int inFlightCharsMax;
 
-    /** The number of deletions proposed since all were last applied, and the total length of their paths. */
-    private int inFlightCount;
+    /** The paths and zxids of the deletions that are proposed but not applied, the oldest first. */
+    private final Map<String, Long> inFlight = new LinkedHashMap<>();
 
     private long inFlightChars;
+
+    /** The last seen {@link DataTree#reapableCreateCount}. */
+    private long createCount;
+
+    /** The number of deletions that the pass may propose besides its timed steps. */
+    private int extraDeletions;
 
     /** The zxid of the last deletion. */
     private long lastZxid;
@@ -64,6 +80,10 @@ final class Reaper {
     private long reapMillisNanos;
 
     private long nextPassNanos = NEVER;
+    private long earliestPassNanos;
+
+    /** The lowest {@link DataTree#reapCandidateBytes} since the last pass started. */
+    private long lowestBytes;
 
     /**
      * The earliest time of the next step. It also applies across passes, so that short intervals respect the rate
@@ -77,7 +97,7 @@ final class Reaper {
         this.preparer = preparer;
         policy = context.config.reaper();
         stepDeletionsMax = policy.limitsRate()
-                ? Math.min(STEP_ZNODES_MAX, Math.max(1, policy.perMinuteMax() * BURST_NANOS / NANOS_PER_MINUTE))
+                ? (int) Math.min(STEP_ZNODES_MAX, Math.max(1, policy.perMinuteMax() * BURST_NANOS / NANOS_PER_MINUTE))
                 : STEP_ZNODES_MAX;
         inFlightMax = Math.max(1, context.limits.proposalCountMax() / 2);
         inFlightCharsMax = Math.max(1, context.limits.proposalBytesMax() / 8);
@@ -87,8 +107,50 @@ final class Reaper {
     void start() {
         reapMillis = context.wallMillis;
         reapMillisNanos = context.nowNanos;
+        createCount = context.tree.reapableCreateCount();
         if (policy.checkIntervalMillis() > 0) {
-            nextPassNanos = context.nowNanos + policy.checkIntervalMillis() * NANOS_PER_MILLI;
+            scheduleNextPass();
+        }
+    }
+
+    private void scheduleNextPass() {
+        long intervalNanos = policy.checkIntervalMillis() * NANOS_PER_MILLI;
+        nextPassNanos = context.nowNanos + intervalNanos;
+        earliestPassNanos = context.nowNanos + intervalNanos / PASSES_PER_INTERVAL_MAX;
+        lowestBytes = context.tree.reapCandidateBytes();
+    }
+
+    /** Adapts to the transactions that were just applied. Must be called before waiting writers are admitted. */
+    void treeChanged() {
+        if (nextPassNanos != NEVER) {
+            startEarlyIfGrown();
+            keepPaceWithClients();
+        }
+    }
+
+    /**
+     * Brings the next pass forward if containers and TTL nodes pile up. Those of a whole interval could fill the tree,
+     * and the server would then refuse writes although little of its data is live.
+     */
+    private void startEarlyIfGrown() {
+        long bytes = context.tree.reapCandidateBytes();
+        lowestBytes = Math.min(lowestBytes, bytes);
+        if (bytes - lowestBytes >= EARLY_PASS_BYTES) {
+            nextPassNanos = Math.min(nextPassNanos, Math.max(earliestPassNanos, context.nowNanos));
+        }
+    }
+
+    /**
+     * Deletes two more znodes for each container or TTL node that clients create during a pass. Timed steps alone have
+     * a fixed rate, which a single pipelining client can exceed.
+     */
+    private void keepPaceWithClients() {
+        long created = context.tree.reapableCreateCount() - createCount;
+        createCount += created;
+        extraDeletions =
+                isInPass() && !policy.limitsRate() ? (int) Math.min(inFlightMax, extraDeletions + 2 * created) : 0;
+        if (extraDeletions > 0) {
+            extraDeletions -= step(extraDeletions);
         }
     }
 
@@ -96,6 +158,9 @@ final class Reaper {
     void stop() {
         due.clear();
         moreDue = false;
+        inFlight.clear();
+        inFlightChars = 0;
+        extraDeletions = 0;
         lastZxid = 0;
         nextPassNanos = NEVER;
         report();
@@ -112,7 +177,7 @@ final class Reaper {
     void run() {
         long now = context.nowNanos;
         if (now >= nextPassNanos) {
-            nextPassNanos = now + policy.checkIntervalMillis() * NANOS_PER_MILLI;
+            scheduleNextPass();
             if (!isInPass()) {
                 nextStepNanos = Math.max(nextStepNanos, now);
             }
@@ -120,46 +185,57 @@ final class Reaper {
             report();
         }
         if (isInPass() && now >= nextStepNanos) {
-            int deleted = step();
+            int deleted = step(stepDeletionsMax);
             long rateNanos = policy.limitsRate() ? deleted * NANOS_PER_MINUTE / policy.perMinuteMax() : 0;
             // Schedule from when this step was due, so that late turns don't lower the rate.
             nextStepNanos = Math.max(nextStepNanos + Math.max(STEP_NANOS, rateNanos), now + 1);
-            if (!isInPass()) {
-                report();
-            }
         }
     }
 
     /** Proposes the next few deletions, and returns their number. */
-    private int step() {
-        // Search again only once all proposed deletions are applied, or the search would find the same znodes.
-        if (context.tree.lastZxid() >= lastZxid) {
-            inFlightCount = 0;
-            inFlightChars = 0;
-            if (due.isEmpty()) {
-                search();
-            }
+    private int step(int deletionsMax) {
+        forgetApplied();
+        if (due.isEmpty() && hasRoom()) {
+            search();
         }
         // While a voter is lagging, take only one step after each client write. Running freely would leave that voter
         // behind, and waiting for it would starve the reaper, since clients refill its backlog as soon as it shrinks.
-        if (context.zab.lastZxid() == lastZxid && context.zab.awaitsSlowVoter()) {
-            return 0;
+        boolean waits = context.zab.lastZxid() == lastZxid && context.zab.awaitsSlowVoter();
+        int deleted = waits ? 0 : deleteDue(deletionsMax);
+        if (!isInPass()) {
+            report();
         }
+        return deleted;
+    }
+
+    private void forgetApplied() {
+        for (Iterator<Map.Entry<String, Long>> oldest = inFlight.entrySet().iterator(); oldest.hasNext(); ) {
+            Map.Entry<String, Long> deletion = oldest.next();
+            if (deletion.getValue() > context.tree.lastZxid()) {
+                return;
+            }
+            inFlightChars -= deletion.getKey().length();
+            oldest.remove();
+        }
+    }
+
+    private int deleteDue(int deletionsMax) {
+        int size = Math.max(STEP_ZNODES_MAX, deletionsMax);
         int deleted = 0;
         long chars = 0;
-        for (int checked = 0; checked < 2 * STEP_ZNODES_MAX && chars < STEP_CHARS_MAX; checked++) {
-            if (due.isEmpty() || deleted == stepDeletionsMax || !hasRoom()) {
+        for (int checked = 0; checked < 2 * size && chars < (long) CHARS_PER_ZNODE * size; checked++) {
+            if (due.isEmpty() || deleted == deletionsMax || !hasRoom()) {
                 break;
             }
             String path = due.remove();
             chars += path.length();
-            deleted += deleteIfDue(path) ? 1 : 0;
+            deleted += !inFlight.containsKey(path) && deleteIfDue(path) ? 1 : 0;
         }
         return deleted;
     }
 
     private boolean hasRoom() {
-        return inFlightCount < inFlightMax && inFlightChars < inFlightCharsMax && proposer.hasReserveCapacity();
+        return inFlight.size() < inFlightMax && inFlightChars < inFlightCharsMax && proposer.hasReserveCapacity();
     }
 
     private boolean deleteIfDue(String path) {
@@ -169,7 +245,7 @@ final class Reaper {
         }
         lastZxid = txn.entry().zxid();
         proposer.propose(txn);
-        inFlightCount++;
+        inFlight.put(path, lastZxid);
         inFlightChars += path.length();
         unreportedCount++;
         context.counters.reapedCount++;
@@ -184,8 +260,10 @@ final class Reaper {
 
     private void search() {
         advanceReapMillis();
-        DataTree.Reapable found = context.tree.reapable(reapMillis, policy.neverUsedMillis(), inFlightMax);
-        due.addAll(found.paths());
+        // The tree still contains the znodes whose deletion is in flight, so the search must reach beyond them.
+        DataTree.Reapable found =
+                context.tree.reapable(reapMillis, policy.neverUsedMillis(), inFlight.size() + inFlightMax);
+        found.paths().stream().filter(path -> !inFlight.containsKey(path)).forEach(due::add);
         // The pass finishes with the first complete search. If it continued while there was anything to delete, it
         // would delete the container of a busy lock every time the lock was free.
         moreDue = !found.complete();

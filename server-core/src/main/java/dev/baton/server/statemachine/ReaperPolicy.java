@@ -3,7 +3,7 @@ package dev.baton.server.statemachine;
 /**
  * Settings for the deletion of containers and TTL nodes.
  *
- * @param checkIntervalMillis the time between the starts of two passes; 0 disables the reaper
+ * @param checkIntervalMillis the longest time between the starts of two passes; 0 disables the reaper
  * @param perMinuteMax the maximum number of deletions proposed per minute; 0 for no limit
  * @param neverUsedMillis the age at which a container that never had a child is deleted too; 0 for never
  */

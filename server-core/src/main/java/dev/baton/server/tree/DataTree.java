@@ -227,8 +227,8 @@ public final class DataTree {
     }
 
     /**
-     * Searches for containers and TTL nodes that are due. They stay due until they are deleted. One search examines only
-     * a few thousand znodes that are not due.
+     * Searches for containers and TTL nodes that are due. They stay due until they are deleted. The cost does not depend
+     * on the number of znodes that are not due.
      *
      * <ul>
      *   <li>A container without children is due if it had a child once. If requested, it is also due if it never had
@@ -237,12 +237,21 @@ public final class DataTree {
      * </ul>
      *
      * @param wallMillis time by the leader's clock
-     * @param neverUsedMillis age at which a container that never had a child is due; 0 for never. Once it is not 0, it
-     *     must stay the same for this tree
+     * @param neverUsedMillis age at which a container that never had a child is due; 0 for never
      * @param max the most paths to return; the list also ends once it has {@link #REAPABLE_CHARS_MAX} characters
      */
     public Reapable reapable(long wallMillis, long neverUsedMillis, int max) {
         return store.reaping.due(wallMillis, neverUsedMillis, max);
+    }
+
+    /** Estimates the heap of the containers and TTL nodes without children, whether or not they are due. */
+    public long reapCandidateBytes() {
+        return store.reaping.heapBytes();
+    }
+
+    /** Returns the number of containers and TTL nodes that were added to this tree, including those deleted since. */
+    public long reapableCreateCount() {
+        return store.reaping.createCount();
     }
 
     /** Starts a snapshot of a tree that does not change meanwhile, or has enough memory for all old state. */

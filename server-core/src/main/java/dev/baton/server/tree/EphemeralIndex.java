@@ -10,8 +10,12 @@ import java.util.function.Consumer;
 
 /** The ephemeral znodes of each session, in the order of their creation. */
 final class EphemeralIndex {
+    /** A set that never had more znodes than this is too small to be worth shrinking. */
+    private static final int SHRINK_COUNT_MIN = 1_024;
+
     private static final class Owned {
-        final Set<Znode> nodes = new LinkedHashSet<>(4);
+        Set<Znode> nodes = new LinkedHashSet<>(4);
+        int peakCount;
         long pathBytes;
     }
 
@@ -21,6 +25,7 @@ final class EphemeralIndex {
     void add(Znode node, int pathLength) {
         Owned owned = bySession.computeIfAbsent(node.owner, id -> new Owned());
         owned.nodes.add(node);
+        owned.peakCount = Math.max(owned.peakCount, owned.nodes.size());
         owned.pathBytes += pathLength;
         count++;
     }
@@ -34,6 +39,10 @@ final class EphemeralIndex {
         count--;
         if (owned.nodes.isEmpty()) {
             bySession.remove(node.owner);
+        } else if (owned.peakCount > SHRINK_COUNT_MIN && owned.nodes.size() < owned.peakCount / 16) {
+            // A hash set never shrinks, and a session can outlive a burst by months.
+            owned.nodes = new LinkedHashSet<>(owned.nodes);
+            owned.peakCount = owned.nodes.size();
         }
     }
 

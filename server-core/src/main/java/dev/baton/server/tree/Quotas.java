@@ -177,7 +177,7 @@ public final class Quotas {
 
     private void write(Znode stats, long count, long bytes) {
         store.touch(stats);
-        store.replaceData(stats, QuotaValues.usedText(count, bytes));
+        store.replaceData(stats, QuotaValues.usedText(count, bytes), stats.mtime);
     }
 
     /** Returns the nearest definition for a path: the deepest znode on the way down that has limits. */

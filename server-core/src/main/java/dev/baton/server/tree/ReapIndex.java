@@ -1,186 +1,129 @@
 package dev.baton.server.tree;
 
+import dev.baton.server.verify.Verify;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
- * Finds the containers and TTL nodes that are due. The cost depends on the number that are due, not on the number that
- * exist.
+ * Finds the containers and TTL nodes that are due. The index contains those without children, sorted so that a search
+ * visits only the ones that it returns. Sorted sets also never pause to resize, and keep no memory after a burst.
  *
- * <p>The index contains the containers without children. A queue contains the znodes that become due by age, ordered by
- * the earliest time at which they can be due. The index does not follow changes of their data. If an entry is not due
- * when its time comes, the index adds it to the queue again.
+ * <p>The order depends on a znode's mtime, so the caller must remove a znode before it changes the data, and add it
+ * again afterwards.
  */
 final class ReapIndex {
-    /** The maximum number of znodes that one search adds to the queue, and that it takes from it. */
-    static final int VISITS_MAX = 4_096;
+    /** The rest of a set, and the condition that its due znodes meet. */
+    private record Cursor(Iterator<Znode> nodes, Predicate<Znode> isDue) {}
 
-    private static final int SPARE_ENTRIES = 64;
+    private final Set<Znode> usedContainers = sortedBy(Znode::czxid);
+    private final Set<Znode> unusedContainers = sortedBy(Znode::mtime);
+    private final Set<Znode> ttlNodes = sortedBy(ReapIndex::expiryMillis);
+    private long heapBytes;
+    private long createCount;
 
-    private record Aging(long dueMillis, long sequence, Znode node) {}
-
-    private static final class Found {
-        final List<String> paths = new ArrayList<>();
-        private final int max;
-        private long chars;
-
-        Found(int max) {
-            this.max = max;
-        }
-
-        boolean isFull() {
-            return paths.size() >= max || chars >= DataTree.REAPABLE_CHARS_MAX;
-        }
-
-        void add(Znode node) {
-            String path = node.path();
-            paths.add(path);
-            chars += path.length();
-        }
+    /** Adds a new znode if it is a container or a TTL node. */
+    void created(Znode node) {
+        createCount += isCandidate(node) ? 1 : 0;
+        add(node);
     }
 
-    private final Set<Znode> usedContainers = new LinkedHashSet<>();
-
-    /** The containers that never had a child, until a search for such containers moves them to the queue. */
-    private final Set<Znode> unusedContainers = new LinkedHashSet<>();
-
-    private final PriorityQueue<Aging> aging =
-            new PriorityQueue<>(Comparator.comparingLong(Aging::dueMillis).thenComparingLong(Aging::sequence));
-
-    /** The TTL nodes that had children when their TTL elapsed. They are requeued when the last child is deleted. */
-    private final Set<Znode> ttlParents = new LinkedHashSet<>();
-
-    /** The number of containers and TTL nodes. */
-    private int nodeCount;
-
-    private long sequence;
-
-    /** Adds a new znode. */
-    void added(Znode node) {
-        if (node.owner >= 0) {
+    /** Adds a znode if it is a container or a TTL node without children. */
+    void add(Znode node) {
+        if (!isCandidate(node)) {
             return;
         }
-        ZnodeLifetime lifetime = node.lifetime();
-        if (lifetime == ZnodeLifetime.CONTAINER) {
-            nodeCount++;
-            childless(node);
-        } else if (lifetime == ZnodeLifetime.TTL) {
-            nodeCount++;
-            queue(node, dueMillis(node, 0));
-        }
-    }
-
-    /** Removes a deleted znode. Its children were removed before. */
-    void removed(Znode node) {
-        if (node.owner >= 0 || node.lifetime() == ZnodeLifetime.EPHEMERAL) {
-            return;
-        }
-        usedContainers.remove(node);
-        unusedContainers.remove(node);
-        nodeCount--;
-        // Entries for deleted znodes are removed lazily when they come due, unless they outnumber the live znodes.
-        if (aging.size() > 2 * nodeCount + SPARE_ENTRIES) {
-            aging.removeIf(entry -> entry.node.slot == Znode.NO_SLOT);
-        }
-    }
-
-    /** Records that a znode has its first child, or is about to get it. */
-    void hasChildren(Znode node) {
-        if (isContainer(node)) {
-            usedContainers.remove(node);
-            unusedContainers.remove(node);
-        }
-    }
-
-    /** Records that a znode has no children any more. */
-    void childless(Znode node) {
-        if (isContainer(node)) {
+        if (node.lifetime() == ZnodeLifetime.TTL) {
+            ttlNodes.add(node);
+        } else {
             (node.cversion > 0 ? usedContainers : unusedContainers).add(node);
-        } else if (node.owner < 0 && ttlParents.remove(node)) {
-            queue(node, dueMillis(node, 0));
         }
+        heapBytes += TreeStore.heapBytesOf(node);
+    }
+
+    /** Removes a znode before it gets its first child, its data changes, or it is deleted. */
+    void remove(Znode node) {
+        if (!isCandidate(node)) {
+            return;
+        }
+        // A container's cversion may already count the child that it is about to get, so it does not identify the set.
+        boolean removed = node.lifetime() == ZnodeLifetime.TTL
+                ? ttlNodes.remove(node)
+                : unusedContainers.remove(node) || usedContainers.remove(node);
+        heapBytes -= removed ? TreeStore.heapBytesOf(node) : 0;
+    }
+
+    private static boolean isCandidate(Znode node) {
+        return node.owner < 0 && node.children == null && node.lifetime() != ZnodeLifetime.EPHEMERAL;
+    }
+
+    /** Estimates the heap that the znodes in the index take. */
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    long createCount() {
+        return createCount;
     }
 
     /** Implements {@link DataTree#reapable(long, long, int)}. */
     DataTree.Reapable due(long wallMillis, long neverUsedMillis, int max) {
-        Found found = new Found(max);
-        for (Znode node : usedContainers) {
-            if (found.isFull()) {
-                return new DataTree.Reapable(found.paths, false);
-            }
-            found.add(node);
-        }
-        boolean allQueued = neverUsedMillis == 0 || queueUnusedContainers(neverUsedMillis);
-        boolean allSeen = findAged(wallMillis, neverUsedMillis, found);
-        return new DataTree.Reapable(found.paths, allQueued && allSeen);
-    }
-
-    /** Moves a batch of never-used containers to the queue. Returns whether none are left. */
-    private boolean queueUnusedContainers(long neverUsedMillis) {
-        Iterator<Znode> unused = unusedContainers.iterator();
-        for (int visits = 0; visits < VISITS_MAX && unused.hasNext(); visits++) {
-            Znode node = unused.next();
-            unused.remove();
-            queue(node, dueMillis(node, neverUsedMillis));
-        }
-        return unusedContainers.isEmpty();
-    }
-
-    /**
-     * Collects the queued znodes that are due, and requeues the others at their new due times. Returns whether all
-     * entries that have come due were examined.
-     */
-    private boolean findAged(long wallMillis, long neverUsedMillis, Found found) {
-        List<Znode> again = new ArrayList<>();
-        for (int visits = 0; visits < VISITS_MAX && !found.isFull() && hasAged(wallMillis); visits++) {
-            Znode node = aging.remove().node;
-            if (node.slot == Znode.NO_SLOT || isContainer(node) && (node.cversion > 0 || node.childCount() > 0)) {
+        // The sets take turns, so that a backlog of containers cannot keep expired TTL nodes alive, or vice versa.
+        ArrayDeque<Cursor> cursors = new ArrayDeque<>(List.of(
+                new Cursor(usedContainers.iterator(), node -> true),
+                new Cursor(
+                        unusedContainers.iterator(),
+                        node -> neverUsedMillis > 0 && wallMillis - node.mtime > neverUsedMillis),
+                new Cursor(ttlNodes.iterator(), node -> expiryMillis(node) < wallMillis)));
+        List<String> paths = new ArrayList<>();
+        long chars = 0;
+        while (!cursors.isEmpty()) {
+            Cursor cursor = cursors.remove();
+            Znode node = cursor.nodes.hasNext() ? cursor.nodes.next() : null;
+            if (node == null || !cursor.isDue.test(node)) {
                 continue;
             }
-            if (node.childCount() > 0) {
-                ttlParents.add(node);
-                continue;
+            if (paths.size() >= max || chars >= DataTree.REAPABLE_CHARS_MAX) {
+                return new DataTree.Reapable(paths, false);
             }
-            again.add(node);
-            if (dueMillis(node, neverUsedMillis) < wallMillis) {
-                found.add(node);
+            String path = node.path();
+            paths.add(path);
+            chars += path.length();
+            cursors.add(cursor);
+        }
+        return new DataTree.Reapable(paths, true);
+    }
+
+    /** Returns the last millisecond at which a TTL node is not due yet. */
+    private static long expiryMillis(Znode node) {
+        long expiry = node.mtime + ZnodeLifetime.ttlMillis(node.owner);
+        return expiry < node.mtime ? Long.MAX_VALUE : expiry;
+    }
+
+    private static Set<Znode> sortedBy(ToLongFunction<Znode> key) {
+        return new TreeSet<>(Comparator.comparingLong(key).thenComparing(ReapIndex::compareIdentity));
+    }
+
+    /** Orders znodes by their creation. Those of one multi share a zxid, and differ in their name or their parent. */
+    private static int compareIdentity(Znode first, Znode second) {
+        Znode a = first;
+        Znode b = second;
+        while (a != b) {
+            int order = a.czxid != b.czxid
+                    ? Long.compare(a.czxid, b.czxid)
+                    : ZnodeContent.compareNames(a.content, b.content);
+            if (order != 0) {
+                return order;
             }
+            a = Verify.notNull(a.parent, "only the root has an empty name");
+            b = Verify.notNull(b.parent, "only the root has an empty name");
         }
-        boolean allSeen = !hasAged(wallMillis);
-        // Requeue due znodes too: the server may not delete them, or the leader may fail before the commit.
-        again.forEach(node -> queue(node, dueMillis(node, neverUsedMillis)));
-        return allSeen;
-    }
-
-    private boolean hasAged(long wallMillis) {
-        Aging first = aging.peek();
-        return first != null && first.dueMillis < wallMillis;
-    }
-
-    /** Returns the number of entries in the queue, including those of deleted znodes. */
-    int queued() {
-        return aging.size();
-    }
-
-    private void queue(Znode node, long dueMillis) {
-        aging.add(new Aging(dueMillis, sequence++, node));
-    }
-
-    private static boolean isContainer(Znode node) {
-        return node.owner == ZnodeLifetime.CONTAINER_OWNER;
-    }
-
-    /** Returns the last millisecond at which the znode is not due yet, or the largest long if it never will be. */
-    private static long dueMillis(Znode node, long neverUsedMillis) {
-        if (isContainer(node) && neverUsedMillis == 0) {
-            return Long.MAX_VALUE;
-        }
-        long due = node.mtime + (isContainer(node) ? neverUsedMillis : ZnodeLifetime.ttlMillis(node.owner));
-        return due < node.mtime ? Long.MAX_VALUE : due;
+        return 0;
     }
 }

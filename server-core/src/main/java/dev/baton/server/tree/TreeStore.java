@@ -67,7 +67,7 @@ final class TreeStore {
         return znodeHeapBytes + acls.heapBytes();
     }
 
-    private static long heapBytesOf(Znode node) {
+    static long heapBytesOf(Znode node) {
         long bytes = ZNODE_HEAP_BYTES + (node.owner == 0 ? 0 : INDEX_HEAP_BYTES) + (long) node.content.length;
         if (bytes < REGION_BYTES / 16) {
             return bytes;
@@ -126,8 +126,8 @@ final class TreeStore {
     void link(Znode node, int length, int nodeDigest) {
         Znode parent = parentOf(node);
         if (parent.children == null) {
+            reaping.remove(parent);
             parent.children = new ChildBucket();
-            reaping.hasChildren(parent);
         }
         parent.children = parent.children.add(node, hashing);
         childLists.invalidate(parent);
@@ -143,7 +143,7 @@ final class TreeStore {
             if (node.lifetime() == ZnodeLifetime.EPHEMERAL) {
                 ephemerals.add(node, length);
             }
-            reaping.added(node);
+            reaping.created(node);
         }
     }
 
@@ -172,7 +172,7 @@ final class TreeStore {
         parent.children = parent.children == null ? null : parent.children.remove(node, hashing);
         childLists.invalidate(parent);
         if (parent.children == null) {
-            reaping.childless(parent);
+            reaping.add(parent);
         }
         if (!snapshotters.isEmpty()) {
             snapshotters.forEach(running -> running.removing(node));
@@ -186,7 +186,7 @@ final class TreeStore {
             if (node.lifetime() == ZnodeLifetime.EPHEMERAL) {
                 ephemerals.remove(node, length);
             }
-            reaping.removed(node);
+            reaping.remove(node);
         }
         quotas.removed(node, path, length);
     }
@@ -223,15 +223,18 @@ final class TreeStore {
     }
 
     /**
-     * Replaces the data of a znode after {@link #touch}. The caller must update the digest. Returns the growth in
-     * bytes.
+     * Replaces the data and the mtime of a znode after {@link #touch}. The caller must update the digest. Returns the
+     * growth in bytes.
      */
-    int replaceData(Znode node, byte @Nullable [] data) {
+    int replaceData(Znode node, byte @Nullable [] data, long mtime) {
         byte[] old = node.content;
         byte[] content = ZnodeContent.of(old, ZnodeContent.nameOffset(old), ZnodeContent.nameLength(old), data);
+        reaping.remove(node);
         znodeHeapBytes -= heapBytesOf(node);
         node.content = content;
+        node.mtime = mtime;
         znodeHeapBytes += heapBytesOf(node);
+        reaping.add(node);
         int growth = content.length - old.length;
         dataSizeBytes += growth;
         return growth;

@@ -142,10 +142,9 @@ final class TxnApplier {
             return ApplyResult.error(type, txn.path(), ErrorCode.NO_NODE);
         }
         store.touch(node);
-        int growth = store.replaceData(node, txn.data());
+        int growth = store.replaceData(node, txn.data(), header.timeMillis());
         node.version = txn.version();
         node.mzxid = header.zxid();
-        node.mtime = header.timeMillis();
         store.refreshDigest(node, bytes, bytes.length);
         store.quotas.dataChanged(bytes, bytes.length, growth);
         listener.dataChanged(txn.path(), store.acls.get(node.aclRef), header.zxid());

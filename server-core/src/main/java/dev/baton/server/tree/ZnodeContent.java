@@ -64,6 +64,11 @@ final class ZnodeContent {
                 && Arrays.equals(content, nameOffset, nameOffset + length, bytes, offset, offset + length);
     }
 
+    static int compareNames(byte[] first, byte[] second) {
+        return Arrays.compare(
+                first, nameOffset(first), dataOffset(first), second, nameOffset(second), dataOffset(second));
+    }
+
     private static int head(byte[] content) {
         int value = content[0];
         if (value >= 0) {

@@ -258,6 +258,85 @@ class ReaperTest {
         assertThat(reaped()).isEqualTo(10);
     }
 
+    @Test
+    void aBacklogOfContainersDoesNotKeepTtlNodesAlive() {
+        emptyContainers(5_000);
+        client.ok(new CreateTtl.Request("/t", null, Acl.OPEN, 5, 1_000));
+
+        run(62_000);
+
+        assertThat(exists("/t")).isFalse();
+    }
+
+    @Test
+    void expiredZnodesDoNotFillTheTreeBetweenTwoIntervals() {
+        ServerLimits limits = ServerLimits.DEFAULTS;
+        server = new TestServer(
+                TestServer.config().withLimits(limits.withMemory(limits.memory().withTreeBytesMax(10 << 20))));
+        client = server.connect(40_000);
+
+        for (int i = 0; i < 500; i++) {
+            client.ok(new CreateTtl.Request("/t" + i, new byte[60_000], Acl.OPEN, 5, 1_000));
+            server.run(100);
+        }
+    }
+
+    @Test
+    void aLongIntervalAlsoDelaysAnEarlyPass() {
+        restartWith(new ReaperPolicy(3_600_000, 0, 0));
+        for (int i = 0; i < 10; i++) {
+            client.ok(new CreateTtl.Request("/t" + i, new byte[500_000], Acl.OPEN, 5, 1));
+        }
+
+        run(59_000);
+        assertThat(reaped()).isZero();
+        run(2_000);
+        assertThat(reaped()).isEqualTo(10);
+    }
+
+    @Test
+    void znodesOfOneMultiWithTheSameNameAllGo() {
+        List<OpRequest> ops = new ArrayList<>();
+        for (String parent : List.of("/a", "/b", "/a/a", "/b/a")) {
+            ops.add(TestClient.createRequest(parent, 0));
+            ops.add(new CreateTtl.Request(parent + "/t", null, Acl.OPEN, 5, 1));
+        }
+        client.ok(new Multi.Request(ops));
+
+        run(61_000);
+
+        assertThat(reaped()).isEqualTo(4);
+    }
+
+    @Test
+    void clientsCannotOutrunTheReaper() {
+        restartWith(new ReaperPolicy(100, 0, 0));
+
+        createTtlNodesForASecond(60_000);
+
+        assertThat(server.server.committedTree().nodeCount()).isLessThan(15_000);
+    }
+
+    @Test
+    void busyClientsDoNotRaiseAConfiguredRate() {
+        restartWith(new ReaperPolicy(100, 6_000, 0));
+
+        createTtlNodesForASecond(20_000);
+
+        assertThat(reaped()).isBetween(90L, 100L);
+    }
+
+    private void createTtlNodesForASecond(int count) {
+        for (int millis = 0; millis < 1_000; millis += 5) {
+            List<OpRequest> ops = new ArrayList<>();
+            for (int i = 0; i < count / 200; i++) {
+                ops.add(new CreateTtl.Request("/t" + millis + "-" + i, null, Acl.OPEN, 5, 1));
+            }
+            client.ok(new Multi.Request(ops));
+            server.run(5);
+        }
+    }
+
     private void restartWith(ReaperPolicy policy) {
         server = new TestServer(TestServer.config().withReaper(policy));
         client = server.connect(40_000);

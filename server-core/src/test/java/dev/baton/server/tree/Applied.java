@@ -22,6 +22,10 @@ final class Applied {
         return apply(TxnType.CREATE, new CreateTxn(path, bytes(data), Acl.OPEN, false, CreateTxn.CVERSION_UNKNOWN));
     }
 
+    ApplyResult ephemeral(String path) {
+        return apply(TxnType.CREATE, new CreateTxn(path, null, Acl.OPEN, true, cversion(path)));
+    }
+
     ApplyResult container(String path) {
         return apply(TxnType.CREATE_CONTAINER, new CreateContainerTxn(path, null, Acl.OPEN, cversion(path)));
     }

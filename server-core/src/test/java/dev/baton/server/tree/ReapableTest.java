@@ -68,20 +68,19 @@ class ReapableTest {
             applied.create("/c" + i + "/x", null);
             applied.delete("/c" + i + "/x");
         }
-        assertThat(applied.tree.reapable(9999, 0, 3).paths()).containsExactly("/c0", "/c1", "/c2");
-        assertThat(applied.tree.reapable(9999, 0, 12).paths()).hasSize(12).endsWith("/t0", "/t1");
+        assertThat(applied.tree.reapable(9999, 0, 3).paths()).containsExactly("/c0", "/t0", "/c1");
+        assertThat(applied.tree.reapable(9999, 0, 12).paths()).hasSize(12).endsWith("/c5", "/t5");
         assertThat(due(9999)).hasSize(20);
     }
 
     @Test
-    void oneSearchExaminesFewZnodesThatAreNotDueAndTheNextContinues() {
-        for (int i = 0; i < ReapIndex.VISITS_MAX; i++) {
+    void znodesThatAreNotDueDoNotDelayASearch() {
+        for (int i = 0; i < 5_000; i++) {
             applied.ttl("/parent" + i, 1);
             applied.create("/parent" + i + "/child", null);
         }
         applied.ttl("/t", 2);
 
-        assertThat(applied.tree.reapable(9999, 0, 10)).isEqualTo(new DataTree.Reapable(List.of(), false));
         assertThat(applied.tree.reapable(9999, 0, 10)).isEqualTo(new DataTree.Reapable(List.of("/t"), true));
     }
 
@@ -101,7 +100,8 @@ class ReapableTest {
             applied.ttl("/t", ZnodeLifetime.TTL_MILLIS_MAX);
             applied.delete("/t");
         }
-        assertThat(applied.tree.store().reaping.queued()).isLessThan(100);
+        assertThat(applied.tree.reapCandidateBytes()).isZero();
+        assertThat(due(Long.MAX_VALUE)).isEmpty();
     }
 
     @Test

@@ -6,26 +6,69 @@ import dev.baton.data.Acl;
 import dev.baton.server.txn.CreateTxn;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryMXBean;
 import java.lang.ref.Reference;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests the memory budget: 250 bytes in total per znode with a name of 19 bytes and 64 bytes of data. */
+/**
+ * Tests the memory budget: 250 bytes in total per znode with a name of 19 bytes and 64 bytes of data, and nothing for a
+ * deleted one.
+ */
 @Tag("memory")
 class TreeMemoryTest {
     private static final int ZNODES = 200_000;
     private static final int BYTES_MAX = 250;
+    private static final long NOISE_BYTES = 750_000;
 
     @Test
     void aSmallZnodeFitsTheBudget() {
-        long before = liveBytes();
+        long before = LiveHeap.bytes();
         DataTree tree = filled();
-        double perZnode = (liveBytes() - before) / (double) tree.nodeCount();
+        double perZnode = (LiveHeap.bytes() - before) / (double) tree.nodeCount();
         Reference.reachabilityFence(tree);
         assertThat(tree.nodeCount()).isEqualTo(ZNODES + 200 + 4);
         assertThat(perZnode).isBetween(150.0, (double) BYTES_MAX);
+    }
+
+    @Test
+    void aDeletedTtlNodeDoesNotKeepItsData() {
+        Applied applied = new Applied();
+        IntStream.range(0, 100).forEach(i -> applied.container("/live" + i));
+        String data = "x".repeat(100_000);
+        long before = LiveHeap.bytes();
+
+        for (int i = 0; i < 200; i++) {
+            applied.ttl("/t", 3_600_000);
+            applied.set("/t", data);
+            applied.delete("/t");
+        }
+
+        assertThat(LiveHeap.bytes() - before).isLessThan(NOISE_BYTES);
+        Reference.reachabilityFence(applied);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CONTAINER", "TTL", "EPHEMERAL"})
+    @Tag("extended")
+    void theHeapReturnsToItsLevelAfterABurst(ZnodeLifetime lifetime) {
+        Applied applied = new Applied();
+        long before = LiveHeap.bytes();
+
+        for (int i = 0; i < ZNODES; i++) {
+            switch (lifetime) {
+                case CONTAINER -> applied.container("/n" + i);
+                case TTL -> applied.ttl("/n" + i, 3_600_000);
+                default -> applied.ephemeral("/n" + i);
+            }
+        }
+        // One znode stays, because freeing an index only when it is empty would not help a real server.
+        IntStream.range(1, ZNODES).forEach(i -> applied.delete("/n" + i));
+
+        assertThat(LiveHeap.bytes() - before).isLessThan(NOISE_BYTES);
+        Reference.reachabilityFence(applied);
     }
 
     private static DataTree filled() {
@@ -45,18 +88,5 @@ class TreeMemoryTest {
         long zxid = tree.lastZxid() + 1;
         CreateTxn txn = new CreateTxn(path, data, Acl.OPEN, false, CreateTxn.CVERSION_UNKNOWN);
         tree.apply(new TxnHeader(1, 1, zxid, 1, TxnType.CREATE), txn, TreeListener.NONE);
-    }
-
-    /** Runs the garbage collector until the figure no longer falls, so that garbage of other tests does not count. */
-    private static long liveBytes() {
-        MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
-        long least = Long.MAX_VALUE;
-        for (int unchanged = 0; unchanged < 3; ) {
-            memory.gc();
-            long used = memory.getHeapMemoryUsage().getUsed();
-            unchanged = used < least - 100_000 ? 0 : unchanged + 1;
-            least = Math.min(least, used);
-        }
-        return least;
     }
 }
