@@ -606,6 +606,23 @@ public final class RecipeCalls {
                 }
             });
         });
+        add("WorkQueueConsumer.close", c -> {
+            var queue = empty.make(c);
+            queue.put("a");
+            CompletableFuture<Void> running = new CompletableFuture<>();
+            var consumer = queue.consume(handled -> {
+                running.complete(null);
+                AbortedCall.pass(Duration.ofMinutes(10));
+            });
+            running.get();
+            c.is(null, () -> consumer.closeAsync(Duration.ofSeconds(1))).checking(() -> {
+                if (!c.abort.is("CLOSE")) {
+                    assertThat(queue.poll(LIMIT).map(c::own))
+                            .as("the item of the interrupted handler")
+                            .isPresent();
+                }
+            });
+        });
         Maker<WorkItem<String>> item = c -> {
             var queue =
                     c.own(WorkQueue.on(c.client, c.path, TEXT, QueueOrder.delay(text -> Instant.EPOCH.plusSeconds(1))));
