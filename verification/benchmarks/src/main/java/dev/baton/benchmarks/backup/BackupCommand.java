@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
         footer = "Exits with 3 if --check is given and the backup raises the median p99 latency by 25 % or more.")
 public final class BackupCommand implements Callable<Integer> {
     private static final double RATIO_MAX = 1.25;
-    private static final int GATE_MISSED = 3;
+    private static final int TOO_SLOW = 3;
     private static final int P99 = 99;
     private static final double NANOS_PER_MILLI = 1e6;
 
@@ -55,7 +55,7 @@ public final class BackupCommand implements Callable<Integer> {
     @Nullable
     Path home;
 
-    @Option(names = "--check", description = "Exit with 3 if the gate is missed.")
+    @Option(names = "--check", description = "Exit with 3 if the backup slows writes down too much.")
     boolean check;
 
     @Override
@@ -85,7 +85,7 @@ public final class BackupCommand implements Callable<Integer> {
         double ratio = median(with) / median(without);
         terminal.printf(
                 "median p99: %.2f ms, with a backup %.2f ms, ratio %.2f%n", median(without), median(with), ratio);
-        return check && ratio >= RATIO_MAX ? GATE_MISSED : 0;
+        return check && ratio >= RATIO_MAX ? TOO_SLOW : 0;
     }
 
     private double p99(PacedWrites load) {

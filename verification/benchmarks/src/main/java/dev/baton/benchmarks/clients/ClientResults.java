@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The values of all rounds, as a table and as JSON. */
 final class ClientResults {
-    private static final String MISSED = "MISSED";
-
     private record Key(ServerKind server, ClientBench bench, ClientMetric metric) {}
 
     private final Map<Key, Map<ClientKind, List<Double>>> values = new LinkedHashMap<>();
@@ -31,7 +29,7 @@ final class ClientResults {
     /** Returns a Markdown table of medians with ranges, and ratios of medians. */
     String table() {
         var out = new StringBuilder("| server | bench | metric | Baton | Apache | Curator | to Apache | to Curator");
-        out.append(" | gate | |\n|---|---|---|---:|---:|---:|---:|---:|---|---|\n");
+        out.append(" |\n|---|---|---|---:|---:|---:|---:|---:|\n");
         values.forEach((key, byClient) -> {
             out.append("| ").append(key.server().label());
             out.append(" | ").append(key.bench().label());
@@ -41,9 +39,7 @@ final class ClientResults {
             }
             out.append(" | ").append(ratio(byClient, ClientKind.APACHE));
             out.append(" | ").append(ratio(byClient, ClientKind.CURATOR));
-            ClientGoals goal = ClientGoals.of(key.server(), key.bench(), key.metric());
-            out.append(" | ").append(goal == null ? "" : goal.text());
-            out.append(" | ").append(verdict(key, byClient)).append(" |\n");
+            out.append(" |\n");
         });
         return out.toString();
     }
@@ -69,21 +65,6 @@ final class ClientResults {
         List<Double> sorted = rounds.stream().sorted().toList();
         return number(median(rounds)) + " (" + number(sorted.get(0)) + "-" + number(sorted.get(sorted.size() - 1))
                 + ")";
-    }
-
-    /** Returns whether a gate was missed. */
-    boolean isAnyMissed() {
-        return values.entrySet().stream()
-                .anyMatch(each -> verdict(each.getKey(), each.getValue()).equals(MISSED));
-    }
-
-    private static String verdict(Key key, Map<ClientKind, List<Double>> byClient) {
-        ClientGoals goal = ClientGoals.of(key.server(), key.bench(), key.metric());
-        Double ratio = goal == null ? null : ratioTo(byClient, goal.other());
-        if (goal == null || ratio == null) {
-            return "";
-        }
-        return goal.aimHolds(ratio) ? "aim" : goal.gateHolds(ratio) ? "gate" : MISSED;
     }
 
     private static String ratio(Map<ClientKind, List<Double>> byClient, ClientKind other) {

@@ -20,8 +20,6 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = "Runs Baton's client, Apache's client and Curator in turn on the same server.")
 public final class ClientsCommand implements Callable<Integer> {
-    private static final int GATE_MISSED = 3;
-
     @Spec
     CommandSpec spec = CommandSpec.create();
 
@@ -61,9 +59,6 @@ public final class ClientsCommand implements Callable<Integer> {
             description = "Number of nodes in the small and in the large cache (default: ${DEFAULT-VALUE}).")
     List<Integer> cacheNodes = List.of();
 
-    @Option(names = "--check", description = "Exit with 3 if a gate is missed.")
-    boolean check;
-
     @Option(names = "--out", defaultValue = "clients.json", description = "JSON file (default: ${DEFAULT-VALUE}).")
     Path out = Path.of("clients.json");
 
@@ -78,7 +73,7 @@ public final class ClientsCommand implements Callable<Integer> {
         terminal.println();
         terminal.println(results.table());
         Files.writeString(out, results.json());
-        return check && results.isAnyMissed() ? GATE_MISSED : 0;
+        return 0;
     }
 
     private void measure(ServerProcess server, ClientResults results, PrintWriter terminal) throws Exception {

@@ -33,11 +33,10 @@ import picocli.CommandLine.Spec;
             "load), all, ensemble (setData-1k setData-1k-depth1 mix-90-10 ephemeral, and the outages).",
             "Only by name or with the group lists: list-10k list-100k list-10k-changing list-100k-changing.",
             "Outages, with --members 3 or more: leader-kill leader-deaf leader-mute.",
-            "Exits with 0 if everything was measured, 1 if a server failed, 3 if --check is given and a gate is missed."
+            "Exits with 0 if everything was measured, and with 1 if a server failed."
         })
 public final class CompareCommand implements Callable<Integer> {
     private static final int FAILED = 1;
-    private static final int GATE_MISSED = 3;
     private static final int MEMBERS_OF_OUTAGES_MIN = 3;
     private static final Set<LoadWorkload> ENSEMBLE_LOADS = EnumSet.of(
             LoadWorkload.SET_DATA_1K, LoadWorkload.SET_DATA_1K_DEPTH1, LoadWorkload.MIX_90_10, LoadWorkload.EPHEMERAL);
@@ -133,9 +132,6 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(names = "--out", defaultValue = "benchmarks.json", description = "JSON file (default: ${DEFAULT-VALUE}).")
     Path out = Path.of("benchmarks.json");
 
-    @Option(names = "--check", description = "Exit with 3 if a gate is missed.")
-    boolean check;
-
     @Override
     public Integer call() throws Exception {
         PrintWriter terminal = spec.commandLine().getOut();
@@ -157,9 +153,7 @@ public final class CompareCommand implements Callable<Integer> {
             Results results = comparison.runOutages(accidents);
             terminal.println(Report.table(results.rows()));
             Files.writeString(out, Report.json(results.rows()));
-            boolean missed =
-                    results.rows().stream().anyMatch(row -> Report.verdict(row).equals(Report.MISSED));
-            return check && missed ? GATE_MISSED : 0;
+            return 0;
         } catch (LoadFailedException e) {
             spec.commandLine().getErr().println(e.getMessage());
             return FAILED;

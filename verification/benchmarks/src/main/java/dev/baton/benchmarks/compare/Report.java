@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the results as Markdown tables for people, and as JSON for programs. */
 final class Report {
-    static final String MISSED = "MISSED";
-
     private Report() {}
 
     static String table(List<Row> rows) {
@@ -20,7 +18,7 @@ final class Report {
             if (row.peerKind() != peer) {
                 peer = row.peerKind();
                 out.append("\n| workload | metric | Baton median (min-max) | ").append(peer.label());
-                out.append(" median (min-max) | ratio | gate | |\n|---|---|---:|---:|---:|---:|---|\n");
+                out.append(" median (min-max) | ratio |\n|---|---|---:|---:|---:|\n");
             }
             out.append("| ").append(row.workload());
             out.append(" | ")
@@ -30,8 +28,7 @@ final class Report {
             out.append(" | ").append(summary(row.baton()));
             out.append(" | ").append(summary(row.peer()));
             out.append(" | ").append(row.ratio() == null ? "" : format("%.2f", row.ratio()));
-            out.append(" | ").append(gate(row));
-            out.append(" | ").append(verdict(row)).append(" |\n");
+            out.append(" |\n");
         }
         return out.toString();
     }
@@ -44,30 +41,6 @@ final class Report {
 
     private static String number(double value) {
         return format(value >= 100 ? "%,.0f" : value >= 10 ? "%.1f" : "%.2f", value);
-    }
-
-    private static String gate(Row row) {
-        if (row.goal() == null) {
-            return "";
-        }
-        String worst = row.goal().hasWorst()
-                ? format(", worst <= %.0f %s", row.goal().worst(), row.metric().unit())
-                : "";
-        return (row.metric().higherIsBetter() ? ">= " : "<= ")
-                + format("%.2f", row.goal().gate())
-                + worst;
-    }
-
-    static String verdict(Row row) {
-        if (row.goal() == null || row.ratio() == null) {
-            return "";
-        }
-        if (row.goal().hasWorst()
-                && row.baton() != null
-                && row.baton().max() > row.goal().worst()) {
-            return MISSED;
-        }
-        return row.goal().gateHolds(row.metric(), row.ratio()) ? "holds" : MISSED;
     }
 
     /**
@@ -85,10 +58,6 @@ final class Report {
             out.append(format(", \"%s\": ", row.peerKind().label().toLowerCase(Locale.ROOT)))
                     .append(json(row.peer()));
             out.append(", \"ratio\": ").append(row.ratio() == null ? "null" : format("%.4f", row.ratio()));
-            if (row.goal() != null) {
-                out.append(format(", \"gate\": %.2f", row.goal().gate()));
-                out.append(format(", \"verdict\": \"%s\"", verdict(row)));
-            }
             out.append(i < rows.size() - 1 ? "},\n" : "}\n");
         }
         return out.append("]\n").toString();

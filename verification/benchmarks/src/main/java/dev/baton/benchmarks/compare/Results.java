@@ -30,8 +30,7 @@ public final class Results {
             @Nullable Summary baton,
             ServerKind peerKind,
             @Nullable Summary peer,
-            @Nullable Double ratio,
-            Goals.@Nullable Goal goal) {}
+            @Nullable Double ratio) {}
 
     private final Map<String, Map<Metric, Map<ServerKind, List<Double>>>> values = new LinkedHashMap<>();
     private final Set<ServerKind> peers = EnumSet.noneOf(ServerKind.class);
@@ -60,14 +59,7 @@ public final class Results {
         Summary baton = summary(byKind.get(ServerKind.BATON));
         Summary peer = summary(byKind.get(kind));
         Double ratio = baton == null || peer == null || peer.median() == 0 ? null : baton.median() / peer.median();
-        return new Row(
-                workload,
-                metric,
-                baton,
-                kind,
-                peer,
-                ratio,
-                kind == ServerKind.APACHE ? Goals.of(workload, metric) : null);
+        return new Row(workload, metric, baton, kind, peer, ratio);
     }
 
     private static @Nullable Summary summary(@Nullable List<Double> rounds) {

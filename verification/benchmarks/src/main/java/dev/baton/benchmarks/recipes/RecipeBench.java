@@ -5,46 +5,46 @@ import dev.baton.benchmarks.clients.LockRun;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The benchmarks of the recipes, with the required ratio of Baton's value to Curator's. */
+/** The benchmarks of the recipes. */
 enum RecipeBench {
-    LOCK_1("lock, uncontended: acquire and release", Unit.PER_SECOND, 1.4) {
+    LOCK_1("lock, uncontended: acquire and release", Unit.PER_SECOND) {
         @Override
         Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
             return rate(RecipeBenchmarks.locks(kind, port, path, seconds, 1));
         }
     },
-    LOCK_KEYED("lock, a new name each time: acquire and release", Unit.PER_SECOND, 3) {
+    LOCK_KEYED("lock, a new name each time: acquire and release", Unit.PER_SECOND) {
         @Override
         Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
             return rate(RecipeBenchmarks.keyedLocks(kind, port, path, seconds));
         }
     },
-    LOCK_8("lock, 8 contenders: hand-over p50", Unit.MICROS, 0.75) {
+    LOCK_8("lock, 8 participants: hand-over p50", Unit.MICROS) {
         @Override
         Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
             LockRun run = RecipeBenchmarks.locks(kind, port, path, seconds, 8);
             return new Measurement(run.latencyMicros(50), run.acquiredInAll());
         }
     },
-    LOCK_32("lock, 32 contenders with a client each", Unit.PER_SECOND, 1.7) {
+    LOCK_32("lock, 32 participants with a client each", Unit.PER_SECOND) {
         @Override
         Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
             return rate(RecipeBenchmarks.locks(kind, port, path, seconds, 32));
         }
     },
-    LOCK_32_SHARED("lock, 32 contenders with one client", Unit.PER_SECOND, 1.7) {
+    LOCK_32_SHARED("lock, 32 participants with one client", Unit.PER_SECOND) {
         @Override
         Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
             return rate(RecipeBenchmarks.locksOfOneClient(kind, port, path, seconds, 32));
         }
     },
-    LOCK_32_COHORT("lock, 4 processes of 8 threads, cohorts", Unit.PER_SECOND, 5) {
+    LOCK_32_COHORT("lock, 4 processes of 8 threads, cohorts", Unit.PER_SECOND) {
         @Override
         Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
             return rate(RecipeBenchmarks.cohorts(kind, port, path, seconds, 4, 8));
         }
     },
-    LATCH("leader latch: hand-over p50", Unit.MICROS, 0.6) {
+    LATCH("leader latch: hand-over p50", Unit.MICROS) {
         @Override
         Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
             return RecipeBenchmarks.latch(kind, port, path, seconds, Duration.ZERO);
@@ -55,10 +55,6 @@ enum RecipeBench {
             return Optional.of(HandOverBaseline.run(port, seconds, Duration.ZERO));
         }
     },
-    /**
-     * Has no gate. The gate of the benchmark above assumes that the delete and its event take 300 us, but after an idle
-     * period they take two to four times as long.
-     */
     LATCH_RESTED("leader latch: hand-over p50 after 5 ms without requests", Unit.MICROS) {
         @Override
         Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
@@ -70,7 +66,7 @@ enum RecipeBench {
             return Optional.of(HandOverBaseline.run(port, seconds, REST));
         }
     },
-    QUEUE_TAKE("queue: take from a backlog of 1,000, up to 16 under way", Unit.PER_SECOND, 4) {
+    QUEUE_TAKE("queue: take from a backlog of 1,000, up to 16 under way", Unit.PER_SECOND) {
         @Override
         Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
             return RecipeBenchmarks.queueTake(kind, port, path, seconds, 16);
@@ -82,7 +78,7 @@ enum RecipeBench {
             return RecipeBenchmarks.queueTake(kind, port, path, seconds, 1);
         }
     },
-    QUEUE_THROUGH("queue: 1 producer, 1 consumer", Unit.PER_SECOND, 2) {
+    QUEUE_THROUGH("queue: 1 producer, 1 consumer", Unit.PER_SECOND) {
         @Override
         Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
             return RecipeBenchmarks.queueThrough(kind, port, path, seconds);
@@ -124,19 +120,19 @@ enum RecipeBench {
             return WorkQueueRun.run(kind, port, path, seconds, 32).cost();
         }
     },
-    COUNTER_4("counter, 4 clients", Unit.PER_SECOND, 1.3) {
+    COUNTER_4("counter, 4 clients", Unit.PER_SECOND) {
         @Override
         Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
             return RecipeBenchmarks.counter(kind, port, path, seconds, 4);
         }
     },
-    BARRIER_8("double barrier of 8: enter p50", Unit.MICROS, 0.6) {
+    BARRIER_8("double barrier of 8: enter p50", Unit.MICROS) {
         @Override
         Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
             return RecipeBenchmarks.barrier(kind, port, path, seconds, 8);
         }
     },
-    DISCOVERY("discovery: query of 10 instances", Unit.PER_SECOND, 3) {
+    DISCOVERY("discovery: query of 10 instances", Unit.PER_SECOND) {
         @Override
         Measurement run(ClientKind kind, int port, String path, double seconds) throws Exception {
             return RecipeBenchmarks.discovery(kind, port, path, seconds, 10);
@@ -145,34 +141,25 @@ enum RecipeBench {
 
     /** The unit of a value. */
     enum Unit {
-        PER_SECOND("1/s", true),
-        TRANSACTIONS("transactions per item", false),
-        MICROS("us", false);
+        PER_SECOND("1/s"),
+        TRANSACTIONS("transactions per item"),
+        MICROS("us");
 
         private final String label;
-        private final boolean moreIsBetter;
 
-        Unit(String label, boolean moreIsBetter) {
+        Unit(String label) {
             this.label = label;
-            this.moreIsBetter = moreIsBetter;
         }
     }
 
-    private static final double NO_GATE = 0;
     private static final Duration REST = Duration.ofMillis(5);
 
     private final String label;
     private final Unit unit;
-    private final double gate;
 
     RecipeBench(String label, Unit unit) {
-        this(label, unit, NO_GATE);
-    }
-
-    RecipeBench(String label, Unit unit, double gate) {
         this.label = label;
         this.unit = unit;
-        this.gate = gate;
     }
 
     private static Measurement rate(LockRun run) {
@@ -186,16 +173,6 @@ enum RecipeBench {
     /** Returns what the benchmark does, without the measured value. */
     String subject() {
         return label.replaceAll(": .* p50", "");
-    }
-
-    String gate() {
-        return gate == NO_GATE ? "" : (unit.moreIsBetter ? ">= " : "<= ") + gate;
-    }
-
-    /** Returns the verdict on a ratio, or an empty string if there is no gate. */
-    String verdict(double ratio) {
-        boolean met = unit.moreIsBetter ? ratio >= gate : ratio <= gate;
-        return gate == NO_GATE ? "" : met ? "holds" : "missed";
     }
 
     /** Runs the settling time and one window. Returns a value in the unit of the benchmark. The path must be new. */

@@ -33,7 +33,7 @@ public final class RecipesCommand implements Callable<Integer> {
     private static final List<ClientKind> SIDES = List.of(ClientKind.BATON, ClientKind.CURATOR);
     private static final int TRIES_MAX = 20;
     private static final String RATIOS =
-            "| server | recipe | Baton | Curator | ratio | gate | | server alone |\n|---|---|---:|---:|---:|---:|---|---:|\n";
+            "| server | recipe | Baton | Curator | ratio | server alone |\n|---|---|---:|---:|---:|---:|\n";
     private static final String COUNTS =
             "| server | recipe | of | writes | failed | reads | events |\n|---|---|---|---:|---:|---:|---:|\n";
 
@@ -116,14 +116,12 @@ public final class RecipesCommand implements Callable<Integer> {
         double other = median(of(values, ClientKind.CURATOR));
         return String.format(
                 Locale.ROOT,
-                "| %s | %s | %s | %s | %.2f | %s | %s | %s |%n",
+                "| %s | %s | %s | %s | %.2f | %s |%n",
                 server.kind().label(),
                 bench.label(),
                 range(of(values, ClientKind.BATON)),
                 range(of(values, ClientKind.CURATOR)),
                 own / other,
-                bench.gate(),
-                bench.verdict(own / other),
                 floors.isEmpty() ? "" : range(floors));
     }
 

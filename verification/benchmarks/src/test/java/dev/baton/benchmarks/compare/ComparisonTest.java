@@ -77,7 +77,6 @@ class ComparisonTest {
 
         Results.Row row = row(results, "mix-90-10 x3", Metric.THROUGHPUT);
         assertThat(row.baton()).satisfies(ComparisonTest::isPositive);
-        assertThat(row.goal()).isNotNull();
         assertThat(home).isEmptyDirectory();
     }
 
@@ -90,7 +89,6 @@ class ComparisonTest {
 
         Results.Row row = row(results, "leader-kill x3", Metric.WRITE_GAP);
         assertThat(row.peer()).satisfies(ComparisonTest::isPositive);
-        assertThat(row.goal()).isNotNull();
         assertThat(home).isEmptyDirectory();
     }
 

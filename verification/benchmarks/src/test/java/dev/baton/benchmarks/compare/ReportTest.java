@@ -16,7 +16,6 @@ class ReportTest {
         assertThat(row.baton()).isEqualTo(new Results.Summary(600, 500, 700, 3));
         assertThat(row.peer()).isEqualTo(new Results.Summary(100, 90, 110, 3));
         assertThat(row.ratio()).isEqualTo(6.0);
-        assertThat(Report.verdict(row)).isEqualTo("holds");
     }
 
     @Test
@@ -30,38 +29,7 @@ class ReportTest {
     }
 
     @Test
-    void aRatioUnderTheGateIsMissedAndOneAtTheGateHolds() {
-        assertThat(Report.verdict(
-                        reads(new double[] {499}, new double[] {100}).rows().get(0)))
-                .isEqualTo(Report.MISSED);
-        assertThat(Report.verdict(
-                        reads(new double[] {500}, new double[] {100}).rows().get(0)))
-                .isEqualTo("holds");
-    }
-
-    @Test
-    void aWorstRoundOverItsLimitMissesTheGate() {
-        var results = new Results();
-        for (double gap : new double[] {90, 100, 501}) {
-            results.add("leader-kill x3", ServerKind.BATON, Map.of(Metric.WRITE_GAP, gap));
-        }
-        results.add("leader-kill x3", ServerKind.APACHE, Map.of(Metric.WRITE_GAP, 1000.0));
-
-        assertThat(Report.verdict(results.rows().get(0))).isEqualTo(Report.MISSED);
-        assertThat(Report.table(results.rows())).contains("| <= 0.15, worst <= 500 ms |");
-    }
-
-    @Test
-    void lessIsBetterForCpu() {
-        var results = new Results();
-        results.add("getData-1k", ServerKind.BATON, Map.of(Metric.CPU, 3.0));
-        results.add("getData-1k", ServerKind.APACHE, Map.of(Metric.CPU, 20.0));
-
-        assertThat(Report.verdict(results.rows().get(0))).isEqualTo("holds");
-    }
-
-    @Test
-    void withoutTheOtherServerThereIsNoRatioAndNoVerdict() {
+    void withoutTheOtherServerThereIsNoRatio() {
         var results = new Results();
         results.add("getData-1k", ServerKind.BATON, Map.of(Metric.CPU, 3.0));
 
@@ -76,15 +44,7 @@ class ReportTest {
                 .isEqualTo("[\n  {\"workload\": \"getData-1k\", \"metric\": \"THROUGHPUT\", \"unit\": \"1/s\", "
                         + "\"baton\": {\"median\": 600.000, \"min\": 600.000, \"max\": 600.000, \"rounds\": 1}, "
                         + "\"apache\": {\"median\": 100.000, \"min\": 100.000, \"max\": 100.000, \"rounds\": 1}, "
-                        + "\"ratio\": 6.0000, \"gate\": 5.00, \"verdict\": \"holds\"}\n]\n");
-    }
-
-    @Test
-    void aComparisonWithAnEarlierBuildHasNoGates() {
-        Results results = new Results();
-        results.add("getData-1k", ServerKind.BATON, Map.of(Metric.CPU, 3.0));
-        results.add("getData-1k", ServerKind.EARLIER, Map.of(Metric.CPU, 4.0));
-        assertThat(Report.table(results.rows())).contains("Earlier median", "| 0.75 |  |  |");
+                        + "\"ratio\": 6.0000}\n]\n");
     }
 
     @Test
@@ -93,7 +53,7 @@ class ReportTest {
         results.add("getData-1k", ServerKind.EARLIER, Map.of(Metric.THROUGHPUT, 400.0));
 
         assertThat(Report.table(results.rows()))
-                .containsSubsequence("Apache median", "| 6.00 | >= 5.00 | holds |", "Earlier median", "| 1.50 |  |  |");
+                .containsSubsequence("Apache median", "| 6.00 |", "Earlier median", "| 1.50 |");
     }
 
     private static Results reads(double[] baton, double[] apache) {

@@ -41,7 +41,7 @@ class RecipesCommandTest {
         for (RecipeBench bench : BENCHES) {
             assertThat(out)
                     .containsPattern("Baton \\| " + bench.label() + " \\| [\\d,.]*[1-9].* \\| [\\d,.]*[1-9].* "
-                            + "\\| \\d+\\.\\d\\d \\| " + bench.gate() + " \\| (holds|missed) \\| "
+                            + "\\| \\d+\\.\\d\\d \\| "
                             + (bench == RecipeBench.LATCH ? "[\\d,.]*[1-9].*" : "") + " \\|");
         }
     }
