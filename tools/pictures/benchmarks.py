@@ -116,8 +116,3 @@ def update_page(results, page):
     page = replace_once(re.escape(head) + r"(?:\|.*\n)+", head + servers, page)
     lock = table_row("Apache", LOCK + ", 1/s", *cells(results[LOCK, "THROUGHPUT"])).rstrip()
     return replace_once(rf"\| Apache \| {LOCK}(?:[^|]*\|){{4}}", lock, page)
-
-
-def update_readme(results, page):
-    baton, apache = (results["leader-kill x3", "WRITE_GAP"][side]["median"] / 1000 for side in ("baton", "apache"))
-    return replace_once(r"[\d.]+ s with Baton's server, and [\d.]+ s", f"{baton:.1f} s with Baton's server, and {apache:.1f} s", page)
