@@ -370,6 +370,14 @@ final class LeadingState implements RoleState {
             // (ZOOKEEPER-1324).
             context.activate(pending);
         }
+        if (pending != null && context.lists.isChangeWaiting(context.active())) {
+            // This epoch activated a list that an earlier leader left pending. The list from the file needs an epoch of
+            // its own, and a healthy ensemble would never start one. The others learn the active list from the votes.
+            context.trace("completed an earlier membership change, and starting an election to apply the member list"
+                    + " in this member's file");
+            context.leave(TransitionReason.RECONFIGURED);
+            return;
+        }
         learners.synced().forEach(learner -> serve(nowNanos, learner));
         // The configuration that was just activated may have removed this member from the voters.
         if (!context.active().isVoter(context.self())) {

@@ -7,6 +7,8 @@ import dev.baton.server.zab.ZabConfig.Reconfiguration;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.identity.EnsembleRecord;
 import dev.baton.server.zab.log.Zxid;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A member whose file has a different list requires a quorum of both lists in an election.
  *   <li>A leader activates the list from its file together with the history of its epoch, once a quorum of both lists
  *       has acknowledged it.
+ *   <li>A leader that finds a list pending activates that one instead. If its file has other voters, it then starts
+ *       another election, because an epoch can activate only one list.
  * </ul>
  *
  * <p>This class does nothing if the members change through transactions, or cannot change at all.
@@ -45,35 +49,35 @@ final class MemberLists {
     /** Returns the active list from the data directory, or the list from the file if the directory has none. */
     EnsembleConfig inForce(EnsembleRecord found) {
         EnsembleConfig kept = found.active();
-        if (kept == null || changes == null) {
-            return file;
+        if (replaced(found) != null) {
+            // The forced list must supersede every list that this member has stored.
+            EnsembleConfig last = Objects.requireNonNull(ZabConfig.latest(kept, found.pending()));
+            return file.withVersion(last.version() + 1);
         }
         // The stored list takes precedence. Otherwise, editing the files could create a quorum that doesn't overlap
         // with the one that committed the last writes.
-        if (!isReplaced(kept)) {
-            return kept;
-        }
-        EnsembleConfig proposed = found.pending();
-        long last = proposed == null ? kept.version() : Math.max(kept.version(), proposed.version());
-        // The forced list must supersede every list that this member has stored.
-        return file.withVersion(last + 1);
+        return kept == null || changes == null ? file : kept;
     }
 
     /**
-     * Returns whether the operator is forcing a different list. Whole entries are compared, because replacement
-     * machines may reuse the IDs of lost ones.
+     * Returns a stored list that the operator is overriding with the one in the file, or null if there is none. That
+     * can be the pending list, since an election needs a quorum of it too. Whole entries are compared, because
+     * replacement machines may reuse the IDs of lost ones.
      */
-    private boolean isReplaced(EnsembleConfig kept) {
-        return areForced() && !kept.hasSameEntries(file);
+    private @Nullable EnsembleConfig replaced(EnsembleRecord found) {
+        return Stream.of(found.active(), found.pending())
+                .filter(stored -> areForced() && stored != null && !stored.hasSameEntries(file))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Warns an operator who activates a new list without a quorum of the old one. */
     void reportForced(ZabContext context, EnsembleRecord found) {
-        EnsembleConfig kept = found.active();
-        if (kept != null && isReplaced(kept)) {
+        EnsembleConfig replaced = replaced(found);
+        if (replaced != null) {
             context.ready.reportProblem(
                     Severity.WARN,
-                    "forcing the membership: " + describe(file) + " instead of " + describe(kept)
+                    "forcing the membership: " + describe(file) + " instead of " + describe(replaced)
                             + ". Transactions that only other members have are now lost. Remove the option"
                             + " forceMembers once all members are serving.");
         }
@@ -101,6 +105,11 @@ final class MemberLists {
         // Prefer a pending list from an earlier leader to the one in the file, since it may already be active on other
         // members.
         return (pending == null ? file : pending).withVersion(Zxid.start(epoch));
+    }
+
+    /** Returns whether this member's file asks for other voters than the active list has. */
+    boolean isChangeWaiting(EnsembleConfig active) {
+        return changes != null && !haveSameVoters(active, file);
     }
 
     /** Adds both lists to a vote: the one from the file, as Apache ZooKeeper sends it, and the active one. */

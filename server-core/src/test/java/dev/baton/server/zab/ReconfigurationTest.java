@@ -9,11 +9,15 @@ import dev.baton.server.txn.SetDataTxn;
 import dev.baton.server.txn.TxnEntry;
 import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
+import dev.baton.server.zab.ZabConfig.Reconfiguration;
+import dev.baton.server.zab.ZabConfig.Reconfiguration.Source;
 import dev.baton.server.zab.election.Notification;
 import dev.baton.server.zab.election.PeerState;
 import dev.baton.server.zab.election.Vote;
+import dev.baton.server.zab.identity.EnsembleRecord;
 import dev.baton.server.zab.log.LogEntry;
 import dev.baton.server.zab.log.Zxid;
+import dev.baton.server.zab.log.ZxidRanges;
 import dev.baton.wire.io.WireWriter;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +108,66 @@ class ReconfigurationTest {
         probe.follow(3, 1).from(3, new PeerMessage.Diff(0)).from(3, new PeerMessage.NewLeader(E1, text("1,2,3/", 0)));
         probe.persistAll().from(3, new PeerMessage.UpToDate());
         assertThat(probe.storedEnsemble().active()).isEqualTo(TestConfigs.of("1,2,3/", E1));
+    }
+
+    /** Returns member 3 with this list in its file. It has stored the voters 1, 2 and 3, and a pending list. */
+    private static ZabProbe interrupted(String file, Source source, String pending) {
+        EnsembleRecord stored =
+                EnsembleRecord.NONE.withConfigs(TestConfigs.of("1,2,3/", E1), TestConfigs.of(pending, E2));
+        return new ZabProbe(
+                ZabConfig.of(3, TestConfigs.of(file, 0), 500 * ZabProbe.MILLI, 10, 5)
+                        .withReconfiguration(new Reconfiguration(null, source)),
+                new PersistentZabState(2, 2, ZxidRanges.startingAt(0), stored));
+    }
+
+    /** Has members 1 and 2 elect the probe, and adopt its history. */
+    private static void establish(ZabProbe probe, long round) {
+        long epoch = probe.zab.currentEpoch();
+        probe.persistAll().elected(round).pass(500 * ZabProbe.MILLI);
+        probe.linkUp(1).from(1, probe.info(1, epoch));
+        probe.linkUp(2).from(2, probe.info(2, epoch)).persistAll();
+        PeerMessage.AckEpoch promise = new PeerMessage.AckEpoch((int) epoch, 0);
+        probe.from(1, promise).from(2, promise).persistAll();
+        PeerMessage.Ack adopted = new PeerMessage.Ack(Zxid.start(epoch + 1));
+        probe.from(1, adopted).from(2, adopted).persistAll();
+    }
+
+    /**
+     * The operator has removed member 4 from all files, but a leader that still had the old file left its list pending.
+     * Member 4 must not remain a voter until some failure causes the next election.
+     */
+    @Test
+    void theListInTheFileIsActivatedAfterAPendingOne() {
+        ZabProbe probe = interrupted("1,2,3/", Source.FILES, "1,2,3,4/");
+
+        establish(probe, 1);
+        assertThat(probe.storedEnsemble().active()).isEqualTo(TestConfigs.of("1,2,3,4/", Zxid.start(3)));
+        assertThat(probe.take()).contains("LOOKING ELECTION RECONFIGURED");
+
+        establish(probe, 2);
+        assertThat(probe.storedEnsemble().active()).isEqualTo(TestConfigs.of("1,2,3/", Zxid.start(4)));
+        assertThat(probe.zab.isServingLeader()).isTrue();
+    }
+
+    @Test
+    void aPendingListThatMatchesTheFileNeedsNoSecondElection() {
+        ZabProbe probe = interrupted("1,2,3,4/", Source.FILES, "1,2,3,4/");
+
+        establish(probe, 1);
+
+        assertThat(probe.storedEnsemble().active()).isEqualTo(TestConfigs.of("1,2,3,4/", Zxid.start(3)));
+        assertThat(probe.zab.isServingLeader()).isTrue();
+    }
+
+    /** The new members 4 and 5 were lost during the change, so the operator returns to the previous list. */
+    @Test
+    void forcingTheActiveListDropsAPendingOne() {
+        ZabProbe probe = interrupted("1,2,3/", Source.FILES_FORCED, "3,4,5/");
+
+        establish(probe, 1);
+
+        assertThat(probe.zab.isServingLeader()).isTrue();
+        assertThat(probe.warnings()).anyMatch(warning -> warning.contains("instead of voters [3, 4, 5]"));
     }
 
     @Test

@@ -85,7 +85,10 @@ public final class SimServer implements SocketOwner {
     private boolean up;
     private boolean comingUp;
     private boolean publishing;
-    private boolean ledBefore;
+
+    /** Whether this member was an established leader at any point in the turn. It may have stepped down since. */
+    private boolean ledInTurn;
+
     private boolean sendsSlowly;
     private long timerArmed;
     private long shownZxid;
@@ -520,7 +523,7 @@ public final class SimServer implements SocketOwner {
             return;
         }
         publishing = true;
-        ledBefore = leads();
+        ledInTurn = leads();
         ServerProcess now = running();
         now.machine.out().events().forEach(event -> event.accept(events));
         now.machine.out().events().forEach(event -> event.accept(listener));
@@ -540,7 +543,7 @@ public final class SimServer implements SocketOwner {
     void beforeMessages() {
         beforeOutput();
         if (up) {
-            recordCommits(ledBefore || leads());
+            recordCommits(ledInTurn);
         }
     }
 
@@ -715,6 +718,7 @@ public final class SimServer implements SocketOwner {
             context.reached(CoveragePoint.SAFETY_COPY_INSTALLED);
         }
         role = next;
+        ledInTurn |= leads();
         if (next.phase() == ZabPhase.BROADCAST) {
             comingUp = false;
             if (next.role() == PeerState.LEADING) {
