@@ -2,6 +2,7 @@ package dev.baton.simulation.net;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,6 +111,12 @@ public final class Connection {
         toDialler.drain();
     }
 
+    /** Sends the bytes that are queued behind a bandwidth limit at full speed. */
+    void unthrottle() {
+        toListener.unthrottle();
+        toDialler.unthrottle();
+    }
+
     private Stream streamFrom(Host side) {
         return side == dialler() ? toListener : toDialler;
     }
@@ -122,6 +129,9 @@ public final class Connection {
         private final ArrayDeque<Packet> packets = new ArrayDeque<>();
         private @Nullable Receiver receiver;
         private long lastReady;
+
+        /** When the last segment that was sent under a bandwidth limit arrives. */
+        private long throttledUntil;
 
         /** Whether the receiver no longer accepts packets. */
         private boolean deaf;
@@ -153,8 +163,19 @@ public final class Connection {
                     lastReady += limit.nanos() * length / limit.bytes();
                     enqueue(Arrays.copyOfRange(bytes, at, at + length));
                 }
+                throttledUntil = lastReady;
             } else {
                 enqueue(what);
+            }
+        }
+
+        void unthrottle() {
+            if (throttledUntil > network.now()) {
+                throttledUntil = 0;
+                lastReady = network.now() + network.delay(from, to);
+                List<Packet> queued = List.copyOf(packets);
+                packets.clear();
+                queued.forEach(packet -> enqueue(packet.what()));
             }
         }
 

@@ -89,13 +89,14 @@ public final class Network {
         drainWaiting();
     }
 
-    /** Clears all cuts, packet loss and additional delays. */
+    /** Clears all cuts, packet loss, additional delays and bandwidth limits, also for bytes that are already queued. */
     public void healAll() {
         healings++;
         java.util.Arrays.fill(cuts, 0);
         java.util.Arrays.fill(slowLinks, 0);
         bandwidths.clear();
         weather(0, calmDelayMax);
+        connections.forEach(Connection::unthrottle);
         drainWaiting();
     }
 

@@ -102,6 +102,23 @@ class CatchUpTest {
         assertThat(catchesUpBySnapshot()).isTrue();
     }
 
+    /** The snapshot would take 200 ticks at the limited bandwidth. */
+    @Test
+    void aTransferSpeedsUpWhenTheLinkHeals() {
+        start(Learner.FOLLOWER);
+        stopLearner();
+        create("/large", 200_000);
+        slowDownLinksTo(learner);
+        learner.start();
+        ensemble.run(INIT_LIMIT);
+        assertThat(learner.isServing()).isFalse();
+
+        ensemble.network().healAll();
+        ensemble.run(SYNC_LIMIT);
+
+        assertThat(learner.isServing()).isTrue();
+    }
+
     @Test
     void aLeaderKnowsTheSizeOfItsLogAfterARestart() {
         start(Learner.FOLLOWER);
