@@ -213,7 +213,10 @@ public final class PeerNetwork implements PeerConnections {
         if (staticMembership) {
             // With static membership, the addresses in this server's file take precedence. Members that the file lacks
             // are added, because they can vote while the members' files differ.
-            settings = startSettings.withFurtherMembers(both);
+            settings = startSettings
+                    .withFurtherMembers(both)
+                    .withVotersOf(change.active().members())
+                    .withVotersOf(proposed);
             election.addMembers();
             return;
         }

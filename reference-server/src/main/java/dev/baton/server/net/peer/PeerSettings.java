@@ -93,6 +93,18 @@ public record PeerSettings(
     }
 
     /**
+     * Returns a copy in which the voters of another list count as voters. Members that the file turns into observers
+     * must still exchange votes until that change is active.
+     */
+    PeerSettings withVotersOf(SortedMap<Long, EnsembleMember> others) {
+        SortedMap<Long, EnsembleMember> all = new TreeMap<>(members);
+        all.replaceAll((id, member) -> others.getOrDefault(id, member).voter()
+                ? new EnsembleMember(id, member.addresses(), true, member.clientHost(), member.clientPort())
+                : member);
+        return with(all);
+    }
+
+    /**
      * Returns whether an unlisted member may connect with this server ID. Observers without an ID send a negative one.
      * Two members whose IDs have the same low byte would generate the same session IDs.
      */
