@@ -286,7 +286,7 @@ final class LeadingState implements RoleState {
             }
         } else {
             // A quorum has already promised the epoch, so a late learner is synchronized immediately.
-            stream().begin(learner, nowNanos);
+            synchronize(learner, nowNanos);
         }
         return true;
     }
@@ -342,10 +342,18 @@ final class LeadingState implements RoleState {
         stream = new LearnerStream(context, epoch());
         timeoutAt = nowNanos + context.config.initLimitNanos();
         context.role(PeerState.LEADING, phase, context.self(), epoch(), TransitionReason.PROGRESS);
-        for (LearnerProgress learner : learners.all()) {
-            if (learner.stage == LearnerProgress.Stage.EPOCH_ACKED) {
-                stream().begin(learner, nowNanos);
-            }
+        learners.all().forEach(learner -> synchronize(learner, nowNanos));
+    }
+
+    /**
+     * Starts synchronizing a learner that is waiting for it. One that cannot be elected waits until this leader's epoch
+     * is durable. Otherwise a crash could leave it ahead of all candidates, and no leader could get its promise, which
+     * a change of the members may need.
+     */
+    private void synchronize(LearnerProgress learner, long nowNanos) {
+        if (learner.stage == LearnerProgress.Stage.EPOCH_ACKED
+                && (context.active().isVoter(learner.id) || context.isDurable(currentToken))) {
+            stream().begin(learner, nowNanos);
         }
     }
 
@@ -520,6 +528,9 @@ final class LeadingState implements RoleState {
     @Override
     public void onPersisted(long nowNanos) {
         epochDiscovery.onPersisted();
+        if (phase == ZabPhase.SYNCHRONIZATION) {
+            learners.all().forEach(learner -> synchronize(learner, nowNanos));
+        }
         advance(nowNanos);
     }
 

@@ -159,6 +159,30 @@ class ReconfigurationTest {
         assertThat(probe.zab.isServingLeader()).isTrue();
     }
 
+    /**
+     * If the leader crashed and only member 4 had the new epoch, no election could succeed again: member 4 cannot be
+     * elected yet, and every leader would need its promise but reject it as being ahead.
+     */
+    @Test
+    void aNewVoterGetsTheEpochOnlyOnceTheLeaderHasItOnDisk() {
+        ZabProbe probe = interrupted("3,4/", Source.FILES, "3,4/");
+        Vote vote = new Vote(3, 0, 1, 2);
+        probe.persistAll().elected();
+        probe.from(4, new PeerMessage.Election(new Notification(PeerState.LOOKING, vote, "")));
+        probe.from(1, new PeerMessage.Election(new Notification(PeerState.LOOKING, vote, "")));
+        probe.pass(500 * ZabProbe.MILLI);
+        probe.linkUp(1).from(1, probe.info(1, 2));
+        probe.linkUp(4).from(4, new PeerMessage.LearnerInfo(false, E2, 4, 0x10000, 0, PeerFeatures.NONE));
+        PeerMessage.AckEpoch promise = new PeerMessage.AckEpoch(2, 0);
+
+        probe.persistAll().from(1, promise).from(4, promise);
+        assertThat(probe.take())
+                .anyMatch(output -> output.startsWith("to 1: NEWLEADER"))
+                .noneMatch(output -> output.startsWith("to 4: NEWLEADER"));
+
+        assertThat(probe.persistAll().take()).anyMatch(output -> output.startsWith("to 4: NEWLEADER"));
+    }
+
     /** The new members 4 and 5 were lost during the change, so the operator returns to the previous list. */
     @Test
     void forcingTheActiveListDropsAPendingOne() {
