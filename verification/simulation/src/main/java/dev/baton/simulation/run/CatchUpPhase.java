@@ -110,18 +110,23 @@ final class CatchUpPhase {
         }
         SimServer victim = random.of(members);
         if (random.oneIn(2)) {
-            // Both ends of a slow transfer must support progress reports. If the victim is behind an observer master,
-            // all members must, since any follower can become its master.
-            boolean reportsProgress = members.stream()
-                    .filter(member -> member == victim || member.isLeader() || victim.isBehindObserverMaster())
-                    .allMatch(member -> has(member, PeerFeatures.PROGRESS));
-            if (reportsProgress && !victim.isLeader() && othersAreQuorum(victim)) {
+            if (reportsProgress(victim) && !victim.isLeader() && othersAreQuorum(victim)) {
                 catchUpSlowly(victim);
             }
         } else if (members.stream().allMatch(member -> has(member, PeerFeatures.DIGESTS))
                 && !history.quorum().isQuorum(sid -> sid == victim.address())) {
             diverge(victim);
         }
+    }
+
+    /**
+     * Returns whether both ends of a transfer to the victim support progress reports. If the victim is behind an
+     * observer master, all members must, since any follower can become its master.
+     */
+    private boolean reportsProgress(SimServer victim) {
+        return members.stream()
+                .filter(member -> member == victim || member.isLeader() || victim.isBehindObserverMaster())
+                .allMatch(member -> has(member, PeerFeatures.PROGRESS));
     }
 
     private boolean has(SimServer member, int feature) {
@@ -204,7 +209,10 @@ final class CatchUpPhase {
         int bytesPerTick = large ? 2 * LARGE_BYTES / SLOW_TRANSFER_TICKS : SLOW_BYTES_PER_TICK_MIN;
         Network.Bandwidth thin =
                 new Network.Bandwidth(bytesPerTick / SEGMENTS_PER_TICK, options.tickNanos() / SEGMENTS_PER_TICK);
-        members.forEach(member -> cluster.network().limitBandwidth(member, victim, thin));
+        // Check again, because the crash causes an election if another member was following without a vote.
+        if (reportsProgress(victim)) {
+            members.forEach(member -> cluster.network().limitBandwidth(member, victim, thin));
+        }
         List<String> abandoned = new ArrayList<>();
         victim.listen(new ServerEvents() {
             @Override
