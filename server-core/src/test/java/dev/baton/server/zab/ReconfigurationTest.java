@@ -183,6 +183,51 @@ class ReconfigurationTest {
         assertThat(probe.persistAll().take()).anyMatch(output -> output.startsWith("to 4: NEWLEADER"));
     }
 
+    /** Returns member 1 in an election. It has stored the voters 1, 2 and 3, and has this list in its file. */
+    private static ZabProbe restartedWith(String file) {
+        EnsembleRecord stored = EnsembleRecord.NONE.withConfigs(TestConfigs.of("1,2,3/", E1), null);
+        return new ZabProbe(
+                        ZabConfig.of(1, TestConfigs.of(file, 0), 500 * ZabProbe.MILLI, 10, 5)
+                                .changedByFiles(),
+                        new PersistentZabState(1, 1, ZxidRanges.startingAt(0), stored))
+                .persistAll();
+    }
+
+    /** Connects an Apache ZooKeeper member with this list in its file, and has it vote for itself. */
+    private static void apacheMemberStands(ZabProbe probe, long member, String file) {
+        Notification vote = new Notification(PeerState.LOOKING, new Vote(member, 0, 1, 1), text(file, 0));
+        probe.step(zab -> zab.peerUp(member, PeerConnectionType.ELECTION))
+                .from(member, new PeerMessage.Election(vote))
+                .pass(500 * ZabProbe.MILLI);
+    }
+
+    /** Member 4 replaces member 3. Member 2 still has the old file, so it ignores all votes for member 4. */
+    @Test
+    void aNewApacheMemberGetsNoVoteIfTooFewActiveVotersKnowIt() {
+        ZabProbe probe = restartedWith("1,2,4/");
+
+        apacheMemberStands(probe, 4, "1,2,4/");
+        apacheMemberStands(probe, 2, "1,2,3/");
+
+        assertThat(probe.take()).contains("connect 2");
+    }
+
+    /** With member 3 down, no majority of the new list exists without member 5, which votes only for itself. */
+    @Test
+    void aNewApacheMemberIsElectedOnceAQuorumOfActiveVotersKnowsIt() {
+        String five = "1,2,3,4,5/";
+        ZabProbe probe = restartedWith(five);
+
+        apacheMemberStands(probe, 5, five);
+        apacheMemberStands(probe, 2, five);
+        assertThat(probe.take()).anyMatch(output -> output.startsWith("to 2:") && output.contains("LOOKING 5("));
+
+        probe.from(2, new PeerMessage.Election(new Notification(PeerState.LOOKING, new Vote(5, 0, 1, 1), "")))
+                .pass(500 * ZabProbe.MILLI);
+
+        assertThat(probe.take()).contains("connect 5");
+    }
+
     /** The new members 4 and 5 were lost during the change, so the operator returns to the previous list. */
     @Test
     void forcingTheActiveListDropsAPendingOne() {

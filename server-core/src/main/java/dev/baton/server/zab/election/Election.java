@@ -6,6 +6,7 @@ import dev.baton.server.quorum.QuorumVerifier;
 import dev.baton.server.zab.identity.EnsembleId;
 import dev.baton.server.zab.identity.HistoryEnd;
 import dev.baton.server.zab.log.Zxid;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -54,6 +55,12 @@ public final class Election {
     private final ReceivedVotes looking = new ReceivedVotes();
     private final ReceivedVotes settled = new ReceivedVotes();
     private final SortedSet<Long> reachable = new TreeSet<>();
+
+    /** The last notification of each voter since this member began its round, whether or not it was counted. */
+    private final ReceivedVotes latest = new ReceivedVotes();
+
+    /** Voters whose last vote is not counted yet because its candidate {@linkplain #lacksSupport lacks support}. */
+    private final SortedSet<Long> deferred = new TreeSet<>();
 
     /** Voters that are not expected to send a better vote, because they are silent or have no candidate. */
     private final SortedSet<Long> abstaining = new TreeSet<>();
@@ -287,6 +294,8 @@ public final class Election {
         finalizeAt = NEVER;
         looking.clear();
         settled.clear();
+        latest.clear();
+        deferred.clear();
         repeatIntervalNanos = settings.notifyMinNanos();
         repeatAt = nowNanos + repeatIntervalNanos;
         sendToAll();
@@ -405,6 +414,8 @@ public final class Election {
         }
         if (quorum.isVoter(from)) {
             heardAt.put(from, nowNanos);
+            latest.put(from, notification);
+            deferred.remove(from);
             dataHeard |= notification.vote().zxid() > Zxid.NONE
                     || notification.vote().peerEpoch() > 0;
         }
@@ -413,6 +424,7 @@ public final class Election {
         boolean newLoss = !knownLosses.containsAll(histories.votersWithLostData());
         boolean hid = hidesVote();
         count(nowNanos, from, notification);
+        retryDeferredVotes(nowNanos);
         if (hid && !hidesVote()) {
             // Resend the vote now that it is no longer hidden: Apache ZooKeeper members have seen only an empty one.
             sendToAll();
@@ -506,6 +518,10 @@ public final class Election {
         if (vote.zxid() == UNUSABLE_ZXID || vote.round() < round && !joins) {
             return;
         }
+        if (lacksSupport(vote)) {
+            deferred.add(from);
+            return;
+        }
         if (vote.leader() == self && initial.leader() == self && vote.beats(initial)) {
             // The others are still relaying a vote from before this member lost data. Only a later round clears it.
             round = vote.round();
@@ -527,6 +543,44 @@ public final class Election {
         }
         looking.put(from, notification);
         reconsider(nowNanos);
+    }
+
+    /**
+     * Returns whether a vote names a new Apache ZooKeeper member that too few active voters know.
+     *
+     * <p>Such a member stands as a candidate as soon as its own file lists it, but members that still have the old file
+     * ignore votes for it. Adopting the vote would stall the election, because this member needs a quorum of the active
+     * list and a proposal cannot be withdrawn within a round. Always ignoring it would stall others: once the files list
+     * the candidate, Apache ZooKeeper members vote for nobody else. Deferring a vote is safe, since votes can be delayed
+     * anyway.
+     */
+    private boolean lacksSupport(Vote vote) {
+        long candidate = vote.leader();
+        return believesListsOfLeaders
+                && !config.isVoter(candidate)
+                && !histories.reporters().contains(candidate)
+                && !QuorumVerifier.of(config)
+                        .isQuorum(voter -> config.isVoter(voter) && (voter == self || accepts(voter, candidate)));
+    }
+
+    /** Returns whether a reachable voter has voted for the candidate, or has it as a voter in its file. */
+    private boolean accepts(long voter, long candidate) {
+        Notification last = latest.of(voter);
+        if (last == null || !reachable.contains(voter)) {
+            return false;
+        }
+        EnsembleConfig file = Notification.parseConfig(last.config());
+        return last.vote().leader() == candidate || file != null && file.isVoter(candidate);
+    }
+
+    /** Counts the deferred votes whose candidates now have enough support. Their senders may not resend them soon. */
+    private void retryDeferredVotes(long nowNanos) {
+        for (long voter : List.copyOf(deferred)) {
+            Notification last = latest.of(voter);
+            if (deferred.remove(voter) && last != null && isUndecided()) {
+                onVote(nowNanos, voter, last);
+            }
+        }
     }
 
     private void onSettled(long from, Notification notification) {
