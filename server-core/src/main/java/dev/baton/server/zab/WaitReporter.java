@@ -256,7 +256,8 @@ final class WaitReporter {
             case MUST_NOT_BEGIN_EMPTY ->
                 unlimited + "The members that are present have no data, and db.autocreate=false. Start a member that"
                         + " has the data, or check whether the disks are mounted. To begin with an empty database,"
-                        + " create the file 'initialize' in the dataDir of each member, and restart them.";
+                        + " create the file 'initialize' in each member's dataLogDir, or in its dataDir if it has none,"
+                        + " and restart them.";
         };
     }
 

@@ -15,8 +15,8 @@ import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 
 /**
- * Fences the JDBC and JPA transactions of {@code @ClusterLock}, {@code @LeaderOnly} and {@code @ClusterScheduled} if
- * {@code baton.fence.enabled=true}.
+ * Fences the JDBC and JPA transactions of {@code @ClusterLock}, {@code @LeaderOnly}, {@code @ClusterScheduled} and
+ * {@code @QueueListener} if {@code baton.fence.enabled=true}.
  */
 @AutoConfiguration
 @ConditionalOnBooleanProperty(TransactionFences.ENABLED)

@@ -8,7 +8,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Configuration properties for the database fence.
  *
- * @param enabled Whether to fence the transactions of methods with @ClusterLock, @LeaderOnly and @ClusterScheduled.
+ * @param enabled Whether to fence the transactions of methods with @ClusterLock, @LeaderOnly, @ClusterScheduled
+ *     and @QueueListener.
  * @param initializeSchema When to create the fence table: embedded (in-memory databases only), always or never.
  * @param tableName Name of the fence table, optionally with its schema.
  * @param timeout How long a transaction waits for another transaction under the same lock, such as a paused holder's.

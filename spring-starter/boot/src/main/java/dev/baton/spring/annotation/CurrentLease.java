@@ -4,8 +4,8 @@ import dev.baton.recipes.FencedLease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides the lease and fencing token to a method annotated with {@link ClusterLock}, {@link LeaderOnly} or
- * {@link ClusterScheduled}.
+ * Provides the lease and fencing token to a method annotated with {@link ClusterLock}, {@link LeaderOnly},
+ * {@link ClusterScheduled} or {@link QueueListener}.
  *
  * <pre>{@code
  * invoices.save(invoice, CurrentLease.fencingToken());
@@ -53,7 +53,8 @@ public final class CurrentLease {
     }
 
     /**
-     * Returns the lease of the innermost annotated method on this thread: a lock, a leadership or a job run.
+     * Returns the lease of the innermost annotated method on this thread: a lock, a leadership, a job run or a queue
+     * item.
      *
      * @throws IllegalStateException if this thread is not running an annotated method
      */
@@ -61,9 +62,9 @@ public final class CurrentLease {
         Scope scope = CURRENT.get();
         if (scope == null) {
             throw new IllegalStateException(
-                    "this thread is not running a method with @ClusterLock, @LeaderOnly or @ClusterScheduled. Call"
-                            + " the method through its Spring bean, and read the token before you start other"
-                            + " threads. In a Reactor operator, get the lease from the context under the key"
+                    "this thread is not running a method with @ClusterLock, @LeaderOnly, @ClusterScheduled or"
+                            + " @QueueListener. Call the method through its Spring bean, and read the token before you"
+                            + " start other threads. In a Reactor operator, get the lease from the context under the key"
                             + " FencedLease.class. In a unit test, provide one with TestLease.open.");
         }
         return scope.lease();

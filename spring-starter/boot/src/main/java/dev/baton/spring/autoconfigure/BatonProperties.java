@@ -18,8 +18,8 @@ import org.springframework.util.unit.DataSize;
  * @param connectTimeout Timeout for a single connection attempt to one server, including DNS, TLS and the session
  *     request.
  * @param operationTimeout Default timeout for requests.
- * @param closeTimeout Maximum time to wait for the server to confirm that the session is closed when the client shuts
- *     down.
+ * @param closeTimeout Maximum time that closing the client waits for tasks that run under a lock or a leadership, and
+ *     then again for the server to close the session.
  * @param backoff Delay before retrying after all servers have been tried without success.
  * @param maxInFlight Maximum number of outstanding requests.
  * @param overloadPolicy Whether a request fails or waits when baton.max-in-flight requests are already outstanding.
