@@ -53,7 +53,7 @@ def chart(heading, rows, title=None):
         parts += bars(44 + index * ROW_HEIGHT, *row)
     y = 44 + len(rows) * ROW_HEIGHT
     note = "Bars are medians, and thin lines are ranges. Each pair has its own scale. Clients and servers share two cores."
-    return picture(title or heading + " The table below has the figures.", y + 40,
+    return picture(title or heading + " The table below has the numbers.", y + 40,
                    parts + [line(f"M20 {y}H840"), text(20, y + 25, note, MUTED, font_size=12.5)])
 
 
@@ -63,7 +63,7 @@ def summary(results):
             ("Locks", "32 threads, on Apache's server", results[LOCK, "THROUGHPUT"])]
     title = " ".join(f"{name} per second: Baton {median(row, 'baton')}, {peer(row).capitalize()} {median(row, peer(row))}."
                      for name, _, row in rows)
-    return chart("Baton against Apache ZooKeeper and Curator. More is better.", rows, title)
+    return chart("Baton compared with Apache ZooKeeper and Curator. Higher is better.", rows, title)
 
 
 def of_servers(results, heading, *metrics):
@@ -75,16 +75,16 @@ def of_servers(results, heading, *metrics):
 
 
 def throughput(results):
-    return of_servers(results, "Throughput of the servers. More is better.", "THROUGHPUT")
+    return of_servers(results, "Server throughput. Higher is better.", "THROUGHPUT")
 
 
 def times(results):
-    return of_servers(results, "Latencies, outages and starts. Less is better.",
+    return of_servers(results, "Latencies, outages and startup times. Lower is better.",
                       "P50", "P99", "WRITE_GAP", "RESTART_CLEAN", "RESTART_KILLED", "START")
 
 
 def costs(results):
-    return of_servers(results, "Memory, threads, and CPU time when idle. Less is better.",
+    return of_servers(results, "Memory, threads, and CPU time when idle. Lower is better.",
                       "HEAP", "RESIDENT", "THREADS", "IDLE_CPU")
 
 

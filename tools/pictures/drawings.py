@@ -7,7 +7,7 @@ ZNODE_RIGHT, CLIENT_LEFT = 330, 510
 def fencing():
     return picture(
         "Service A pauses and loses its lock. Service B gets the lock with a larger token, and stores it"
-        " before it reads. The database rejects the late write of A.", 316, [
+        " before it reads. The database rejects A's late write.", 316, [
             text(20, 49, "Service A", font_weight=600),
             box(110, 26, 170, "holds the lock, token 33", GOOD),
             box(280, 26, 270, "paused, for example by a full GC", ABSENT),
@@ -26,7 +26,7 @@ def fencing():
             arrow("M630 62V122", RED), text(638, 98, "late write, token 33", RED),
             arrow("M785 222V162", GREEN), text(777, 197, "write, token 34", GREEN, text_anchor="end"),
             line("M350 186V221", MUTED, stroke_dasharray="3 3"),
-            text(342, 197, "the session of A expires", MUTED, text_anchor="end", font_size=12.5),
+            text(342, 197, "A's session expires", MUTED, text_anchor="end", font_size=12.5),
             text(20, 295, "Each holder stores its fencing token before it reads."
                           " From then on, the database rejects smaller tokens.", MUTED)])
 
@@ -81,7 +81,7 @@ def election():
     return recipe(
         "Three participants have a znode each. A has the lowest number and leads. B waits for A, and C waits for B."
         " A view follows the leader.", 4,
-        "The lowest number leads. If A resigns or its session ends, its znode is deleted, and B leads.",
+        "The lowest number leads. If A resigns or its session expires, its znode is deleted, and B leads.",
         tree(0, "/leaders/billing", ("_c_<uuid>-latch-0000000000", GOOD), ("_c_<uuid>-latch-0000000001", PLAIN),
              ("_c_<uuid>-latch-0000000002", PLAIN))
         + client(0, "a LeaderView follows the leader", PLAIN, waits_for=[0])
@@ -92,8 +92,8 @@ def election():
 
 def work_queue():
     return recipe(
-        "Consumer A has claimed the only item. Consumer B waits for a new item, or for the end of that claim.", 5,
-        "An ack deletes the item and its claim. If the session of A ends, only the claim ends, and B gets the item.",
+        "Consumer A has claimed the only item. Consumer B waits for a new item, or for that claim to be released.", 5,
+        "An ack deletes the item and its claim. If A's session expires, only the claim is deleted, and B gets the item.",
         tree(0, "/queues/mails", ("queue-0000000004", PLAIN))
         + tree(2, "/queues/mails-claims", ("queue-0000000004", GOOD), ("queue-0000000004-<id>", GOOD))
         + client(1, "B waits for a new or a released item", PLAIN, waits_for=[0, 2])
@@ -103,7 +103,7 @@ def work_queue():
 def double_barrier():
     return recipe(
         "To enter, A and B wait for the znode ready, which the last member creates."
-        " To leave, they wait until the znode of C is deleted.", 7.5,
+        " To leave, they wait until C's znode is deleted.", 7.5,
         "This barrier has three members. C enters last and creates ready. One member deletes it when all have left.",
         [text(CLIENT_LEFT, middle(0) + 5, "Enter: C has not arrived", font_weight=600)]
         + tree(0, "/barriers/race", ("<uuid of A>", PLAIN), ("ready  (does not exist yet)", ABSENT), ("<uuid of B>", PLAIN))
@@ -111,5 +111,5 @@ def double_barrier():
         + client(3, "B waits for ready", PLAIN, owns=[3], waits_for=[2])
         + [line(f"M20 {middle(3.75)}H840"), text(CLIENT_LEFT, middle(4.5) + 5, "Leave: C has not finished", font_weight=600)]
         + tree(4.5, "/barriers/race", ("ready", GOOD), ("<uuid of C>", GOOD))
-        + client(5.5, "C still works", GOOD, owns=[5.5, 6.5])
+        + client(5.5, "C is still working", GOOD, owns=[5.5, 6.5])
         + client(6.5, "A and B have left, and wait for C", PLAIN, waits_for=[6.5]))

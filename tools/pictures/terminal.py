@@ -32,8 +32,8 @@ def replay(file):
                          f"@keyframes r{index}{{0%{{opacity:0}}{100 * seconds / duration:.2f}%,100%{{opacity:1}}}}")
     style = "text{white-space:pre}\n@media (prefers-reduced-motion:no-preference){\n" + "\n".join(rules) + "}"
     return picture(
-        "A recording of the demonstration. Four workers take turns under one lock. The leader dies, and the lock stays."
-        " The ledger refuses a late write.", 60 + len(rows) * LINE_HEIGHT, [
+        "A recording of the demo. Four workers take turns holding a lock, which survives the death of the leader."
+        " The ledger rejects a late write.", 60 + len(rows) * LINE_HEIGHT, [
             element("style", style),
             text(430, 23, f"A real run from its first line, played {SLOWDOWN} times slower", GREY, font_size=12.5, text_anchor="middle"),
             line("M1 36H859", "#30363d"),
