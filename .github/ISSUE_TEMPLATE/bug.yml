@@ -1,12 +1,12 @@
 name: Bug
-description: Baton does something wrong.
+description: Report something that does not work as documented.
 labels: [bug]
 body:
   - type: markdown
     attributes:
       value: |
         Everything in this form is public. Remove passwords, keys and private host names.
-        Report a vulnerability privately instead: open the tab **Security**, and choose **Report a vulnerability**.
+        Report a vulnerability privately instead: open the **Security** tab, and choose **Report a vulnerability**.
   - type: textarea
     id: behaviour
     attributes:
@@ -15,14 +15,14 @@ body:
   - type: textarea
     id: steps
     attributes:
-      label: How can we repeat it?
-      description: A test with `@BatonTest` helps most. For a failure of the simulator, give the command in its report.
+      label: How can we reproduce it?
+      description: A test with `@BatonTest` helps most. For a simulator failure, include the command from its report.
     validations: { required: true }
   - type: input
     id: versions
     attributes:
       label: Versions
-      description: Of Baton, Java, the server, and Spring Boot if you use it.
+      description: The versions of Baton, Java, the server, and Spring Boot if you use it.
       placeholder: Baton 0.1.0, Java 21, Apache ZooKeeper 3.9.5
     validations: { required: true }
   - type: textarea
@@ -38,5 +38,5 @@ body:
     id: log
     attributes:
       label: Log
-      description: Add the lines of the client and the servers from the time of the failure, with the whole stack trace.
+      description: Add the client and server log lines from the time of the failure, with the full stack trace.
       render: text

@@ -6,7 +6,7 @@ body:
     id: problem
     attributes:
       label: Which problem do you want to solve?
-      description: Say also how you solve it today.
+      description: Also describe how you solve it today.
     validations: { required: true }
   - type: textarea
     id: proposal

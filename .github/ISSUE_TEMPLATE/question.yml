@@ -6,7 +6,7 @@ body:
     id: question
     attributes:
       label: What do you want to do, and what have you tried?
-      description: Name the pages in which you looked for the answer.
+      description: List the pages where you looked for the answer.
     validations: { required: true }
   - type: textarea
     id: doctor

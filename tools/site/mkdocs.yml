@@ -15,11 +15,11 @@ theme:
     - media: "(prefers-color-scheme: light)"
       scheme: default
       primary: black
-      toggle: {icon: material/weather-night, name: Use dark colours}
+      toggle: {icon: material/weather-night, name: Switch to dark mode}
     - media: "(prefers-color-scheme: dark)"
       scheme: slate
       primary: black
-      toggle: {icon: material/weather-sunny, name: Use light colours}
+      toggle: {icon: material/weather-sunny, name: Switch to light mode}
   features:
     - content.code.copy
     - navigation.indexes

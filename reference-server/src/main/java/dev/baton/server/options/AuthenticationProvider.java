@@ -15,7 +15,7 @@ import java.util.Set;
  *     }
  *
  *     public Set<String> authenticate(InetAddress client, byte[] credentials) {
- *         Token token = Token.verified(credentials);   // an exception refuses the client
+ *         Token token = Token.verified(credentials);   // throwing rejects the client
  *         return Set.of(token.user(), "team-" + token.team());
  *     }
  * }

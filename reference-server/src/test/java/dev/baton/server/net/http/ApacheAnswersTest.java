@@ -151,29 +151,29 @@ class ApacheAnswersTest {
                 ".*(commit_?proc_|processor|session_queue|outstanding_changes).*|(prep|sync|proposal)_process_time"
                         + "|commit_process_time|close_session_prep_time|proposal_ack_creation_latency"
                         + "|(read|write)_final_proc_time_ms|(local|server)_write_committed_time_ms|request_commit_queued",
-                "They describe the queues and threads between the request processors of Apache ZooKeeper. Baton handles"
+                "They describe the queues and threads between Apache ZooKeeper's request processors. Baton handles"
                         + " requests on one thread. `baton_write_stage_seconds` shows where writes wait.");
         reasons.put(
                 "(request_throttle|stale)_.*|throttled_ops|large_requests_rejected|connection_token_deficit",
-                "Baton does not delay or drop single requests. It stops reading from connections.");
+                "Baton does not delay or drop individual requests. It stops reading from connections.");
         reasons.put(
                 "learner_handler_.*|inflight_.*|socket_closing_time|netty_queued_buffer_capacity",
-                "Baton has no queue for each learner, and no limit for the number of learners that synchronise."
+                "Baton has no per-learner queue, and does not limit how many learners synchronize."
                         + " `baton_member_lag_transactions` shows how far learners are behind.");
         reasons.put("om_.*", "Baton does not time how an observer master forwards transactions.");
-        reasons.put("(add_)?dead_watcher.*", "Baton removes the watches of a closed connection at once.");
+        reasons.put("(add_)?dead_watcher.*", "Baton removes the watches of a closed connection immediately.");
         reasons.put(
                 ".*_per_namespace",
                 "Baton does not group requests and quotas by the first element of the path. The log line"
                         + " `quota exceeded` names the path.");
         reasons.put(
                 "(restore|snapshot)_.*|insecure_admin_count",
-                "Baton does not count commands of operators. The audit log has them.");
+                "Baton does not count admin commands. The audit log records them.");
         reasons.put("non_mtls_.*", "Baton does not count connections by their kind of TLS.");
         reasons.put("quit_leading_due_to_disloyal_voter", "Baton does not have this optional check.");
         reasons.put(
                 "jvm_memory_pool_allocated_bytes_total",
-                "The JVM does not count these bytes. `jvm_memory_pool_bytes_used` shows the present size.");
+                "The JVM does not count these bytes. `jvm_memory_pool_bytes_used` shows the current size.");
         return reasons;
     }
 
