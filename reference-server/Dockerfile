@@ -4,7 +4,7 @@
 #   mvn -q -B -ntp -DskipTests -pl tools/cli -am package
 #   docker build -t baton:0.1.0-SNAPSHOT -f reference-server/Dockerfile .
 #
-# The base image needs a shell and glibc. If the image JDK has no jlink, the base image needs Java 17 or later, too.
+# The base image needs a shell and glibc. If the JDK image has no jlink, the base image needs Java 17 or later, too.
 ARG JDK=eclipse-temurin:17-jdk
 ARG BASE=debian:12-slim
 
@@ -37,7 +37,7 @@ ENV ZOOCFGDIR=/conf ZOO_CONF_DIR=/conf ZOO_DATA_DIR=/data ZOO_DATA_LOG_DIR=/data
     PATH=${PATH}:/opt/java/bin:/apache-zookeeper-baton/bin
 VOLUME ["/data", "/datalog", "/logs"]
 # Ports for clients, learners, elections and admin HTTP. From outside the container, the last one answers only probes by
-# default. Metrics have port 7000 if ZOO_CFG_EXTRA contains metricsProvider.className.
+# default. Metrics are on port 7000 if ZOO_CFG_EXTRA contains metricsProvider.className.
 EXPOSE 2181 2888 3888 8080
 WORKDIR /apache-zookeeper-baton
 STOPSIGNAL SIGTERM

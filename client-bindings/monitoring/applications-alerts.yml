@@ -5,14 +5,14 @@
 groups:
   - name: baton-applications
     rules:
-      # The meter counts from the first scheduled time that no success has followed, and is 0 during a pause. So one
+      # The meter counts from the first scheduled time after the last successful run, and is 0 during a pause. So one
       # threshold fits all periods. Raise it for a job whose first run takes longer than this.
       - alert: JobOverdue
         expr: min by (job, path) (baton_job_overdue_seconds) > 900
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: The job {{ $labels.path }} fails, hangs or does not start. Run baton jobs {{ $labels.path }}.
+          summary: The job {{ $labels.path }} is failing, hung or not starting. Run baton jobs {{ $labels.path }}.
       # Only NaN differs from itself, and min returns NaN only if all instances report it.
       - alert: JobStateUnknown
         expr: min by (job, path) (baton_job_overdue_seconds) != min by (job, path) (baton_job_overdue_seconds)

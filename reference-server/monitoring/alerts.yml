@@ -3,7 +3,7 @@
 groups:
   - name: baton
     rules:
-      # A server that is down has no series. So this rule knows an ensemble by its series of the last week.
+      # A server that is down has no series, so this rule recognizes an ensemble by its series from the last week.
       - alert: AllServersDown
         expr: max by (job) (max_over_time(baton_ready[7d])) unless max by (job) (baton_ready)
         for: 1m
@@ -52,7 +52,7 @@ groups:
         for: 10m
         labels: {severity: critical}
         annotations:
-          summary: A disk has less than 10 % left, or will be full within four hours. The server stops when it cannot write.
+          summary: A disk has less than 10% left, or will be full within four hours. The server stops when it cannot write.
       - alert: RequestsWait
         expr: outstanding_requests > 500
         for: 5m

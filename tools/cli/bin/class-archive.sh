@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2034
-# Sets SHARED_CLASSES to an option for the start of JAR with JAVA. If there is an archive of the classes that the program
-# loads, the option names it, and the program starts faster.
+# Sets SHARED_CLASSES to a JVM option for running JAR with JAVA. If a class data sharing (CDS) archive exists, the option
+# points to it, and the program starts faster.
 #
 # The archive can be beside the jar, as in the container image. Elsewhere the first start of each version writes one to a
 # cache. Never to /tmp: Java trusts the archive, and other users can write there.

@@ -22,7 +22,7 @@ storage:
   size: 10Gi
   # Defaults to the cluster's default class.
   className: ""
-  # Gives the transaction log a volume of its own. Decide this at the installation.
+  # Gives the transaction log a volume of its own. This cannot be changed after the installation.
   log:
     enabled: false
     size: 10Gi
@@ -131,7 +131,7 @@ monitoring:
 
 backup:
   enabled: false
-  # An existing PersistentVolumeClaim. It is yours, so that the backups outlive the release.
+  # An existing PersistentVolumeClaim. You create it yourself, so that the backups outlive the release.
   claimName: ""
   schedule: "0 * * * *"
   keep: 48
@@ -142,7 +142,7 @@ backup:
     limits:
       memory: 1Gi
 
-# `kubectl port-forward` reaches the console without these settings. Visitors can read every znode that world:anyone may.
+# `kubectl port-forward` reaches the console without these settings. Visitors can read every znode that is open to world:anyone.
 console:
   # Adds a Service for the console. Also set networkPolicy.consoleFrom.
   enabled: false

@@ -128,7 +128,8 @@ public final class TlsOptions {
 
     private TlsOptions withFiles(@Nullable KeyFiles newKey, @Nullable KeyFiles newTrust) {
         if (values.contexts != null) {
-            throw new IllegalArgumentException("key material comes from the supplied SSLContext; give it there");
+            throw new IllegalArgumentException("keys and trusted certificates cannot be combined with a supplied SSLContext;"
+                    + " configure them in that context");
         }
         return with(v -> {
             v.key = newKey;

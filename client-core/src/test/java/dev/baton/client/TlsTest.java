@@ -191,7 +191,7 @@ class TlsTest {
         Path nothing = dir.resolve("nothing.pem");
         isRefused(options("127.0.0.1:1", TlsOptions.DEFAULT.withTrust(nothing)), "nothing.pem");
         Path empty = Files.writeString(dir.resolve("empty.pem"), "no certificate");
-        isRefused(options("127.0.0.1:1", TlsOptions.DEFAULT.withTrust(empty)), "empty.pem holds no certificate");
+        isRefused(options("127.0.0.1:1", TlsOptions.DEFAULT.withTrust(empty)), "empty.pem contains no certificate");
     }
 
     @Test

@@ -273,7 +273,7 @@ final class SerialCallbackExecutor {
                 case DELIVER -> deliverEvent((SessionOutput.Deliver) output);
                 case STATE_CHANGED -> stateListeners.notifyListeners(((SessionOutput.StateChanged) output).change());
                 case CONNECT, DISCONNECT, PROBE, SASL_STEP, TRACE ->
-                    throw new IllegalArgumentException("not for the callback thread: " + output);
+                    throw new IllegalArgumentException("unexpected output for the callback thread: " + output);
             }
         } catch (Throwable t) {
             LOG.warn("callback failed: output={}", output.kind(), t);

@@ -113,7 +113,7 @@ final class JobJson {
         // Require both fields. Other programs also store a "cursor" in a znode named "state", and an operator's command
         // would overwrite it.
         if (cursor == null || history == null) {
-            throw new IOException("the object has no cursor or no history");
+            throw new IOException("the job state lacks its cursor or its history");
         }
         return new JobState(
                 cursor,

@@ -20,7 +20,7 @@ final class ChecksumOutput extends DigestOutputStream {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available in this JDK", e);
         }
     }
 

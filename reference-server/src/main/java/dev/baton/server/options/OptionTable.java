@@ -441,7 +441,7 @@ public final class OptionTable {
                 Integer::valueOf,
                 String::valueOf,
                 v -> v == -1 || v >= 1 && v <= MILLIS_PER_DAY,
-                "an integer of milliseconds from 1 to " + MILLIS_PER_DAY + ", or -1",
+                "an integer from 1 to " + MILLIS_PER_DAY + " (milliseconds), or -1",
                 (parsed, standard) ->
                         parsed == null ? null : parsed > 0 ? Integer.valueOf(MILLIS_PER_DAY) : replacement);
     }

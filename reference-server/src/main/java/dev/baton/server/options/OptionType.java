@@ -115,7 +115,7 @@ record OptionType<T>(
     }
 
     private static String wholeNumber(long min, long max, String unit) {
-        return "an integer" + (unit.isEmpty() ? "" : " of " + unit) + " from " + min + " to " + max;
+        return "an integer from " + min + " to " + max + (unit.isEmpty() ? "" : " (" + unit + ")");
     }
 
     /** Accepts true, false, yes and no, in any case. */

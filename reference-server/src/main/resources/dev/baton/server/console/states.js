@@ -1,4 +1,4 @@
-/** Reads the changes of state in the answer to the command `trends`. No access to the page, so tests can run it alone. */
+/** Interprets the state changes in the `trends` response. This file has no access to the page, so tests can run it alone. */
 
 /** A gap in writes or a change belongs to an event that is at most this far away. */
 const NEAR_MILLIS = 5000;
@@ -24,7 +24,7 @@ export function toldByLeader(trends, self) {
 
 /**
  * Returns the states of each member over time, and the gaps in writes. Clients can write while a member leads, and a
- * majority of the voters is not known to be absent. Members of Apache ZooKeeper report nothing about themselves.
+ * majority of the voters is not known to be absent. Apache ZooKeeper members report nothing about themselves.
  */
 function replay(trends, voters, self, now) {
   const tracks = new Map();
@@ -62,7 +62,7 @@ function replay(trends, voters, self, now) {
   return { tracks, gaps };
 }
 
-/** Marks the time in which a member still followed a leader that was lost already. */
+/** Marks the time in which a member still followed a leader that was already lost. */
 function waitingIn(gap, part) {
   const waits = gap && part.state === 'following' && part.from < gap.from && part.to > gap.from;
   return waits

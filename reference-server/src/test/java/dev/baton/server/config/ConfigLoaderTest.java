@@ -108,8 +108,8 @@ class ConfigLoaderTest {
     @Test
     void aWrongValueIsReportedWithKeyAndAllowedValues() {
         assertRefused(
-                "Option tickTime: value 'fast' is invalid. Expected an integer of milliseconds from 1 to"
-                        + " 86400000. Default: 3000.",
+                "Option tickTime: value 'fast' is invalid. Expected an integer from 1 to"
+                        + " 86400000 (milliseconds). Default: 3000.",
                 "tickTime=fast");
         assertRefused(
                 "Option sessionSecret: value '********' is invalid. Expected text of 16 bytes or more"

@@ -114,8 +114,8 @@ class ContainerEnvironmentTest {
         assertThatThrownBy(() -> ContainerEnvironment.prepare(variables))
                 .isInstanceOf(InvalidOptionException.class)
                 .message()
-                .contains("Variable ZOO_TICK_TIME: value 'two' is invalid. Expected an integer of milliseconds"
-                        + " from 1 to 86400000. Default: 2000.")
+                .contains("Variable ZOO_TICK_TIME: value 'two' is invalid. Expected an integer"
+                        + " from 1 to 86400000 (milliseconds). Default: 2000.")
                 .contains("Variable ZOO_MY_ID: value '255' is invalid. Expected a non-negative integer whose"
                         + " lowest byte is not 255.")
                 .contains("Variable ZOO_SERVERS: value 'server.1=a:2888' is invalid.")

@@ -195,7 +195,7 @@ public final class ReplyBuilder {
     public int close(int err) {
         begin();
         if (inPieces) {
-            Verify.that(err == 0, "a handler decides about errors before it reserves memory");
+            Verify.that(err == 0, "a handler must report errors before it reserves memory");
             cutPieces();
             int length = pieces.stream().mapToInt(piece -> piece.length).sum();
             ByteBuffer.wrap(pieces.get(0)).putInt(length - FrameLimits.LENGTH_BYTES);

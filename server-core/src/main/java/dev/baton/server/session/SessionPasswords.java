@@ -64,7 +64,7 @@ public abstract sealed class SessionPasswords {
                 mac = Mac.getInstance(ALGORITHM);
                 mac.init(new SecretKeySpec(secret, ALGORITHM));
             } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
+                throw new IllegalStateException(ALGORITHM + " is not available in this JDK", e);
             }
         }
 

@@ -112,7 +112,7 @@ final class ClientService {
         if (context.isLeading()) {
             Verify.that(
                     tree.lastZxid() == context.zab.lastZxid(),
-                    "a leader begins with its whole history applied",
+                    "a new leader must have applied its whole history",
                     tree.lastZxid(),
                     context.zab.lastZxid());
             preparer.restart();
@@ -156,7 +156,7 @@ final class ClientService {
     }
 
     void opened(ClientChannel channel) {
-        Verify.that(channel.connection == null, "a channel is opened once");
+        Verify.that(channel.connection == null, "a channel must be opened only once");
         counters.connectionCount++;
         context.connections.add(new ClientConnection(
                 channel,
@@ -252,7 +252,7 @@ final class ClientService {
         if (prepared != null) {
             preparer.applied(prepared);
         }
-        Verify.that(tree.lastZxid() == entry.zxid(), "the tree follows the log", tree.lastZxid(), entry.zxid());
+        Verify.that(tree.lastZxid() == entry.zxid(), "the tree must be at the zxid of the applied entry", tree.lastZxid(), entry.zxid());
         checkDigest(entry, prepared != null);
         context.digests.applied(entry.zxid());
         counters.commitCount++;
@@ -309,7 +309,7 @@ final class ClientService {
             return;
         }
         mismatchInLog = true;
-        Verify.that(!preparedHere, "the tree is as it was prepared", tree.digest(), digest.treeDigest());
+        Verify.that(!preparedHere, "the tree's digest must match the one that was prepared", tree.digest(), digest.treeDigest());
         counters.digestMismatchCount++;
         long actual = tree.digest();
         context.out.report(events -> events.digestMismatch(entry.zxid(), digest.treeDigest(), actual));

@@ -158,7 +158,7 @@ final class RequestPipeline {
         }
         while (!connection.ended() && connection.queue.element() != request) {
             QueuedRequest head = connection.queue.element();
-            Verify.that(head.kind != QueuedRequest.Kind.WRITE, "writes of a connection are applied in its order");
+            Verify.that(head.kind != QueuedRequest.Kind.WRITE, "a connection's writes must be applied in order");
             replyToHead(connection, head, true);
         }
     }
@@ -170,7 +170,7 @@ final class RequestPipeline {
         if (connection == null || request == null || connection.ended()) {
             return;
         }
-        Verify.that(connection.queue.peek() == request, "a write is answered as the first of its connection's queue");
+        Verify.that(connection.queue.peek() == request, "a write must be at the head of its connection's queue when it is answered");
         dequeue(connection);
         OpRequest write = request.request();
         OpCode op = write.op();
@@ -192,7 +192,7 @@ final class RequestPipeline {
     /** Replies to the oldest sync, since everything that it waited for is applied. */
     void confirmed(PeerMessage.Request message) {
         PendingSync sync = syncs.remove();
-        Verify.that(sync.message().equals(message), "syncs are confirmed in the order of their requests");
+        Verify.that(sync.message().equals(message), "syncs must be confirmed in request order");
         sync.request().confirmed = true;
         if (sync.request().kind == QueuedRequest.Kind.BARRIER) {
             for (QueuedRequest queued : sync.connection().queue) {
@@ -258,7 +258,7 @@ final class RequestPipeline {
 
     /** Returns whether the session is still open, and renews it if so. */
     private boolean isHeard(ClientConnection connection) {
-        Session<ClientConnection> session = Verify.notNull(connection.session, "a ready connection has a session");
+        Session<ClientConnection> session = Verify.notNull(connection.session, "a ready connection must have a session");
         if (session.closing()) {
             // The connection will be closed before any reply could be sent.
             return false;
@@ -440,7 +440,7 @@ final class RequestPipeline {
                 replies.header(connection, head.xid, -1, ErrorCode.UNIMPLEMENTED.code(), null, head.sinceNanos);
                 context.connections.closeAfterFlush(connection, CloseReason.UNIMPLEMENTED);
             }
-            case WRITE, DEFERRED -> Verify.that(false, "not to be answered from the queue: " + head.kind);
+            case WRITE, DEFERRED -> Verify.that(false, "this kind of request must not be answered from the queue: " + head.kind);
         }
         return true;
     }

@@ -645,7 +645,7 @@ public final class Server implements PeerListener {
             case LEADING -> zab.isStandalone() ? Mode.STANDALONE : Mode.LEADER;
             case FOLLOWING -> Mode.FOLLOWER;
             case OBSERVING -> Mode.OBSERVER;
-            case LOOKING -> throw new IllegalStateException("a member serves without a leader");
+            case LOOKING -> throw new IllegalStateException("a member must not serve without a leader");
         };
         context.movingUntilNanos = NEVER;
         service.begin();

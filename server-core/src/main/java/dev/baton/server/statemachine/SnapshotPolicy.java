@@ -53,7 +53,7 @@ public record SnapshotPolicy(
                 || purgeIntervalMillis < 0
                 || oldStateBytesMax < 0
                 || treeCostMin < 0) {
-            throw new IllegalArgumentException("snapshots: negative threshold or too few retained");
+            throw new IllegalArgumentException("invalid snapshot policy: a threshold is negative, or too few snapshots are retained");
         }
     }
 

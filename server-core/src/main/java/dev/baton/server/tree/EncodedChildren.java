@@ -66,7 +66,7 @@ public final class EncodedChildren {
 
         List<byte[]> finish() {
             putBatch();
-            Verify.that(unallocated == 0 && position == piece.length, "the child names have their measured size");
+            Verify.that(unallocated == 0 && position == piece.length, "the child names must fill their measured size");
             return pieces;
         }
 
@@ -113,7 +113,7 @@ public final class EncodedChildren {
         }
 
         private void nextPiece() {
-            Verify.that(unallocated > 0, "the child names have their measured size");
+            Verify.that(unallocated > 0, "the child names must fit in their measured size");
             piece = new byte[(int) Math.min(PIECE_BYTES, unallocated)];
             position = 0;
             unallocated -= piece.length;

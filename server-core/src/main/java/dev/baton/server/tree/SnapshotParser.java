@@ -246,7 +246,7 @@ public final class SnapshotParser {
     private int lengthAt(int offset, int min) {
         int length = numbers.getInt(offset);
         if (length < min || length > lengthMax) {
-            throw new MalformedRecordException("length " + length + " in the field " + field + " of a snapshot");
+            throw new MalformedRecordException("invalid length " + length + " in the field " + field + " of a snapshot");
         }
         return length;
     }
@@ -254,7 +254,7 @@ public final class SnapshotParser {
     private int countAt(int offset) {
         int count = numbers.getInt(offset);
         if (count < 0) {
-            throw new MalformedRecordException("count " + count + " in the field " + field + " of a snapshot");
+            throw new MalformedRecordException("invalid count " + count + " in the field " + field + " of a snapshot");
         }
         return count;
     }

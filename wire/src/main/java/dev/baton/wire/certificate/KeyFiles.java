@@ -138,7 +138,7 @@ public final class KeyFiles {
                 }
             }
             if (chains.isEmpty()) {
-                throw new KeyFileException("holds no private key");
+                throw new KeyFileException("contains no private key");
             }
             KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             keys.init(store, keySecret);
@@ -223,7 +223,7 @@ public final class KeyFiles {
             found.add(CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der)));
         }
         if (found.isEmpty()) {
-            throw new KeyFileException("holds no certificate in PEM form");
+            throw new KeyFileException("contains no certificate in PEM format");
         }
         return found;
     }

@@ -31,12 +31,12 @@ public final class KeyStoreParser {
             throw unreadable(content, type, e);
         }
         if (store.size() == 0 && password == null) {
-            throw new KeyFileException("holds nothing that can be read without a password");
+            throw new KeyFileException("contains nothing that can be read without a password");
         }
         if (store.size() == 0) {
             throw new KeyFileException(
-                    "holds no key, and no certificate that the JDK trusts. A store that openssl has made lacks the mark"
-                            + " for trust. Convert it, and use the new file: openssl pkcs12 -in old.p12 -nokeys -out new.pem");
+                    "contains no key and no certificate that the JDK trusts, as happens if openssl has created it without"
+                            + " marking the certificates as trusted. Convert it, and use the new file: openssl pkcs12 -in old.p12 -nokeys -out new.pem");
         }
         return store;
     }
@@ -50,7 +50,7 @@ public final class KeyStoreParser {
                     "is a PEM file, not a store of type " + type + ". Its name must end in .pem", cause);
         }
         return new KeyFileException(
-                "is no " + type + " store that the JDK can read (" + cause.getMessage()
+                "is not a " + type + " store that the JDK can read (" + cause.getMessage()
                         + "). Convert it, and use the new file: openssl pkcs12 -in old.p12 -out new.pem",
                 cause);
     }

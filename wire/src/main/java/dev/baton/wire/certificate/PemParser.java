@@ -91,7 +91,7 @@ public final class PemParser {
         if (text.contains("Proc-Type: 4,ENCRYPTED")) {
             throw new KeyFileException("is encrypted in OpenSSL's traditional format; " + CONVERT);
         }
-        throw new KeyFileException("holds no private key in PEM form");
+        throw new KeyFileException("contains no private key in PEM format");
     }
 
     private static KeySpec decrypted(byte[] bytes, char[] password) throws GeneralSecurityException {
@@ -134,7 +134,7 @@ public final class PemParser {
                 // try the next algorithm
             }
         }
-        throw new KeyFileException("holds a key that is none of " + KEY_ALGORITHMS);
+        throw new KeyFileException("contains a key with an unsupported algorithm; expected one of " + KEY_ALGORITHMS);
     }
 
     private static byte[] bytes(Matcher block) {

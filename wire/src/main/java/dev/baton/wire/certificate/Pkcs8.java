@@ -40,7 +40,7 @@ final class Pkcs8 {
                 }
             }
         } catch (BufferUnderflowException e) {
-            throw new KeyFileException("holds an EC key that is damaged or names no curve", e);
+            throw new KeyFileException("contains an EC key that is corrupt or has no named curve", e);
         }
     }
 

@@ -106,11 +106,11 @@ class PemParserTest {
 
     @Test
     void whatIsNoKeyIsSaid() {
-        assertThatThrownBy(() -> PemParser.privateKey("nothing", null)).hasMessage("holds no private key in PEM form");
+        assertThatThrownBy(() -> PemParser.privateKey("nothing", null)).hasMessage("contains no private key in PEM format");
         assertThatThrownBy(() -> PemParser.privateKey(block("EC PRIVATE KEY", new byte[] {1}), null))
-                .hasMessage("holds an EC key that is damaged or names no curve");
+                .hasMessage("contains an EC key that is corrupt or has no named curve");
         assertThatThrownBy(() -> PemParser.privateKey(block("PRIVATE KEY", new byte[] {1}), null))
-                .hasMessageContaining("holds a key that is none of [RSA, EC, EdDSA]");
+                .hasMessageContaining("contains a key with an unsupported algorithm; expected one of [RSA, EC, EdDSA]");
     }
 
     @Test

@@ -121,11 +121,11 @@ public final class KerberosAcceptor implements SaslMechanism {
             SaslServer server = Subject.doAs(subject, create);
             if (server == null) {
                 throw new SaslException(
-                        "this JDK has no " + MECHANISM + "; it is part of the module jdk.security.jgss");
+                        MECHANISM + " is not available in this JDK; add the module jdk.security.jgss");
             }
             return server;
         } catch (PrivilegedActionException e) {
-            throw new SaslException("the exchange cannot start", e.getCause());
+            throw new SaslException("cannot start the Kerberos exchange", e.getCause());
         }
     }
 

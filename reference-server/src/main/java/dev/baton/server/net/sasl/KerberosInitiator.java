@@ -98,16 +98,16 @@ public final class KerberosInitiator implements SaslLogin {
         try {
             return Subject.doAs(subject(), first);
         } catch (LoginException e) {
-            throw new SaslException(report("no ticket", e, KEYS), e);
+            throw new SaslException(report("a Kerberos ticket", e, KEYS), e);
         } catch (PrivilegedActionException e) {
-            String ticket = "no ticket for " + service + "/" + peer;
+            String ticket = "a Kerberos ticket for " + service + "/" + peer;
             throw new SaslException(report(ticket, e.getException(), "quorum.auth.kerberos.servicePrincipal"), e);
         }
     }
 
     /** Describes a failure. Logs it at most once a minute, because this member keeps retrying the connection. */
     private String report(String missing, Throwable cause, String toCheck) {
-        String text = "Kerberos gives " + principal + " " + missing + ": " + SaslExchange.reasonOf(cause) + "; check "
+        String text = principal + " cannot obtain " + missing + ": " + SaslExchange.reasonOf(cause) + "; check "
                 + toCheck;
         long now = System.currentTimeMillis();
         if (now >= nextReportMillis) {
@@ -122,7 +122,7 @@ public final class KerberosInitiator implements SaslLogin {
                 new String[] {KerberosAcceptor.MECHANISM}, null, service, host, Map.of(), callbacks -> {});
         if (client == null) {
             throw new SaslException(
-                    "this JDK has no " + KerberosAcceptor.MECHANISM + "; it is part of the module jdk.security.jgss");
+                    KerberosAcceptor.MECHANISM + " is not available in this JDK; add the module jdk.security.jgss");
         }
         return new Begun(client, client.evaluateChallenge(new byte[0]));
     }

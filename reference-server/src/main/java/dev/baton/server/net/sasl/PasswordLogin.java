@@ -36,7 +36,7 @@ public final class PasswordLogin implements SaslLogin {
                 Map.of(),
                 this::answer);
         if (client == null) {
-            throw new SaslException("this JDK has no " + SaslUsers.MECHANISM);
+            throw new SaslException(SaslUsers.MECHANISM + " is not available in this JDK");
         }
         return new Begun(client, new byte[0]);
     }

@@ -42,7 +42,7 @@ public final class SaslUsers implements SaslMechanism {
         SaslServer server = Sasl.createSaslServer(
                 MECHANISM, service.protocol(), service.server(), Map.of(), new Answers(passwords, claimedUser));
         if (server == null) {
-            throw new SaslException("this JDK has no " + MECHANISM);
+            throw new SaslException(MECHANISM + " is not available in this JDK");
         }
         return server;
     }

@@ -62,7 +62,7 @@ final class NeighborCheck {
                     annotation,
                     method,
                     "Spring calls the method while it creates or destroys the bean, and bypasses the annotation",
-                    "Move the annotation to another method. For work at start-up, use an @EventListener for"
+                    "Move the annotation to another method. For work at startup, use an @EventListener for"
                             + " ApplicationReadyEvent.");
         }
         Class<?> result = method.getReturnType();

@@ -56,7 +56,7 @@ public final class TestLease implements FencedLease, AutoCloseable {
     @Override
     public void requireHeld() {
         if (!held) {
-            throw new LockLostException(new ErrorContext("lock", null, 0), "the test has ended the lease");
+            throw new LockLostException(new ErrorContext("lock", null, 0), "the test simulated the loss of the lease");
         }
     }
 

@@ -79,6 +79,6 @@ final class RecipeBeans implements RecipeSource {
 
     @Override
     public String toString() {
-        return "the beans that are recipes";
+        return "the recipe beans";
     }
 }

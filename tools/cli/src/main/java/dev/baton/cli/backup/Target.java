@@ -89,7 +89,7 @@ final class Target {
                         verb + " " + tree.size() + " znodes at " + BackupCommand.hex(tree.zxid()) + " to " + to
                                 + ".\nOld sessions cannot be resumed, and fencing tokens will be above "
                                 + history.zxid()
-                                + ".\nIf a server has a separate dataLogDir, move the version-2 directory in there aside"
+                                + ".\nIf a server has a separate dataLogDir, move the version-2 directory in it aside"
                                 + " before you start it.\nOtherwise it may replay the old log on top of the new data.",
                         object);
         if (servers != null) {

@@ -172,7 +172,7 @@ class ConfigCheckTest {
         Files.writeString(store, certificate + Files.readString(samples.resolve("ec-encrypted.key")));
         assertThat(errorsOf(options)).singleElement().asString().contains("openssl pkcs8 -topk8");
         Files.writeString(store, certificate);
-        assertThat(errorsOf(options)).singleElement().asString().contains("holds no private key");
+        assertThat(errorsOf(options)).singleElement().asString().contains("contains no private key");
         assertThat(errorsOf("ssl.quorum.trustStore.location=" + dir.resolve("missing.pem")))
                 .singleElement()
                 .asString()
