@@ -285,7 +285,7 @@ public final class IdempotentExecutor {
                 });
     }
 
-    /** Returns the failure to create the parent if a retry cannot help. Any other says nothing about the result. */
+    /** Returns the failure to create the parent if it is permanent. Other failures say nothing about the result. */
     private static Throwable refusalOr(@Nullable Throwable parentFailure, Throwable otherwise) {
         Throwable cause = parentFailure == null ? otherwise : CallbackFuture.unwrapped(parentFailure);
         return Failures.failureOf(cause) == NodeFailure.REFUSED ? cause : otherwise;

@@ -73,7 +73,7 @@ final class QueueReader {
     private QueueIndex index;
     private final Deque<Taker> takers = new ArrayDeque<>();
 
-    /** The takers that do not wait, or no longer, each with the action that completes it if no item is free. */
+    /** The takers that never wait or have timed out, each with the action that completes it if no item is free. */
     private final Map<Taker, Runnable> overdue = new LinkedHashMap<>();
 
     /** Whether each path that had an event since the current listing was requested exists now. */

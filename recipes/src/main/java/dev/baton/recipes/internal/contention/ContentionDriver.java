@@ -302,7 +302,7 @@ public final class ContentionDriver {
     }
 
     /**
-     * Returns for how long this participant has known that another one is a holder, or null if it has not.
+     * Returns how long this participant has known that another one is a holder, or null if it has not.
      *
      * @param holdersOf selects the holders from a list of participants in queue order
      * @param directlyAhead whether nobody is waiting between the two, so that this participant saw the previous holder

@@ -29,7 +29,7 @@ public final class Batches {
     }
 
     /**
-     * Reads children of a znode, and returns what a function makes of them, in the order of the names. Children that no
+     * Reads children of a znode, and returns the results of parsing them, in the order of the names. Children that no
      * longer exist are left out. Must be called on the event loop, where the function runs too.
      *
      * @param parse receives a child's path and its data

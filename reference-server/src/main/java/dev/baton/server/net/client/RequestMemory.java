@@ -115,7 +115,7 @@ final class RequestMemory {
         }
     }
 
-    /** Lets other machines go first, so that one with many stalled connections cannot keep them waiting for each. */
+    /** Lets other machines go first, so that they need not wait for each of one machine's stalled connections. */
     private void moveToBack(IpAddress address) {
         for (Receiver receiver : List.copyOf(waiting.keySet())) {
             if (receiver.address().equals(address)) {

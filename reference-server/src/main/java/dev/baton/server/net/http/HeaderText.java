@@ -9,7 +9,7 @@ public final class HeaderText {
     private HeaderText() {}
 
     /**
-     * Returns a header value in UTF-8. The command line, the console and curl send UTF-8. Anything else is read as
+     * Decodes a header value as UTF-8. The command line, the console and curl send UTF-8. Anything else is read as
      * Latin-1, which some HTTP libraries send and Apache ZooKeeper expects.
      *
      * @param value the value as HTTP servers deliver it, with one character for each byte

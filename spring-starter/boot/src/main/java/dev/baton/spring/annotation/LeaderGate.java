@@ -49,7 +49,7 @@ final class LeaderGate {
     /** Opens when this instance first becomes the leader, sees another leader, or leaves the election. */
     private final CountDownLatch firstResult = new CountDownLatch(1);
 
-    /** Completes once the gate is closing, when no method is running any more or the time for that is over. */
+    /** Completes once the gate is closing, when the last method has finished or the timeout has elapsed. */
     private final CompletableFuture<Boolean> drained = new CompletableFuture<>();
 
     // guarded by the lock

@@ -129,8 +129,7 @@ public record Health(Verdict verdict, int exitCode) {
                     + " cannot write, or their writes are very slow." + (isPartial ? ADD_MISSING : "");
         }
         // Unrelated ensembles have two leaders as well, but usually only the connect string is wrong, and nothing
-        // should
-        // be stopped.
+        // should be stopped.
         List<ServerAddress> foreign = ensemble.foreignServers();
         if (!foreign.isEmpty()) {
             return foreign.get(0) + " " + MemberState.FOREIGN;
