@@ -112,7 +112,7 @@ def update_page(results, page):
     servers = "".join(
         table_row(row["workload"], METRICS[row["metric"]] + ("" if row["metric"] == "THREADS" else ", " + row["unit"]), *cells(row))
         for row in results.values() if "apache" in row)
-    head = "| workload | metric | Baton | Apache | ratio |\n|---|---|---:|---:|---:|\n"
+    head = "| Workload | Metric | Baton | Apache | Ratio |\n|---|---|---:|---:|---:|\n"
     page = replace_once(re.escape(head) + r"(?:\|.*\n)+", head + servers, page)
     lock = table_row("Apache", LOCK + ", 1/s", *cells(results[LOCK, "THROUGHPUT"])).rstrip()
     return replace_once(rf"\| Apache \| {LOCK}(?:[^|]*\|){{4}}", lock, page)

@@ -191,7 +191,7 @@ def readable_table(table):
     In other tables, long names may wrap after a dot or a slash.
     """
     titles = re.findall(r"<th\b[^>]*>([^<]*)</th>", table)
-    if len(titles) < 5 or titles[-1] != "description":
+    if len(titles) < 5 or titles[-1] != "Description":
         return re.sub(r"(?<=<code>)[^<]{40,}", lambda code: re.sub(r"(?<=\w[./])(?=\w)", "<wbr>", code[0]), table)
     labels = itertools.cycle(titles)
     labeled = re.sub(r"<td\b", lambda cell: f'<td data-label="{next(labels)}"', table)

@@ -14,7 +14,7 @@ class OptionsPageTest {
 
     private static String table() {
         StringBuilder out = new StringBuilder(
-                "\n| key | system property | default | allowed values | description |\n|---|---|---|---|---|\n");
+                "\n| Key | System property | Default | Allowed values | Description |\n|---|---|---|---|---|\n");
         OptionTable.rows().forEach(option -> out.append(row(option)));
         return out.append('\n').toString();
     }

@@ -24,7 +24,7 @@ class LimitsPageTest {
     }
 
     private static String table() {
-        return "\n| setting | why it has no effect |\n|---|---|\n" + String.join("\n", UnsupportedKeys.rows()) + "\n\n";
+        return "\n| Setting | Why it has no effect |\n|---|---|\n" + String.join("\n", UnsupportedKeys.rows()) + "\n\n";
     }
 
     private List<String> warnings(String key, String value) throws IOException {

@@ -50,7 +50,7 @@ class SpringPageTest {
                 sorted.put(property.get("name").asText(), property);
             }
         }
-        StringBuilder table = new StringBuilder("\n| property | default | description |\n|---|---|---|\n");
+        StringBuilder table = new StringBuilder("\n| Property | Default | Description |\n|---|---|---|\n");
         sorted.forEach((name, property) -> {
             String value = property.path("defaultValue").asText();
             table.append("| `").append(name).append("` | ");
@@ -73,7 +73,7 @@ class SpringPageTest {
             new JobMetrics("/x", Optional::empty).bindTo(registry);
             registry.forEachMeter(meter -> sorted.put(meter.getId().getName(), meter));
         }
-        StringBuilder table = new StringBuilder("\n| meter | tags | description |\n|---|---|---|\n");
+        StringBuilder table = new StringBuilder("\n| Meter | Tags | Description |\n|---|---|---|\n");
         sorted.forEach((name, meter) -> {
             table.append("| `").append(name).append("` | ");
             table.append(String.join(
@@ -89,7 +89,7 @@ class SpringPageTest {
     /** Each row is a module that starts an application with this version. */
     @Test
     void listsEveryTestedVersion() throws IOException {
-        StringBuilder table = new StringBuilder("\n| Spring Boot | Spring Cloud | artifact |\n|---|---|---|\n");
+        StringBuilder table = new StringBuilder("\n| Spring Boot | Spring Cloud | Artifact |\n|---|---|---|\n");
         List<Path> modules = new ArrayList<>();
         try (DirectoryStream<Path> found = Files.newDirectoryStream(VERSIONS, "boot-*")) {
             found.forEach(modules::add);
@@ -113,7 +113,7 @@ class SpringPageTest {
     /** The page shows the Javadoc of each auto-configuration. */
     @Test
     void listsEveryConfiguration() throws IOException {
-        StringBuilder table = new StringBuilder("\n| configuration | effect |\n|---|---|\n");
+        StringBuilder table = new StringBuilder("\n| Configuration | Effect |\n|---|---|\n");
         List<String> names = new ArrayList<>();
         for (Path module : MODULES) {
             names.addAll(Files.readAllLines(module.resolve("src/main/resources/META-INF/spring")

@@ -222,7 +222,7 @@ class ApacheAnswersTest {
         assertThat(missing)
                 .as("reasons without a missing series")
                 .allSatisfy((reason, names) -> assertThat(names).isNotEmpty());
-        StringBuilder page = new StringBuilder("\n| series | reason |\n|---|---|\n");
+        StringBuilder page = new StringBuilder("\n| Series | Reason |\n|---|---|\n");
         missing.forEach((reason, names) -> page.append("| ")
                 .append(String.join(", ", names))
                 .append(" | ")

@@ -48,7 +48,7 @@ class SiteIT {
         assertThat(site.resolve("source/" + SOURCE + "/index.html")).content().contains("com.example.orders");
         assertThat(site.resolve("docs/reference/server-options/index.html"))
                 .content()
-                .contains("<table class=\"records\">", "<td data-label=\"default\"><code>2181</code>");
+                .contains("<table class=\"records\">", "<td data-label=\"Default\"><code>2181</code>");
         assertThat(site.resolve("javadoc/element-list"))
                 .content()
                 .contains("dev.baton.client\n", "dev.baton.recipes.lock\n", "dev.baton.spring.annotation\n")

@@ -53,7 +53,7 @@ class FeaturesPageTest {
     void noFeatureNeedsMorePropertiesThanWithSpringCloudZookeeper() throws IOException {
         String page = Files.readString(PAGE);
         String guide = Files.readString(GUIDE);
-        String head = "| feature | Spring Cloud Zookeeper | Baton |\n|---|---|---|\n";
+        String head = "| Feature | Spring Cloud Zookeeper | Baton |\n|---|---|---|\n";
         assertThat(page).contains(head);
         String table = page.substring(page.indexOf(head) + head.length());
         table.substring(0, table.indexOf("\n\n")).lines().forEach(row -> {
