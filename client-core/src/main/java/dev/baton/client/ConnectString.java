@@ -33,7 +33,7 @@ record ConnectString(List<ServerAddress> servers, String chroot) {
         }
         List<ServerAddress> servers = new ArrayList<>();
         for (String item : hosts.split(",", -1)) {
-            // Templates leave extra commas, and ZooKeeper's client ignores them.
+            // Configuration templates often leave extra commas, and ZooKeeper's client ignores them.
             if (!item.isBlank()) {
                 servers.add(server(item.strip(), text));
             }

@@ -79,7 +79,7 @@ public final class TreeMirror {
     private final PendingStreamItems reports = new PendingStreamItems();
     /** The paths that are being read in response to an event. */
     private final Set<String> asking = new TreeSet<>();
-    /** The paths in {@link #asking} whose comparison waits for the reply to that read. */
+    /** The paths in {@link #asking} that are compared only once their pending read is answered. */
     private final Set<String> deferred = new TreeSet<>();
 
     /** The paths whose children the current comparison did not list, because their stats showed no change. */

@@ -91,7 +91,7 @@ final class ConfigStateJson {
         int percent;
         Set<String> labels = Set.of();
 
-        /** Ignores blank labels. If there are no others, it selects nobody, because no labels would mean everybody. */
+        /** Ignores blank labels. If there are no others, it selects nobody, because an empty set means everybody. */
         Audience toAudience() {
             Set<String> valid = new TreeSet<>(labels);
             valid.removeIf(String::isBlank);

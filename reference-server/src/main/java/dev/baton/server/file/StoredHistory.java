@@ -112,7 +112,7 @@ public final class StoredHistory {
         }
     }
 
-    /** Returns the content of the file with the identity of the ensemble, or null if there is none. */
+    /** Returns the content of the ensemble identity file, or null if there is none. */
     public @Nullable EnsembleRecord ensemble() throws IOException {
         return new EnsembleFile(dir).load();
     }

@@ -318,7 +318,7 @@ class ReleaseIT {
                         .failure())
                 .contains("Set baton.repository.url in tools/release/pom.xml");
         assertThat(workspace.run(ROOT, stage + "v99.0.0").failure()).contains("The tag needs '## 99.0.0'");
-        assertThat(workspace.run(ROOT, stage + "main").failure()).contains("'main' is no tag");
+        assertThat(workspace.run(ROOT, stage + "main").failure()).contains("'main' is not a release tag");
         assertThat(folder.resolve("stopped/repository")).doesNotExist();
     }
 

@@ -83,7 +83,7 @@ public final class ContentionMachine implements SessionEvents {
     /** Whether the timeout has expired, so that the participant is admitted only if it need not wait. */
     private boolean timedOut;
 
-    /** Whether to watch our own znode, because the participation has lasted long or has lost its connection. */
+    /** Whether to watch our own znode, because the attempt has taken a while or the connection was lost. */
     private boolean watchesOwnNode;
 
     /** Whether the server has confirmed the watch requested with {@link #ownTicket}. */

@@ -59,7 +59,7 @@ public final class KerberosInitiator implements SaslLogin {
     }
 
     /**
-     * Returns the login with the options of a JAAS entry. This checks the keytab, but gets no ticket, so a member can
+     * Creates a login from the options of a JAAS entry. This checks the keytab, but gets no ticket, so a member can
      * start before the KDC.
      *
      * @param where the section and the file that contain the entry

@@ -62,7 +62,7 @@ final class ClusterJobs implements BeanPostProcessor, Ordered, RecipeSource, Sma
     /** The runs in progress on this instance, with the names of their jobs. */
     private final Map<FencedLease, String> runs = new ConcurrentHashMap<>();
 
-    /** The runs whose call has not reached the job's method yet. */
+    /** The runs that have started but have not entered the job's method yet. */
     private final Set<FencedLease> starting = ConcurrentHashMap.newKeySet();
 
     private boolean running; // guarded by this

@@ -33,7 +33,7 @@ final class ProxyCheck {
         checkType(beans, name, type, annotation);
     }
 
-    /** Makes the checks that need no instance of the bean. */
+    /** Runs the checks that need no instance of the bean. */
     static void checkType(
             ConfigurableListableBeanFactory beans, String name, Class<?> type, Class<? extends Annotation> annotation) {
         checkInheritedImplementations(type, annotation);

@@ -17,7 +17,7 @@ final class EnvironmentUpdate {
     private final List<RefreshListener> listeners;
 
     /**
-     * The properties that this context's beans have last been given. The sources cannot tell, because a manual refresh
+     * The properties that this context's beans have last been given. The sources do not show this, because a manual refresh
      * changes them too, and so do the parent and child contexts that share them. Guarded by {@link #monitor}.
      */
     private final Map<ConfigSource, Map<String, String>> applied = new HashMap<>();
