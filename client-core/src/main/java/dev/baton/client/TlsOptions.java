@@ -128,8 +128,9 @@ public final class TlsOptions {
 
     private TlsOptions withFiles(@Nullable KeyFiles newKey, @Nullable KeyFiles newTrust) {
         if (values.contexts != null) {
-            throw new IllegalArgumentException("keys and trusted certificates cannot be combined with a supplied SSLContext;"
-                    + " configure them in that context");
+            throw new IllegalArgumentException(
+                    "keys and trusted certificates cannot be combined with a supplied SSLContext;"
+                            + " configure them in that context");
         }
         return with(v -> {
             v.key = newKey;

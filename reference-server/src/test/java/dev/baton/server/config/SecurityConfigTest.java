@@ -232,7 +232,8 @@ class SecurityConfigTest {
     void unusableFilesStopTheStart() throws IOException {
         Path broken = Files.writeString(dir.resolve("broken.pem"), "no key");
         String[] tls = {"client.portUnification=true", "ssl.clientAuth=none", "ssl.keyStore.location=" + broken};
-        assertNotStarted("Option ssl.keyStore.location: PEM file " + broken + " contains no private key in PEM format", tls);
+        assertNotStarted(
+                "Option ssl.keyStore.location: PEM file " + broken + " contains no private key in PEM format", tls);
         Path missing = dir.resolve("missing.p12");
         assertNotStarted(
                 "Option ssl.keyStore.location: PKCS12 file " + missing + " cannot be read: ",

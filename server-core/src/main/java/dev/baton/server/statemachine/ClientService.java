@@ -252,7 +252,11 @@ final class ClientService {
         if (prepared != null) {
             preparer.applied(prepared);
         }
-        Verify.that(tree.lastZxid() == entry.zxid(), "the tree must be at the zxid of the applied entry", tree.lastZxid(), entry.zxid());
+        Verify.that(
+                tree.lastZxid() == entry.zxid(),
+                "the tree must be at the zxid of the applied entry",
+                tree.lastZxid(),
+                entry.zxid());
         checkDigest(entry, prepared != null);
         context.digests.applied(entry.zxid());
         counters.commitCount++;
@@ -309,7 +313,11 @@ final class ClientService {
             return;
         }
         mismatchInLog = true;
-        Verify.that(!preparedHere, "the tree's digest must match the one that was prepared", tree.digest(), digest.treeDigest());
+        Verify.that(
+                !preparedHere,
+                "the tree's digest must match the one that was prepared",
+                tree.digest(),
+                digest.treeDigest());
         counters.digestMismatchCount++;
         long actual = tree.digest();
         context.out.report(events -> events.digestMismatch(entry.zxid(), digest.treeDigest(), actual));

@@ -370,7 +370,10 @@ final class Proposer {
         TxnHeader header = txn.entry().header();
         long zxid = header.zxid();
         Verify.that(
-                zxid == context.zab.nextZxid(), "proposals must be numbered without gaps", zxid, context.zab.nextZxid());
+                zxid == context.zab.nextZxid(),
+                "proposals must be numbered without gaps",
+                zxid,
+                context.zab.nextZxid());
         scratch.clear(SCRATCH_BYTES_KEPT);
         txn.entry().encode(scratch);
         byte[] entry = scratch.toByteArray();

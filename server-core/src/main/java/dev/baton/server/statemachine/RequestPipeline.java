@@ -170,7 +170,9 @@ final class RequestPipeline {
         if (connection == null || request == null || connection.ended()) {
             return;
         }
-        Verify.that(connection.queue.peek() == request, "a write must be at the head of its connection's queue when it is answered");
+        Verify.that(
+                connection.queue.peek() == request,
+                "a write must be at the head of its connection's queue when it is answered");
         dequeue(connection);
         OpRequest write = request.request();
         OpCode op = write.op();
@@ -258,7 +260,8 @@ final class RequestPipeline {
 
     /** Returns whether the session is still open, and renews it if so. */
     private boolean isHeard(ClientConnection connection) {
-        Session<ClientConnection> session = Verify.notNull(connection.session, "a ready connection must have a session");
+        Session<ClientConnection> session =
+                Verify.notNull(connection.session, "a ready connection must have a session");
         if (session.closing()) {
             // The connection will be closed before any reply could be sent.
             return false;
@@ -440,7 +443,8 @@ final class RequestPipeline {
                 replies.header(connection, head.xid, -1, ErrorCode.UNIMPLEMENTED.code(), null, head.sinceNanos);
                 context.connections.closeAfterFlush(connection, CloseReason.UNIMPLEMENTED);
             }
-            case WRITE, DEFERRED -> Verify.that(false, "this kind of request must not be answered from the queue: " + head.kind);
+            case WRITE, DEFERRED ->
+                Verify.that(false, "this kind of request must not be answered from the queue: " + head.kind);
         }
         return true;
     }

@@ -53,7 +53,8 @@ public record SnapshotPolicy(
                 || purgeIntervalMillis < 0
                 || oldStateBytesMax < 0
                 || treeCostMin < 0) {
-            throw new IllegalArgumentException("invalid snapshot policy: a threshold is negative, or too few snapshots are retained");
+            throw new IllegalArgumentException(
+                    "invalid snapshot policy: a threshold is negative, or too few snapshots are retained");
         }
     }
 

@@ -246,7 +246,8 @@ public final class SnapshotParser {
     private int lengthAt(int offset, int min) {
         int length = numbers.getInt(offset);
         if (length < min || length > lengthMax) {
-            throw new MalformedRecordException("invalid length " + length + " in the field " + field + " of a snapshot");
+            throw new MalformedRecordException(
+                    "invalid length " + length + " in the field " + field + " of a snapshot");
         }
         return length;
     }

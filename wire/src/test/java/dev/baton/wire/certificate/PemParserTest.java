@@ -106,7 +106,8 @@ class PemParserTest {
 
     @Test
     void whatIsNoKeyIsSaid() {
-        assertThatThrownBy(() -> PemParser.privateKey("nothing", null)).hasMessage("contains no private key in PEM format");
+        assertThatThrownBy(() -> PemParser.privateKey("nothing", null))
+                .hasMessage("contains no private key in PEM format");
         assertThatThrownBy(() -> PemParser.privateKey(block("EC PRIVATE KEY", new byte[] {1}), null))
                 .hasMessage("contains an EC key that is corrupt or has no named curve");
         assertThatThrownBy(() -> PemParser.privateKey(block("PRIVATE KEY", new byte[] {1}), null))

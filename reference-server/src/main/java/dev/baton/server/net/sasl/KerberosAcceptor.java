@@ -120,8 +120,7 @@ public final class KerberosAcceptor implements SaslMechanism {
         try {
             SaslServer server = Subject.doAs(subject, create);
             if (server == null) {
-                throw new SaslException(
-                        MECHANISM + " is not available in this JDK; add the module jdk.security.jgss");
+                throw new SaslException(MECHANISM + " is not available in this JDK; add the module jdk.security.jgss");
             }
             return server;
         } catch (PrivilegedActionException e) {

@@ -107,8 +107,8 @@ public final class KerberosInitiator implements SaslLogin {
 
     /** Describes a failure. Logs it at most once a minute, because this member keeps retrying the connection. */
     private String report(String missing, Throwable cause, String toCheck) {
-        String text = principal + " cannot obtain " + missing + ": " + SaslExchange.reasonOf(cause) + "; check "
-                + toCheck;
+        String text =
+                principal + " cannot obtain " + missing + ": " + SaslExchange.reasonOf(cause) + "; check " + toCheck;
         long now = System.currentTimeMillis();
         if (now >= nextReportMillis) {
             nextReportMillis = now + REPORT_INTERVAL_MILLIS;

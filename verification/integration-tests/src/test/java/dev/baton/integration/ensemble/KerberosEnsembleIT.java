@@ -144,7 +144,10 @@ class KerberosEnsembleIT {
             ensemble.kill(3);
             kdc.delete(stranger);
             ensemble.member(3).spawn();
-            awaitLine(ensemble, 3, "login failed cause=" + stranger + " cannot obtain a Kerberos ticket: Client not found");
+            awaitLine(
+                    ensemble,
+                    3,
+                    "login failed cause=" + stranger + " cannot obtain a Kerberos ticket: Client not found");
             assertThat(ensemble.member(3).serves()).isFalse();
             assertThat(ensemble.member(1).serves()).isTrue();
         }
