@@ -120,12 +120,11 @@ public final class KerberosAcceptor implements SaslMechanism {
         try {
             SaslServer server = Subject.doAs(subject, create);
             if (server == null) {
-                throw new SaslException(
-                        "this JDK has no " + MECHANISM + "; it is part of the module jdk.security.jgss");
+                throw new SaslException(MECHANISM + " is not available in this JDK; add the module jdk.security.jgss");
             }
             return server;
         } catch (PrivilegedActionException e) {
-            throw new SaslException("the exchange cannot start", e.getCause());
+            throw new SaslException("cannot start the Kerberos exchange", e.getCause());
         }
     }
 
