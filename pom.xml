@@ -762,6 +762,7 @@
                   <include>dev.baton.spring.embedded</include>
                   <include>dev.baton.spring.lock</include>
                   <include>dev.baton.spring.queue</include>
+                  <include>dev.baton.spring.recipes</include>
                   <include>dev.baton.spring.shedlock</include>
                   <include>dev.baton.spring.testcontainers</include>
                 </includes>

@@ -78,8 +78,8 @@ public final class TreeMirror {
     private final TreeCopy copy = new TreeCopy();
     private final PendingStreamItems reports = new PendingStreamItems();
     /** The paths that are being read in response to an event. */
-    private final Set<String> asking = new TreeSet<>();
-    /** The paths in {@link #asking} that are compared only once their pending read is answered. */
+    private final Set<String> pendingReads = new TreeSet<>();
+    /** The paths in {@link #pendingReads} that are compared only once their pending read is answered. */
     private final Set<String> deferred = new TreeSet<>();
 
     /** The paths whose children the current comparison did not list, because their stats showed no change. */
@@ -95,11 +95,11 @@ public final class TreeMirror {
     private Level level = Level.STALE;
     private long epoch;
     private boolean begun;
-    private int comparing;
+    private int pendingComparisons;
     private boolean failed;
     private boolean syncedOnce;
     private long zxid;
-    private long answerZxid;
+    private long replyZxid;
     private long completeZxid;
 
     /** Creates an empty copy. */
@@ -140,7 +140,7 @@ public final class TreeMirror {
 
     /** Returns whether the read triggered by an event for this znode is still in flight. */
     public boolean isReading(String path) {
-        return asking.contains(path);
+        return pendingReads.contains(path);
     }
 
     /** Returns the paths that the client was not permitted to read. Their descendants are unknown, too. */
@@ -150,7 +150,7 @@ public final class TreeMirror {
 
     /** Returns whether the copy is live and reflects all events so far. */
     public boolean isSettled() {
-        return level == Level.LIVE && asking.isEmpty();
+        return level == Level.LIVE && pendingReads.isEmpty();
     }
 
     /** Handles one input. */
@@ -160,7 +160,7 @@ public final class TreeMirror {
             case DOWN -> down(out);
             case WATCHING -> watching((TreeMirrorInput.Watching) input, out);
             case EVENT -> event((TreeMirrorInput.Event) input, out);
-            case ANSWER -> answer((TreeMirrorInput.Answer) input, out);
+            case ANSWER -> onReply((TreeMirrorInput.Answer) input, out);
             case RESUME -> {
                 compareNames(out);
                 finish(out);
@@ -171,7 +171,7 @@ public final class TreeMirror {
 
     private void up(boolean sameSession, List<TreeMirrorOutput> out) {
         newEpoch();
-        change(Level.RESYNCING, out);
+        setLevel(Level.RESYNCING, out);
         if (sameSession) {
             compareAll(out);
         } else {
@@ -181,16 +181,16 @@ public final class TreeMirror {
 
     private void down(List<TreeMirrorOutput> out) {
         newEpoch();
-        change(Level.STALE, out);
+        setLevel(Level.STALE, out);
     }
 
     private void newEpoch() {
         // Requests carry the epoch in which they were made, so this invalidates all replies still in flight.
         epoch++;
         begun = false;
-        comparing = 0;
+        pendingComparisons = 0;
         failed = false;
-        asking.clear();
+        pendingReads.clear();
         deferred.clear();
         uncompared.clear();
         unlisted.clear();
@@ -221,22 +221,22 @@ public final class TreeMirror {
         if (level == Level.STALE || !isInside(path)) {
             return;
         }
-        see(event.zxid());
+        advanceZxid(event.zxid());
         if (uncompared.remove(path)) { // the listing is older than the event, so apply it first
-            compared(path, NO_STAT, null, out);
+            onCompared(path, NO_STAT, null, out);
         }
         switch (event.type()) {
             case NODE_DELETED -> {
                 deleted(path, event.zxid());
                 if (scope.isChildren()) {
-                    ask(path, out);
+                    readAfterEvent(path, out);
                 }
             }
             case NODE_CREATED -> {
                 copy.countChildren(path, 1);
-                touched(ChangeType.CREATED, path, event.zxid(), out);
+                onChanged(ChangeType.CREATED, path, event.zxid(), out);
             }
-            case NODE_DATA_CHANGED -> touched(ChangeType.DATA_CHANGED, path, event.zxid(), out);
+            case NODE_DATA_CHANGED -> onChanged(ChangeType.DATA_CHANGED, path, event.zxid(), out);
             default -> {
                 // a recursive watch receives no other event types
             }
@@ -262,25 +262,25 @@ public final class TreeMirror {
         }
     }
 
-    private void touched(ChangeType type, String path, long eventZxid, List<TreeMirrorOutput> out) {
+    private void onChanged(ChangeType type, String path, long eventZxid, List<TreeMirrorOutput> out) {
         if (scope != Scope.CHILD_NAMES) {
             reports.open(type, path, eventZxid);
-            ask(path, out);
+            readAfterEvent(path, out);
         } else if (type == ChangeType.CREATED) {
             copy.put(path, NO_STAT, null, 0);
             reports.add(new Change(syncedOnce ? type : ChangeType.PRESENT, path, eventZxid, NO_STAT, null));
         }
     }
 
-    private void ask(String path, List<TreeMirrorOutput> out) {
-        if (asking.add(path)) {
-            out.add(new TreeMirrorOutput.Ask(epoch, read, path, false));
+    private void readAfterEvent(String path, List<TreeMirrorOutput> out) {
+        if (pendingReads.add(path)) {
+            out.add(TreeMirrorOutput.Ask.afterEvent(epoch, read, path));
         }
     }
 
     /** Handles the reply to a read that was triggered by an event. */
-    private void followed(String path, @Nullable Stat stat, byte @Nullable [] data) {
-        asking.remove(path);
+    private void onEventRead(String path, @Nullable Stat stat, byte @Nullable [] data) {
+        pendingReads.remove(path);
         deferred.remove(path);
         if (scope == Scope.CHILD_NAMES) {
             return; // without stats or data, the events have already reported every change
@@ -295,28 +295,28 @@ public final class TreeMirror {
         }
         TreeCopy.Node before = copy.get(path);
         // A different znode at the same path means that the old one was deleted without an event reaching us.
-        boolean anotherLife = before != null && !isSameZnode(before.stat(), stat);
-        if (anotherLife) {
+        boolean recreated = before != null && !isSameZnode(before.stat(), stat);
+        if (recreated) {
             forget(path, stat.czxid());
             before = null;
         }
         // If the mirror received the znode's creation event, it has missed none of its changes. A new znode without
         // that event is not in its parent's count of child changes yet, so add it.
-        boolean wholeLifeSeen = before == null && reports.beginsWithCreation(path);
-        if (before == null && !anotherLife && !wholeLifeSeen) {
+        boolean creationSeen = before == null && reports.beginsWithCreation(path);
+        if (before == null && !recreated && !creationSeen) {
             copy.countChildren(path, 1);
         }
         if (before == null && level == Level.RESYNCING) {
-            tellIfRoot(path);
+            reportGapIfRoot(path);
         }
         // During the initial load, report the current state instead of changes to a znode that nobody has seen yet.
         if (before == null && !syncedOnce) {
             reports.drop(path);
             reports.add(new Change(ChangeType.PRESENT, path, stat.mzxid(), stat, data));
-        } else if (before == null && !wholeLifeSeen) {
+        } else if (before == null && !creationSeen) {
             // Another client created the znode during the disconnection and has changed it since.
             reports.drop(path);
-            reports.add(gap(path, completeZxid, answerZxid));
+            reports.add(gap(path, completeZxid, replyZxid));
             reports.add(new Change(ChangeType.CREATED, path, stat.czxid(), stat, data));
         } else {
             // Each data change increments the version and sends an event, so a mismatch means that events were missed.
@@ -327,7 +327,7 @@ public final class TreeMirror {
             }
             reports.resolve(path, stat, data);
         }
-        copy.put(path, stat, data, childOps(before, wholeLifeSeen, stat));
+        copy.put(path, stat, data, childOps(before, creationSeen, stat));
     }
 
     /**
@@ -335,8 +335,8 @@ public final class TreeMirror {
      * if the mirror is live or has seen the znode's creation. Otherwise the previous count is kept, so that the
      * comparison still detects the child changes that were missed.
      */
-    private int childOps(TreeCopy.@Nullable Node before, boolean wholeLifeSeen, Stat stat) {
-        if (level == Level.LIVE || wholeLifeSeen) {
+    private int childOps(TreeCopy.@Nullable Node before, boolean creationSeen, Stat stat) {
+        if (level == Level.LIVE || creationSeen) {
             return stat.cversion();
         }
         return before == null ? TreeCopy.UNLISTED : before.childOps();
@@ -354,8 +354,8 @@ public final class TreeMirror {
     }
 
     private void list(String path, List<TreeMirrorOutput> out) {
-        comparing++;
-        out.add(new TreeMirrorOutput.Ask(epoch, What.CHILDREN, path, true));
+        pendingComparisons++;
+        out.add(TreeMirrorOutput.Ask.forComparison(epoch, What.CHILDREN, path));
     }
 
     private void compare(String path, List<TreeMirrorOutput> out) {
@@ -363,28 +363,28 @@ public final class TreeMirror {
             uncompared.add(path);
             return;
         }
-        comparing++;
+        pendingComparisons++;
         // Data reads can be batched and stat reads cannot, so reading the data is cheaper even if it is already known.
-        out.add(new TreeMirrorOutput.Ask(epoch, read, path, true));
+        out.add(TreeMirrorOutput.Ask.forComparison(epoch, read, path));
     }
 
     private void compareNames(List<TreeMirrorOutput> out) {
         for (int i = 0; i < namesPerStep && !uncompared.isEmpty(); i++) {
             String path = uncompared.first();
             uncompared.remove(path);
-            compared(path, NO_STAT, null, out);
+            onCompared(path, NO_STAT, null, out);
         }
         if (!uncompared.isEmpty()) {
             out.add(new TreeMirrorOutput.Yield());
         }
     }
 
-    private void answer(TreeMirrorInput.Answer answer, List<TreeMirrorOutput> out) {
+    private void onReply(TreeMirrorInput.Answer answer, List<TreeMirrorOutput> out) {
         TreeMirrorOutput.Ask ask = answer.ask();
         if (ask.epoch() != epoch) {
             return;
         }
-        answerZxid = answer.zxid();
+        replyZxid = answer.zxid();
         if (answer.denied()) {
             denied.put(ask.path(), epoch);
         } else if (!answer.failed()) {
@@ -393,9 +393,9 @@ public final class TreeMirror {
         if (answer.failed() || (answer.denied() && ask.path().equals(root))) {
             failed = true;
         } else if (!ask.forSync()) {
-            followed(ask.path(), answer.stat(), answer.data());
+            onEventRead(ask.path(), answer.stat(), answer.data());
         } else if (answer.stat() == null) {
-            if (!leftToEvent(ask.path())) {
+            if (!deferIfReading(ask.path())) {
                 boolean expected = copy.get(ask.path()) != null;
                 forget(ask.path());
                 if (expected && !ask.path().equals(root) && unlisted.remove(ZnodePath.parent(ask.path()))) {
@@ -404,24 +404,24 @@ public final class TreeMirror {
                     list(ZnodePath.parent(ask.path()), out);
                 }
             }
-            tellIfRoot(ask.path());
+            reportGapIfRoot(ask.path());
         } else if (ask.what() == What.CHILDREN) {
             listed(ask.path(), answer.stat(), answer.names(), out);
         } else {
-            compared(ask.path(), answer.stat(), answer.data(), out);
+            onCompared(ask.path(), answer.stat(), answer.data(), out);
         }
-        comparing -= ask.forSync() ? 1 : 0;
+        pendingComparisons -= ask.forSync() ? 1 : 0;
         finish(out);
     }
 
-    private void compared(String path, Stat stat, byte @Nullable [] data, List<TreeMirrorOutput> out) {
+    private void onCompared(String path, Stat stat, byte @Nullable [] data, List<TreeMirrorOutput> out) {
         TreeCopy.Node before = copy.get(path);
         TreeCopy.Node same = before != null && isSameZnode(before.stat(), stat) ? before : null;
         // If an event has triggered a read of this znode, leave it to that reply to report the change.
         if (same != null && isSameWrite(same.stat(), stat) && Arrays.equals(same.data(), data)) {
             copy.put(path, stat, same.data(), same.childOps());
-        } else if (scope == Scope.CHILD_NAMES || !leftToEvent(path)) {
-            tellMoved(path, same, stat, data);
+        } else if (scope == Scope.CHILD_NAMES || !deferIfReading(path)) {
+            reportChanged(path, same, stat, data);
         }
         if (scope.isChildren()) {
             return;
@@ -445,14 +445,14 @@ public final class TreeMirror {
      * Reports a gap for the root after a disconnection, and does nothing for other paths. The root may have been
      * created and deleted unnoticed, because the copy does not include its parent, whose stat would reveal that.
      */
-    private void tellIfRoot(String path) {
+    private void reportGapIfRoot(String path) {
         if (syncedOnce && path.equals(root)) {
-            reports.add(gap(path, completeZxid, answerZxid));
+            reports.add(gap(path, completeZxid, replyZxid));
         }
     }
 
-    private boolean leftToEvent(String path) {
-        boolean left = asking.contains(path);
+    private boolean deferIfReading(String path) {
+        boolean left = pendingReads.contains(path);
         if (left) {
             deferred.add(path);
         }
@@ -460,12 +460,12 @@ public final class TreeMirror {
     }
 
     /** Reports a znode that has changed. If it was deleted and recreated, reports both changes. */
-    private void tellMoved(String path, TreeCopy.@Nullable Node before, Stat stat, byte @Nullable [] data) {
-        boolean anotherLife = before == null && copy.get(path) != null;
-        if (anotherLife) {
+    private void reportChanged(String path, TreeCopy.@Nullable Node before, Stat stat, byte @Nullable [] data) {
+        boolean recreated = before == null && copy.get(path) != null;
+        if (recreated) {
             forget(path, stat.czxid());
         }
-        if (before == null && !anotherLife) {
+        if (before == null && !recreated) {
             copy.countChildren(path, 1);
         }
         if (!syncedOnce) {
@@ -474,7 +474,7 @@ public final class TreeMirror {
             return;
         }
         if (before == null) {
-            tellIfRoot(path);
+            reportGapIfRoot(path);
         }
         // The change reported below accounts for one version, or for version 0 of a new znode. Any others were missed.
         int unseen =
@@ -511,7 +511,7 @@ public final class TreeMirror {
         // cversion counts every creation and deletion of a child. If it does not match the differences found, a child
         // came and went during the disconnection.
         if (syncedOnce && stat.cversion() - known != differing) {
-            reports.add(gap(path, completeZxid, answerZxid));
+            reports.add(gap(path, completeZxid, replyZxid));
         }
         if (self != null && isSameZnode(self.stat(), stat)) {
             boolean sameData = isSameWrite(self.stat(), stat);
@@ -535,14 +535,17 @@ public final class TreeMirror {
      */
     private void forget(String path, long olderThanZxid) {
         for (TreeCopy.Gone gone : copy.removeSubtree(path, olderThanZxid)) {
-            reports.add(gap(gone.path(), gone.node().stat().mzxid(), answerZxid));
+            reports.add(gap(gone.path(), gone.node().stat().mzxid(), replyZxid));
             reports.add(new Change(ChangeType.DELETED, gone.path(), Change.ZXID_UNKNOWN, null, null));
         }
     }
 
     private void finish(List<TreeMirrorOutput> out) {
-        boolean compared =
-                begun && comparing == 0 && deferred.isEmpty() && uncompared.isEmpty() && level == Level.RESYNCING;
+        boolean compared = begun
+                && pendingComparisons == 0
+                && deferred.isEmpty()
+                && uncompared.isEmpty()
+                && level == Level.RESYNCING;
         if (compared && !failed) {
             // Keep only the paths that were still unreadable in this comparison.
             denied.values().removeIf(attempt -> attempt != epoch);
@@ -552,20 +555,20 @@ public final class TreeMirror {
         }
         if (failed) {
             newEpoch();
-            change(Level.RESYNCING, out);
+            setLevel(Level.RESYNCING, out);
             out.add(new TreeMirrorOutput.Retry());
         } else if (compared) {
             unlisted.clear();
-            if (answerZxid < completeZxid) { // the ensemble was restored or rebuilt
+            if (replyZxid < completeZxid) { // the ensemble was restored or rebuilt
                 completeZxid = 0;
                 zxid = 0;
             }
-            see(answerZxid);
+            advanceZxid(replyZxid);
             reports.add(new StreamItem.Resynced(completeZxid, zxid));
             syncedOnce = true;
             completeZxid = zxid;
             reports.flush(out);
-            change(Level.LIVE, out);
+            setLevel(Level.LIVE, out);
         }
     }
 
@@ -586,7 +589,7 @@ public final class TreeMirror {
         return known.mzxid() == read.mzxid() && known.mtime() == read.mtime();
     }
 
-    private void see(long newZxid) {
+    private void advanceZxid(long newZxid) {
         zxid = Math.max(zxid, newZxid);
         if (level == Level.LIVE) {
             completeZxid = zxid;
@@ -602,7 +605,7 @@ public final class TreeMirror {
                 || (path.startsWith(root) && path.charAt(root.length()) == '/');
     }
 
-    private void change(Level next, List<TreeMirrorOutput> out) {
+    private void setLevel(Level next, List<TreeMirrorOutput> out) {
         if (level != next) {
             level = next;
             out.add(new TreeMirrorOutput.Level(next));

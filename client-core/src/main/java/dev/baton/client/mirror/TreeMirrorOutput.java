@@ -39,6 +39,14 @@ public sealed interface TreeMirrorOutput {
      * @param forSync whether the read is part of a comparison, and not the result of an event
      */
     record Ask(long epoch, What what, String path, boolean forSync) implements TreeMirrorOutput {
+        static Ask afterEvent(long epoch, What what, String path) {
+            return new Ask(epoch, what, path, false);
+        }
+
+        static Ask forComparison(long epoch, What what, String path) {
+            return new Ask(epoch, what, path, true);
+        }
+
         @Override
         public Kind kind() {
             return Kind.ASK;

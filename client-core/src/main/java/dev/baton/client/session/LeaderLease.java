@@ -33,15 +33,15 @@ final class LeaderLease {
     /**
      * The size of the ring. Entries are at least {@code timeout / CONTACTS_MAX} apart, so it covers a whole timeout.
      */
-    private static final int CONTACTS_MAX = 64;
+    private static final int REPLIES_MAX = 64;
 
     private static final long NONE = -1;
 
     // A ring of answered requests, oldest first. Entries below index "reported" have reached stage 2, and those below
     // "proven" have reached stage 3.
-    private final long[] sentNanos = new long[CONTACTS_MAX];
-    private final long[] answeredNanos = new long[CONTACTS_MAX];
-    private final long[] reportedNanos = new long[CONTACTS_MAX];
+    private final long[] sentNanos = new long[REPLIES_MAX];
+    private final long[] answeredNanos = new long[REPLIES_MAX];
+    private final long[] reportedNanos = new long[REPLIES_MAX];
     private long count;
     private long reported;
     private long proven;
@@ -79,15 +79,15 @@ final class LeaderLease {
     /** Records any reply from the connected server (stage 1). */
     void contact(long sentAtNanos, long nowNanos) {
         // Sample the replies to keep the ring small. Skipping one can only make the lease shorter, never unsafe.
-        if (count > 0 && nowNanos - answeredNanos[slot(count - 1)] < timeoutNanos / CONTACTS_MAX) {
+        if (count > 0 && nowNanos - answeredNanos[slot(count - 1)] < timeoutNanos / REPLIES_MAX) {
             return;
         }
         sentNanos[slot(count)] = sentAtNanos;
         answeredNanos[slot(count)] = nowNanos;
         count++;
         // Skip entries that the ring has overwritten. They are a full timeout old and could not extend the lease.
-        reported = Math.max(reported, count - CONTACTS_MAX);
-        proven = Math.max(proven, count - CONTACTS_MAX);
+        reported = Math.max(reported, count - REPLIES_MAX);
+        proven = Math.max(proven, count - REPLIES_MAX);
     }
 
     /** Records a reply that came through a leader, possibly a deposed one (stage 2). */
@@ -135,6 +135,6 @@ final class LeaderLease {
     }
 
     private static int slot(long index) {
-        return (int) (index % CONTACTS_MAX);
+        return (int) (index % REPLIES_MAX);
     }
 }

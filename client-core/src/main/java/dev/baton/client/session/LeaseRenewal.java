@@ -120,8 +120,7 @@ final class LeaseRenewal {
         }
         // Warn only about the first of a series of rejections.
         if (!accepted && !failing) {
-            out.add(new SessionOutput.Trace(
-                    true,
+            out.add(SessionOutput.Trace.warn(
                     "the server rejected the " + (phase == Phase.SYNCING ? "sync" : "transaction")
                             + " that renews the session lease; locks and leaderships are suspended when the lease"
                             + " runs out. Check whether the ensemble is overloaded or throttles this client"));

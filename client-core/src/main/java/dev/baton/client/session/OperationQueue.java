@@ -262,7 +262,7 @@ final class OperationQueue {
             throw e;
         }
         for (Operation operation : batch) {
-            sent(operation, nextXid, OpCode.MULTI_READ, nowNanos);
+            markSent(operation, nextXid, OpCode.MULTI_READ, nowNanos);
             operation.requiredOp = OpCode.MULTI_READ;
             operation.isolated = features.isSuspect(OpCode.MULTI_READ);
             inFlight.addLast(operation);
@@ -305,7 +305,7 @@ final class OperationQueue {
                     out);
             return;
         }
-        sent(operation, xid, request.op(), nowNanos);
+        markSent(operation, xid, request.op(), nowNanos);
         operation.sentBytes = size;
         operation.requiredOp = ServerFeatures.neededBy(request);
         if (operation.isAuth()) {
@@ -316,7 +316,7 @@ final class OperationQueue {
         }
     }
 
-    private static void sent(Operation operation, int xid, OpCode wireOp, long nowNanos) {
+    private static void markSent(Operation operation, int xid, OpCode wireOp, long nowNanos) {
         operation.xid = xid;
         operation.wireOp = wireOp;
         operation.batchSize = 1;
@@ -438,7 +438,7 @@ final class OperationQueue {
      * Schedules the next step of resolving an operation, ahead of all other operations. With the step {@code NONE}, the
      * original request is sent.
      */
-    void resolveOn(Operation operation, Operation.Resolution step) {
+    void continueResolving(Operation operation, Operation.Resolution step) {
         operation.resolution = step;
         resolving = step == Operation.Resolution.NONE ? null : operation;
         operation.stage = Operation.Stage.WAITING;
@@ -544,7 +544,7 @@ final class OperationQueue {
      * Fails the operations that have timed out. Those already sent keep their place in the queue, because their replies
      * will still arrive and are matched by position.
      */
-    void scanDeadlines(long nowNanos, long zxid, String situation, SessionOutbox out) {
+    void scanDeadlines(long nowNanos, long zxid, String clientState, SessionOutbox out) {
         long earliest = Long.MAX_VALUE;
         for (Deque<Operation> queue : List.of(authSent, inFlight, priority, waiting)) {
             Iterator<Operation> each = queue.iterator();
@@ -561,7 +561,7 @@ final class OperationQueue {
                 if (operation == resolving) {
                     resolving = null;
                 }
-                fail(operation, deadlineExceeded(operation, zxid, situation), out);
+                fail(operation, deadlineExceeded(operation, zxid, clientState), out);
                 if (!awaitsReply) {
                     each.remove();
                 }
@@ -571,8 +571,8 @@ final class OperationQueue {
         nextScanNanos = earliest == Long.MAX_VALUE ? earliest : Math.max(earliest, nowNanos + SCAN_INTERVAL_NANOS);
     }
 
-    private static DeadlineExceededException deadlineExceeded(Operation operation, long zxid, String situation) {
+    private static DeadlineExceededException deadlineExceeded(Operation operation, long zxid, String clientState) {
         return new DeadlineExceededException(
-                operation.context(zxid), operation.applied(), operation.everSent, situation);
+                operation.context(zxid), operation.applied(), operation.everSent, clientState);
     }
 }

@@ -99,7 +99,7 @@ final class ReplyHandler {
         if (unimplemented) {
             // Apache ZooKeeper sends this reply immediately, ahead of earlier replies, and then closes the connection.
             // So look the operation up by xid before the order check below, which may fail.
-            refused(operations.inFlight(header.xid()), zxid, out);
+            failUnsupported(operations.inFlight(header.xid()), zxid, out);
         }
         Operation operation = match(header.xid());
         if (operation == null) {
@@ -118,12 +118,12 @@ final class ReplyHandler {
         }
         if (operation.batchSize > 1) {
             keepalive.answered(operation.sentNanos);
-            return bundleAnswered(operations.answeredBatch(), code, body, zxid, out);
+            return onBatchReply(operations.answeredBatch(), code, body, zxid, out);
         }
         operations.answered();
         keepalive.answered(operation.sentNanos);
-        if (endsSession(code)) {
-            expire(operation, code, zxid, out);
+        if (meansSessionExpired(code)) {
+            failAsExpired(operation, code, zxid, out);
             return ReplyEffect.SESSION_GONE;
         }
         keepalive.updateLease(operation, code, body, out);
@@ -134,14 +134,14 @@ final class ReplyHandler {
             return ReplyEffect.NONE;
         }
         if (operation.isInternal()) {
-            return internalAnswer(operation, code, body);
+            return onInternalReply(operation, code, body);
         }
         try {
             switch (operation.resolution) {
-                case NONE -> answer(operation, code, body, zxid, out);
-                case NEEDED, CHECKING_QUORUM -> synced(operation, code, zxid, out);
-                case LISTING -> listed(operation, code, body, zxid, out);
-                case READING_STAT -> stated(operation, code, body, zxid, out);
+                case NONE -> completeOrFail(operation, code, body, zxid, out);
+                case NEEDED, CHECKING_QUORUM -> onQuorumCheckReply(operation, code, zxid, out);
+                case LISTING -> onListingReply(operation, code, body, zxid, out);
+                case READING_STAT -> onStatReply(operation, code, body, zxid, out);
                 // The server answered the probe, so it supports this kind of create. The create whose reply was lost
                 // may therefore have been executed.
                 case PROBING_CREATE ->
@@ -151,7 +151,7 @@ final class ReplyHandler {
                             out);
                 case PROBING_WATCH_MODES -> {
                     watches.probed(code);
-                    operations.resolveOn(operation, Operation.Resolution.NONE);
+                    operations.continueResolving(operation, Operation.Resolution.NONE);
                 }
             }
             return ReplyEffect.NONE;
@@ -167,7 +167,7 @@ final class ReplyHandler {
     }
 
     /** Fails an operation that the server does not support. Batched reads are retried one by one instead. */
-    private void refused(@Nullable Operation operation, long zxid, SessionOutbox out) {
+    private void failUnsupported(@Nullable Operation operation, long zxid, SessionOutbox out) {
         if (operation == null || operation.isInternal()) {
             return;
         }
@@ -179,7 +179,7 @@ final class ReplyHandler {
     }
 
     /** Handles the reply to a batch of reads. */
-    private ReplyEffect bundleAnswered(
+    private ReplyEffect onBatchReply(
             List<Operation> batch, ErrorCode code, WireReader body, long zxid, SessionOutbox out) {
         if (code == ErrorCode.UNIMPLEMENTED) {
             operations.resend(batch);
@@ -191,13 +191,13 @@ final class ReplyHandler {
                 return ReplyEffect.NONE;
             }
             for (Operation operation : batch) {
-                if (endsSession(code)) {
-                    expire(operation, code, zxid, out);
+                if (meansSessionExpired(code)) {
+                    failAsExpired(operation, code, zxid, out);
                 } else if (!operation.isDone()) {
                     OperationQueue.fail(operation, ServerErrorException.of(code, operation.context(zxid)), out);
                 }
             }
-            return endsSession(code) ? ReplyEffect.SESSION_GONE : ReplyEffect.NONE;
+            return meansSessionExpired(code) ? ReplyEffect.SESSION_GONE : ReplyEffect.NONE;
         } catch (MalformedRecordException e) {
             violation = "a malformed reply to a batch of reads: " + e.getMessage();
             for (Operation operation : batch) {
@@ -216,11 +216,11 @@ final class ReplyHandler {
         }
     }
 
-    private static boolean endsSession(ErrorCode code) {
+    private static boolean meansSessionExpired(ErrorCode code) {
         return code == ErrorCode.SESSION_EXPIRED || code == ErrorCode.UNKNOWN_SESSION;
     }
 
-    private static void expire(Operation operation, ErrorCode code, long zxid, SessionOutbox out) {
+    private static void failAsExpired(Operation operation, ErrorCode code, long zxid, SessionOutbox out) {
         if (!operation.isDone()) {
             // The server rejected this request, so it changed nothing. But if the request was only a lookup, the
             // original create may still have been applied.
@@ -299,7 +299,7 @@ final class ReplyHandler {
         return operation;
     }
 
-    private ReplyEffect internalAnswer(Operation operation, ErrorCode code, WireReader body) {
+    private ReplyEffect onInternalReply(Operation operation, ErrorCode code, WireReader body) {
         if (operation.isCloseSession()) {
             return ReplyEffect.CLOSED;
         }
@@ -326,7 +326,7 @@ final class ReplyHandler {
         return ReplyEffect.NONE;
     }
 
-    private void answer(Operation operation, ErrorCode code, WireReader body, long zxid, SessionOutbox out) {
+    private void completeOrFail(Operation operation, ErrorCode code, WireReader body, long zxid, SessionOutbox out) {
         if (code == ErrorCode.OK) {
             OpResponse response = operation.wireOp().decodeResponse(body);
             if (response instanceof GetData.Response read) {
@@ -386,18 +386,18 @@ final class ReplyHandler {
      * Handles the reply to the quorum check for a protected create whose reply was lost. By now, this server has either
      * applied the create or never will.
      */
-    private void synced(Operation operation, ErrorCode code, long zxid, SessionOutbox out) {
+    private void onQuorumCheckReply(Operation operation, ErrorCode code, long zxid, SessionOutbox out) {
         if (code == ErrorCode.OK) {
-            operations.resolveOn(operation, Operation.Resolution.LISTING);
+            operations.continueResolving(operation, Operation.Resolution.LISTING);
         } else {
-            unresolved(operation, code, zxid, out);
+            failWithUnknownOutcome(operation, code, zxid, out);
         }
     }
 
     /** Looks among the parent's children for the znode of a create whose reply was lost. */
-    private void listed(Operation operation, ErrorCode code, WireReader body, long zxid, SessionOutbox out) {
+    private void onListingReply(Operation operation, ErrorCode code, WireReader body, long zxid, SessionOutbox out) {
         if (code != ErrorCode.OK && code != ErrorCode.NO_NODE) {
-            unresolved(operation, code, zxid, out);
+            failWithUnknownOutcome(operation, code, zxid, out);
             return;
         }
         String found = code == ErrorCode.OK
@@ -405,25 +405,25 @@ final class ReplyHandler {
                 : null;
         if (found == null) {
             // The znode does not exist and the lost create can no longer take effect, so it is safe to send it again.
-            operations.resolveOn(operation, Operation.Resolution.NONE);
+            operations.continueResolving(operation, Operation.Resolution.NONE);
         } else {
             operation.resolvedPath = ZnodePath.child(ZnodePath.parent(operation.serverPathOrRoot()), found);
-            operations.resolveOn(operation, Operation.Resolution.READING_STAT);
+            operations.continueResolving(operation, Operation.Resolution.READING_STAT);
         }
     }
 
-    private void stated(Operation operation, ErrorCode code, WireReader body, long zxid, SessionOutbox out) {
+    private void onStatReply(Operation operation, ErrorCode code, WireReader body, long zxid, SessionOutbox out) {
         if (code == ErrorCode.NO_NODE && isEphemeral((CreateRequest) operation.request())) {
             // The znode was deleted after the listing, so create it again. A persistent znode may be a message that
             // another client has consumed, and must not be created twice.
-            operations.resolveOn(operation, Operation.Resolution.NONE);
+            operations.continueResolving(operation, Operation.Resolution.NONE);
         } else if (code == ErrorCode.OK) {
             Stat stat = Exists.Response.read(body).stat();
             operations.finishResolving(operation);
             String path = Objects.requireNonNull(operation.resolvedPath);
             complete(operation, new Create2.Response(path, stat), zxid, out);
         } else {
-            unresolved(operation, code, zxid, out);
+            failWithUnknownOutcome(operation, code, zxid, out);
         }
     }
 
@@ -432,7 +432,7 @@ final class ReplyHandler {
                 || create.flags() == CreateMode.EPHEMERAL_SEQUENTIAL.flag();
     }
 
-    private void unresolved(Operation operation, ErrorCode code, long zxid, SessionOutbox out) {
+    private void failWithUnknownOutcome(Operation operation, ErrorCode code, long zxid, SessionOutbox out) {
         operations.finishResolving(operation);
         String why = "the reply was lost, and looking for the znode failed with " + code;
         OperationQueue.fail(operation, new OutcomeUnknownException(operation.context(zxid), why), out);

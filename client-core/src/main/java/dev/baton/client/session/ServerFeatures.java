@@ -187,10 +187,8 @@ final class ServerFeatures {
         largeCloses++;
         if (largeCloses >= CLOSES_MAX) {
             rejectedBytes = requestBytes;
-            out.add(new SessionOutput.Trace(
-                    true,
-                    "the server keeps closing the connection on requests of " + requestBytes
-                            + " bytes; its jute.maxbuffer is probably lower than the client's maxFrameBytes"));
+            out.add(SessionOutput.Trace.warn("the server keeps closing the connection on requests of " + requestBytes
+                    + " bytes; its jute.maxbuffer is probably lower than the client's maxFrameBytes"));
         }
     }
 
@@ -203,11 +201,9 @@ final class ServerFeatures {
                 markMissing(op, out);
             }
         } else if (closes.merge(op, 1, Integer::sum) == 2 * CLOSES_MAX) {
-            out.add(new SessionOutput.Trace(
-                    true,
-                    "the server keeps closing the connection without answering "
-                            + op.spec().userName() + " (opcode " + op.code()
-                            + "); the client requires the operations of ZooKeeper 3.6"));
+            out.add(SessionOutput.Trace.warn("the server keeps closing the connection without answering "
+                    + op.spec().userName() + " (opcode " + op.code()
+                    + "); the client requires the operations of ZooKeeper 3.6"));
         }
     }
 
@@ -215,7 +211,7 @@ final class ServerFeatures {
         answered.remove(op);
         closes.remove(op);
         if (missing.add(op)) {
-            out.add(new SessionOutput.Trace(true, "the server does not support " + nameOf(op)));
+            out.add(SessionOutput.Trace.warn("the server does not support " + nameOf(op)));
         }
     }
 }

@@ -30,8 +30,7 @@ final class SessionDiagnostics {
     void reportShorterTimeout(int granted, SessionOutbox out) {
         if (granted < askedMillis && !shorterTimeoutTold) {
             shorterTimeoutTold = true;
-            out.add(new SessionOutput.Trace(
-                    true,
+            out.add(SessionOutput.Trace.warn(
                     "the server granted a shorter session timeout: asked=" + askedMillis + "ms granted=" + granted
                             + "ms; raise maxSessionTimeout on the servers or request a shorter timeout"));
         }
@@ -46,8 +45,7 @@ final class SessionDiagnostics {
         // Do not warn if the zxid's counter is 0. A new leader reports the start of its epoch as its zxid, but that is
         // not a transaction, so its followers can legitimately have a lower one.
         if ((int) earlierZxid != 0) {
-            out.add(new SessionOutput.Trace(
-                    true,
+            out.add(SessionOutput.Trace.warn(
                     "zxids went backwards from 0x" + Long.toHexString(earlierZxid) + " to 0x" + Long.toHexString(zxid)
                             + " on server " + server + ", and so did fencing tokens: resources that remember the old"
                             + " tokens will reject new lock holders. The ensemble was rebuilt or restored, or "
@@ -60,8 +58,7 @@ final class SessionDiagnostics {
         long silentMillis = silentNanos / NANOS_PER_MILLI;
         // A follower reports activity to the leader with a delay, so expiry shortly before the timeout is normal.
         if (silentMillis < grantedMillis * 3L / 4) {
-            out.add(new SessionOutput.Trace(
-                    true,
+            out.add(SessionOutput.Trace.warn(
                     "server " + host + " does not know session 0x" + Long.toHexString(sessionId)
                             + ", which was active " + silentMillis + " ms ago and has a timeout of " + grantedMillis
                             + " ms. Someone closed it, it was a local session, the ensemble was restored, or "

@@ -98,15 +98,15 @@ public final class SessionMachine {
                     connection.dial(nowNanos, timeoutNanos(), out);
                 }
             }
-            case TRANSPORT_UP -> transportUp((SessionInput.TransportUp) input, nowNanos, out);
-            case TRANSPORT_DOWN -> transportDown((SessionInput.TransportDown) input, nowNanos, out);
-            case HOSTS -> hostsChanged(((SessionInput.Hosts) input).hosts(), nowNanos);
-            case PROBED -> probed((SessionInput.Probed) input);
-            case SASL_TOKEN -> saslToken((SessionInput.SaslToken) input, nowNanos, out);
+            case TRANSPORT_UP -> onTransportUp((SessionInput.TransportUp) input, nowNanos, out);
+            case TRANSPORT_DOWN -> onTransportDown((SessionInput.TransportDown) input, nowNanos, out);
+            case HOSTS -> onHostsChanged(((SessionInput.Hosts) input).hosts(), nowNanos);
+            case PROBED -> onProbeResult((SessionInput.Probed) input);
+            case SASL_TOKEN -> onSaslToken((SessionInput.SaslToken) input, nowNanos, out);
             case WRITABLE -> operations.writable(((SessionInput.Writable) input).writable());
-            case FRAME -> frame((SessionInput.Frame) input, nowNanos, out);
-            case OVERSIZED_FRAME -> oversized((SessionInput.OversizedFrame) input, nowNanos, out);
-            case GARBAGE -> garbage((SessionInput.Garbage) input, nowNanos, out);
+            case FRAME -> onFrame((SessionInput.Frame) input, nowNanos, out);
+            case OVERSIZED_FRAME -> onOversizedFrame((SessionInput.OversizedFrame) input, nowNanos, out);
+            case GARBAGE -> onGarbage((SessionInput.Garbage) input, nowNanos, out);
             case SUBMIT -> {
                 for (Operation operation : ((SessionInput.Submit) input).operations()) {
                     submit(operation, out);
@@ -144,7 +144,7 @@ public final class SessionMachine {
         // The step may have failed before it queued these, in which case completeClose() has not seen them.
         for (Operation operation : submitted) {
             if (!operation.isDone()) {
-                OperationQueue.fail(operation, closed(operation), out);
+                OperationQueue.fail(operation, closedException(operation), out);
             }
         }
         deadlineNanos = NEVER;
@@ -205,7 +205,7 @@ public final class SessionMachine {
 
     // ---- connecting ----
 
-    private void transportUp(SessionInput.TransportUp up, long now, SessionOutbox out) {
+    private void onTransportUp(SessionInput.TransportUp up, long now, SessionOutbox out) {
         if (!connection.isDialling(up.attempt())) {
             return;
         }
@@ -226,17 +226,17 @@ public final class SessionMachine {
         // refuse the connection if it is behind. A rebuilt ensemble would refuse that zxid forever, though, so every
         // other round over the hosts omits it and asks for a writable server.
         return hosts.isEvenRound()
-                ? credentials.request(frames.zxidToCatchUp(), true)
-                : credentials.request(frames.zxidSeen(), false);
+                ? credentials.request(frames.zxidToCatchUp(), /* readOnlyAllowed= */ true)
+                : credentials.request(frames.zxidSeen(), /* readOnlyAllowed= */ false);
     }
 
-    private void transportDown(SessionInput.TransportDown down, long now, SessionOutbox out) {
+    private void onTransportDown(SessionInput.TransportDown down, long now, SessionOutbox out) {
         if (connection.isActive(down.attempt())) {
             reconnect(ConnectionStateReason.CONNECTION_BROKEN, down.reason(), ClosedBy.PEER, now, out);
         }
     }
 
-    private void handshake(SessionInput.Frame frame, long now, SessionOutbox out) {
+    private void onHandshake(SessionInput.Frame frame, long now, SessionOutbox out) {
         if (now >= keepalive.sessionDeadlineNanos()) {
             // The session has already expired by the client's clock, so do not resume it even if the server has kept
             // it. The deadline check at the end of this step declares it lost.
@@ -328,7 +328,7 @@ public final class SessionMachine {
         }
     }
 
-    private void saslToken(SessionInput.SaslToken token, long now, SessionOutbox out) {
+    private void onSaslToken(SessionInput.SaslToken token, long now, SessionOutbox out) {
         if (!connection.isUp(token.attempt()) || !sasl.isInProgress()) {
             return;
         }
@@ -344,7 +344,7 @@ public final class SessionMachine {
         }
     }
 
-    private void hostsChanged(List<HostPort> newHosts, long now) {
+    private void onHostsChanged(List<HostPort> newHosts, long now) {
         int before = hosts.size();
         hosts.update(newHosts);
         if (connection.isUp()) {
@@ -355,7 +355,7 @@ public final class SessionMachine {
         }
     }
 
-    private void probed(SessionInput.Probed probed) {
+    private void onProbeResult(SessionInput.Probed probed) {
         if (probed.writable() && state == ConnectionState.READ_ONLY && hosts.contains(probed.host())) {
             rebalancer.writableFound(probed.host());
         }
@@ -378,7 +378,7 @@ public final class SessionMachine {
 
     // ---- what the server sends ----
 
-    private void frame(SessionInput.Frame frame, long now, SessionOutbox out) {
+    private void onFrame(SessionInput.Frame frame, long now, SessionOutbox out) {
         // Ignore late frames from a connection that has been abandoned.
         if (!connection.isConnected(frame.attempt())) {
             return;
@@ -393,23 +393,24 @@ public final class SessionMachine {
             return;
         }
         try {
-            handshake(frame, now, out);
+            onHandshake(frame, now, out);
         } catch (MalformedRecordException e) {
             onProtocolViolation(String.valueOf(e.getMessage()), now, out);
         }
     }
 
-    private void oversized(SessionInput.OversizedFrame frame, long now, SessionOutbox out) {
+    private void onOversizedFrame(SessionInput.OversizedFrame frame, long now, SessionOutbox out) {
         // Only a reply to a request can be skipped. During the handshake, an oversized frame is a protocol violation.
         if (!connection.isUp(frame.attempt())) {
-            garbage(new SessionInput.Garbage(frame.attempt(), "a frame of " + frame.sizeBytes() + " bytes"), now, out);
+            onGarbage(
+                    new SessionInput.Garbage(frame.attempt(), "a frame of " + frame.sizeBytes() + " bytes"), now, out);
             return;
         }
         keepalive.heard(now);
         applyEffect(frames.oversized(frame, out), now, out);
     }
 
-    private void garbage(SessionInput.Garbage garbage, long now, SessionOutbox out) {
+    private void onGarbage(SessionInput.Garbage garbage, long now, SessionOutbox out) {
         if (connection.isConnected(garbage.attempt())) {
             onProtocolViolation(garbage.what(), now, out);
         }
@@ -473,7 +474,7 @@ public final class SessionMachine {
             return;
         }
         closing = true;
-        operations.failWaiting(this::closed, out);
+        operations.failWaiting(this::closedException, out);
         closeDeadlineNanos = now + config.closeTimeoutNanos();
         if (!connection.isEnded()) {
             connection.reconnectToClose(now, closeDeadlineNanos);
@@ -525,14 +526,14 @@ public final class SessionMachine {
         }
         dropConnection();
         if (closing) {
-            operations.failAll(this::closed, out);
+            operations.failAll(this::closedException, out);
         } else if (wasUp) {
             operations.connectionLost(detail, frames.zxidSeen(), out);
         }
         if (state.isConnected()) {
             transitionTo(ConnectionState.SUSPENDED, reason, connection.lastFailure(), credentials.id(), out);
         } else {
-            out.add(new SessionOutput.Trace(false, "connection attempt failed: " + connection.lastFailure()));
+            out.add(SessionOutput.Trace.debug("connection attempt failed: " + connection.lastFailure()));
         }
         connection.retryAfterBackoff(now);
     }
@@ -587,7 +588,7 @@ public final class SessionMachine {
 
     private void completeClose(String detail, SessionOutbox out) {
         connection.disconnect(out);
-        shutDown(this::closed, out);
+        shutDown(this::closedException, out);
         long lastId = credentials.id();
         credentials.ended();
         transitionTo(ConnectionState.CLOSED, ConnectionStateReason.CLOSED_BY_OWNER, detail, lastId, out);
@@ -601,7 +602,7 @@ public final class SessionMachine {
         operations.failAll(error, out);
     }
 
-    private BatonException closed(Operation operation) {
+    private BatonException closedException(Operation operation) {
         return new ClientClosedException(operation.context(frames.zxidSeen()), operation.applied());
     }
 

@@ -106,6 +106,14 @@ public sealed interface SessionOutput {
 
     /** A message for the log. */
     record Trace(boolean warning, String text) implements SessionOutput {
+        static Trace warn(String text) {
+            return new Trace(true, text);
+        }
+
+        static Trace debug(String text) {
+            return new Trace(false, text);
+        }
+
         @Override
         public Kind kind() {
             return Kind.TRACE;

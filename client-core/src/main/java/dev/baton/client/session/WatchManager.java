@@ -34,8 +34,8 @@ final class WatchManager implements OperationQueue.WatchIndex {
      */
     static final OpRequest MODES_PROBE = new CheckWatches.Request(ZnodePath.ROOT, WatcherType.PERSISTENT.code());
 
-    private static final Set<Table> ONE_TIME = EnumSet.of(Table.DATA, Table.EXIST, Table.CHILD);
-    private static final Set<Table> LASTING = EnumSet.of(Table.PERSISTENT, Table.RECURSIVE);
+    private static final Set<Table> ONE_TIME_TABLES = EnumSet.of(Table.DATA, Table.EXIST, Table.CHILD);
+    private static final Set<Table> PERSISTENT_TABLES = EnumSet.of(Table.PERSISTENT, Table.RECURSIVE);
 
     /**
      * Whether the server keeps one-time, persistent and recursive watches on the same path apart. Before 3.9, ZooKeeper
@@ -194,7 +194,7 @@ final class WatchManager implements OperationQueue.WatchIndex {
     /** Returns the kinds of watches on the operation's path, registered or in flight, that have a different mode. */
     private Set<Table> otherModes(Operation operation, Iterable<Operation> inFlight) {
         Set<Table> own = tablesOf(Objects.requireNonNull(operation.watch()));
-        boolean oneTime = ONE_TIME.containsAll(own);
+        boolean oneTime = ONE_TIME_TABLES.containsAll(own);
         String path = operation.serverPathOrRoot();
         Set<Table> others = EnumSet.noneOf(Table.class);
         for (Table table : Table.values()) {
@@ -214,7 +214,7 @@ final class WatchManager implements OperationQueue.WatchIndex {
                 }
             }
         }
-        others.removeAll(oneTime ? ONE_TIME : own);
+        others.removeAll(oneTime ? ONE_TIME_TABLES : own);
         return others;
     }
 
@@ -239,7 +239,7 @@ final class WatchManager implements OperationQueue.WatchIndex {
         if (modes == Modes.SHARED) {
             Set<Table> others = otherModes(operation, inFlight);
             if (!others.isEmpty()) {
-                return besideOtherModes(operation, watch, others);
+                return requestForSharedMode(operation, watch, others);
             }
         }
         return watch.kind().registers() ? request : removalRequest(operation, inFlight);
@@ -251,7 +251,7 @@ final class WatchManager implements OperationQueue.WatchIndex {
      * Returns null if no single mode serves all watchers, because a recursive watch does not report changes to the
      * child list.
      */
-    private static @Nullable OpRequest besideOtherModes(Operation operation, WatchUpdate watch, Set<Table> others) {
+    private static @Nullable OpRequest requestForSharedMode(Operation operation, WatchUpdate watch, Set<Table> others) {
         String path = operation.serverPathOrRoot();
         boolean recursive = others.contains(Table.RECURSIVE);
         return switch (watch.kind()) {
@@ -282,7 +282,7 @@ final class WatchManager implements OperationQueue.WatchIndex {
         // ZooKeeper before 3.9 rejects the watcher types PERSISTENT and PERSISTENT_RECURSIVE, so send ANY instead
         // unless the server is known to keep modes apart. That is equivalent, because the path then has no watches of
         // another mode.
-        boolean portable = modes != Modes.SEPARATE && LASTING.containsAll(WatchRegistry.tablesOf(type));
+        boolean portable = modes != Modes.SEPARATE && PERSISTENT_TABLES.containsAll(WatchRegistry.tablesOf(type));
         int code = (portable ? WatcherType.ANY : type).code();
         if (watch.kind() == WatchUpdate.Kind.REMOVE_ALL) {
             return new RemoveWatches.Request(path, code);

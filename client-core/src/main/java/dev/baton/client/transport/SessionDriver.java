@@ -63,13 +63,13 @@ public final class SessionDriver {
     private final ApplicationThreads application = ApplicationThreads.current();
     private final EventLoop loop;
     private final Dialer.Setup dialing;
-    private final BlockingTasks helper;
+    private final BlockingTasks blockingTasks;
     private final long baseNanos = System.nanoTime();
     private final SessionMachine machine;
     private final SessionOutbox outbox = new SessionOutbox();
-    private final Semaphore credit;
+    private final Semaphore permits;
     /** A separate in-flight limit for caches and recipes, so that slow user callbacks cannot starve them. */
-    private final Semaphore libraryCredit;
+    private final Semaphore libraryPermits;
 
     private final StateListeners stateListeners = new StateListeners();
     private final StateListeners loopStateListeners = new StateListeners();
@@ -120,8 +120,8 @@ public final class SessionDriver {
         machine = new SessionMachine(config.session());
         timeoutNanos = machine.timeoutNanos();
         leaseExpiryNanos = baseNanos;
-        credit = new Semaphore(config.maxInFlight());
-        libraryCredit = new Semaphore(libraryLimit());
+        permits = new Semaphore(config.maxInFlight());
+        libraryPermits = new Semaphore(libraryLimit());
         callbackExecutor = new SerialCallbackExecutor(
                 config.callbackExecutor(),
                 application.workers(),
@@ -132,7 +132,7 @@ public final class SessionDriver {
         loop = SharedEventLoops.acquire(application);
         stateLog = new StateLog(loop, timeline);
         dialing = new Dialer.Setup(loop, application.workers(), config.lookup(), config.tls());
-        helper = new BlockingTasks(config, dialing, input -> {
+        blockingTasks = new BlockingTasks(config, dialing, input -> {
             if (!released) {
                 turn(input);
             }
@@ -145,14 +145,14 @@ public final class SessionDriver {
         if (config.hostSource() == null) {
             driver.loop.execute(() -> driver.turn(new SessionInput.Start()));
         } else {
-            driver.helper.findFirstHosts(driver.closeRequested::get);
+            driver.blockingTasks.findFirstHosts(driver.closeRequested::get);
         }
         return driver;
     }
 
     /** Replaces the list of servers. */
     public void updateHosts(List<HostPort> hosts) {
-        helper.tell(new SessionInput.Hosts(hosts));
+        blockingTasks.tell(new SessionInput.Hosts(hosts));
     }
 
     /** Returns the current time on the state machine's clock, which operation deadlines use. */
@@ -162,7 +162,7 @@ public final class SessionDriver {
 
     /** Submits an operation. It fails if too many are in flight (see {@code awaitCredit}) or the client is closed. */
     public void submit(Operation operation) {
-        if (!takeCredit(operation)) {
+        if (!acquirePermit(operation)) {
             int maxInFlight = completion(operation).isLibraryRequest() ? libraryLimit() : config.maxInFlight();
             completion(operation).fail(new OverloadedException(context(operation), maxInFlight));
             return;
@@ -192,7 +192,7 @@ public final class SessionDriver {
 
     /** Keeps the session lease from running out during the next third of the session timeout. */
     public void renewLease() {
-        helper.tell(new SessionInput.RenewLease());
+        blockingTasks.tell(new SessionInput.RenewLease());
     }
 
     /** Closes the session. The future completes on the event loop once the client is closed. */
@@ -303,8 +303,8 @@ public final class SessionDriver {
 
     // ---- on callers' threads ----
 
-    private boolean takeCredit(Operation operation) {
-        if (creditOf(operation).tryAcquire()) {
+    private boolean acquirePermit(Operation operation) {
+        if (permitsFor(operation).tryAcquire()) {
             return true;
         }
         // Permits are released on the callback thread and the event loop, so neither may wait for one.
@@ -312,7 +312,7 @@ public final class SessionDriver {
             return false;
         }
         try {
-            return credit.tryAcquire(operation.deadlineNanos() - nowNanos(), TimeUnit.NANOSECONDS);
+            return permits.tryAcquire(operation.deadlineNanos() - nowNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -323,8 +323,8 @@ public final class SessionDriver {
         return Math.max(config.maxInFlight(), LIBRARY_LIMIT_MIN);
     }
 
-    private Semaphore creditOf(Operation operation) {
-        return completion(operation).isLibraryRequest() ? libraryCredit : credit;
+    private Semaphore permitsFor(Operation operation) {
+        return completion(operation).isLibraryRequest() ? libraryPermits : permits;
     }
 
     /** Runs the tasks and fails the operations that were submitted after the event loop shut down. */
@@ -333,7 +333,7 @@ public final class SessionDriver {
         // terminated.
         loop.terminationFuture().awaitUninterruptibly();
         for (Operation operation : takeSubmitted()) {
-            creditOf(operation).release();
+            permitsFor(operation).release();
             tasks.run(() -> completion(operation).fail(new ClientClosedException(context(operation), Applied.NO)));
         }
     }
@@ -396,12 +396,12 @@ public final class SessionDriver {
         try {
             machine.step(input, turnNanos, outbox);
         } catch (Throwable e) {
-            stopBroken(input, e);
+            stopAfterInternalError(input, e);
         }
     }
 
     /** Stops the client, which cannot continue after an internal error, and fails all its operations. */
-    private void stopBroken(@Nullable SessionInput input, Throwable fault) {
+    private void stopAfterInternalError(@Nullable SessionInput input, Throwable fault) {
         LOG.error("stopping the client after an internal error: input={} state={}", input, machine.state(), fault);
         broken = true;
         closeRequested.set(true);
@@ -410,7 +410,7 @@ public final class SessionDriver {
     }
 
     /** Runs nonessential code, such as a metrics listener or the flight recorder, and logs any failure. */
-    private static void optional(Runnable part) {
+    private static void runQuietly(Runnable part) {
         try {
             part.run();
         } catch (Throwable e) {
@@ -431,11 +431,11 @@ public final class SessionDriver {
                 sendFrames();
                 performOutputs();
             } while (machine.hasUnsent() && pumpAgain());
-            balanceReading();
+            applyBackpressure();
             scheduleTimer();
         } catch (Throwable e) {
             if (!broken) {
-                stopBroken(null, e);
+                stopAfterInternalError(null, e);
                 performOutputs();
             }
         } finally {
@@ -473,10 +473,10 @@ public final class SessionDriver {
         int failures = 0;
         for (SessionOutput output : outbox.outputs()) {
             if (output instanceof SessionOutput.Complete complete) {
-                observe(complete.operation(), null);
+                notifyRequestListener(complete.operation(), null);
                 callbacks.add(output, completion(complete.operation()));
             } else if (output instanceof SessionOutput.Fail fail) {
-                observe(fail.operation(), fail.error());
+                notifyRequestListener(fail.operation(), fail.error());
                 failures += noteFailure(fail.error(), failures) ? 1 : 0;
                 callbacks.add(output, completion(fail.operation()));
             } else if (output instanceof SessionOutput.StateChanged changed) {
@@ -504,7 +504,7 @@ public final class SessionDriver {
         if (ended) {
             release();
         } else if (fault != null && !broken) {
-            stopBroken(null, fault);
+            stopAfterInternalError(null, fault);
             performOutputs();
         }
     }
@@ -524,8 +524,8 @@ public final class SessionDriver {
         switch (output.kind()) {
             case CONNECT -> connect((SessionOutput.Connect) output);
             case DISCONNECT -> disconnect();
-            case PROBE -> helper.probe(((SessionOutput.Probe) output).host());
-            case SASL_STEP -> helper.saslStep((SessionOutput.SaslStep) output);
+            case PROBE -> blockingTasks.probe(((SessionOutput.Probe) output).host());
+            case SASL_STEP -> blockingTasks.saslStep((SessionOutput.SaslStep) output);
             case TRACE -> trace((SessionOutput.Trace) output);
             case COMPLETE, FAIL, DELIVER, STATE_CHANGED -> throw new IllegalArgumentException("a callback: " + output);
         }
@@ -533,15 +533,15 @@ public final class SessionDriver {
 
     private void stateChanged(ConnectionStateChange change) {
         stateLog.changed(change);
-        optional(() -> JfrEvents.stateChanged(change));
+        runQuietly(() -> JfrEvents.stateChanged(change));
     }
 
-    private void observe(Operation operation, @Nullable BatonException error) {
+    private void notifyRequestListener(Operation operation, @Nullable BatonException error) {
         DriverConfig.Listener listener = config.listener();
         if (listener != null) {
             String name = operation.request().op().spec().userName();
             long nanos = turnNanos - operation.submittedNanos();
-            optional(() -> listener.onEnd(name, operation.clientPath(), nanos, error));
+            runQuietly(() -> listener.onEnd(name, operation.clientPath(), nanos, error));
         }
     }
 
@@ -556,7 +556,7 @@ public final class SessionDriver {
         if (before == 0) {
             timeline.add(error.getMessage());
         }
-        optional(() -> JfrEvents.operationFailed(error));
+        runQuietly(() -> JfrEvents.operationFailed(error));
         return true;
     }
 
@@ -565,7 +565,7 @@ public final class SessionDriver {
         Connection next = new Connection(connect.attempt(), config.session().maxFrameBytes(), dialing, connectionOwner);
         connection = next;
         next.open(connect.hosts());
-        helper.refreshHosts();
+        blockingTasks.refreshHosts();
     }
 
     private void disconnect() {
@@ -596,7 +596,7 @@ public final class SessionDriver {
      * Stops reading while callbacks are falling behind, so that results do not fill the heap. Reading continues while a
      * ping is outstanding, which keeps the session alive.
      */
-    private void balanceReading() {
+    private void applyBackpressure() {
         readingPaused = callbackExecutor.size() > CALLBACK_ITEMS_MAX;
         if (connection != null) {
             connection.setReading(!readingPaused || machine.isPingOutstanding());
@@ -676,7 +676,7 @@ public final class SessionDriver {
     private final class CallbackListener implements SerialCallbackExecutor.Listener {
         @Override
         public void completing(Operation operation) {
-            creditOf(operation).release();
+            permitsFor(operation).release();
         }
 
         @Override

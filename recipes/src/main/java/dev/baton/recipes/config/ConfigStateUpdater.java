@@ -152,7 +152,7 @@ final class ConfigStateUpdater {
         @Nullable
         Next unresolved;
 
-        /** The highest version number that was unexpectedly found in the history. */
+        /** The last version number that turned out to be in use already. The next try chooses a higher one. */
         long taken;
 
         Attempt(Function<ConfigState, Next> change, long deadline) {

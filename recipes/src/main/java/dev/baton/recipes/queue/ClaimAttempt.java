@@ -386,8 +386,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
             Requests.retry(
                             client,
                             LOOKUP_TIMEOUT,
-                            () -> Requests.afterQuorumSync(
-                                    true, client, claimPath, () -> client.existsAsync(holderPath())))
+                            () -> Requests.afterQuorumSync(client, claimPath, () -> client.existsAsync(holderPath())))
                     .whenComplete((holder, error) -> {
                         if (error != null) {
                             tryAgain(CallbackFuture.unwrapped(error));

@@ -74,7 +74,7 @@ final class QueueReader {
     private final Deque<Taker> takers = new ArrayDeque<>();
 
     /** The takers that never wait or have timed out, each with the action that completes it if no item is free. */
-    private final Map<Taker, Runnable> overdue = new LinkedHashMap<>();
+    private final Map<Taker, Runnable> expiring = new LinkedHashMap<>();
 
     /** Whether each path that had an event since the current listing was requested exists now. */
     private final Map<String, Boolean> changedWhileListing = new LinkedHashMap<>();
@@ -103,7 +103,7 @@ final class QueueReader {
 
     private volatile boolean closed;
 
-    /** A call that wants an item. It calls {@link QueueReader#ended} when it ends. */
+    /** A call that wants an item. It calls {@link QueueReader#ended} when it completes. */
     interface Taker {
         /**
          * Tries to take an item. Afterwards the taker calls {@link QueueReader#removed}, {@link QueueReader#putBack} or
@@ -160,7 +160,7 @@ final class QueueReader {
                 taker.fail(error);
             } else {
                 context.execute(() -> {
-                    markOverdue(taker, giveUp);
+                    markExpiring(taker, giveUp);
                     enqueue(taker, takers::addLast);
                 });
             }
@@ -174,9 +174,9 @@ final class QueueReader {
         serve();
     }
 
-    private void markOverdue(Taker taker, Runnable giveUp) {
+    private void markExpiring(Taker taker, Runnable giveUp) {
         if (!taker.hasEnded()) {
-            overdue.put(taker, giveUp);
+            expiring.put(taker, giveUp);
         }
     }
 
@@ -221,18 +221,18 @@ final class QueueReader {
      * @param giveUp completes the call without an item
      */
     void limitWait(Taker taker, CompletableFuture<?> result, Duration timeout, Runnable giveUp) {
-        Runnable lastLook = () -> client.syncAsync(path)
+        Runnable finalCheck = () -> client.syncAsync(path)
                 .whenComplete((synced, error) -> context.execute(() -> {
-                    markOverdue(taker, giveUp);
+                    markExpiring(taker, giveUp);
                     serve();
                 }));
-        Waits.onWaitTimeout(client, result, timeout, lastLook, giveUp);
+        Waits.onWaitTimeout(client, result, timeout, finalCheck, giveUp);
     }
 
     /** Reports that an offered item is no longer in the queue, or that another client has claimed it. */
     void removed(String name) {
         context.execute(() -> {
-            unreserve(name, false);
+            unreserve(name);
             // The watch event arrives before the reply, so the index normally no longer shows the item as free. If it
             // still does, list the queue again rather than offer the same item in a loop.
             dirty |= index.isFree(name);
@@ -243,7 +243,7 @@ final class QueueReader {
     /** Like {@link #removed}, but also puts this taker first in line for the next item. */
     void offerAnother(String name, Taker taker) {
         context.execute(() -> {
-            unreserve(name, true);
+            unreserveAfterLostRace(name);
             dirty |= index.isFree(name);
             enqueue(taker, takers::addFirst);
         });
@@ -252,7 +252,7 @@ final class QueueReader {
     /** Reports that a taker has left an item alone, and offers it the first item again. */
     void offerAgain(String name, Taker taker) {
         context.execute(() -> {
-            unreserve(name, false);
+            unreserve(name);
             enqueue(taker, takers::addFirst);
         });
     }
@@ -260,7 +260,7 @@ final class QueueReader {
     /** Reports that an offered item may still be in the queue, where it keeps its place. */
     void putBack(String name) {
         context.execute(() -> {
-            unreserve(name, false);
+            unreserve(name);
             serve();
         });
     }
@@ -268,7 +268,7 @@ final class QueueReader {
     /** Like {@link #putBack}, but after a failed request, and also puts this taker first in line for the next item. */
     void putBackAndOfferAnother(String name, Taker taker) {
         context.execute(() -> {
-            unreserve(name, false);
+            unreserve(name);
             dirty = true; // a listing backs off while requests fail, whereas another offer would spin
             enqueue(taker, takers::addFirst);
         });
@@ -284,7 +284,7 @@ final class QueueReader {
         context.execute(() -> releasing++);
         return claimDeleted.whenComplete((done, error) -> context.execute(() -> {
             releasing--;
-            unreserve(name, false);
+            unreserve(name);
             serve();
         }));
     }
@@ -293,14 +293,21 @@ final class QueueReader {
     void skip(String name) {
         context.execute(() -> {
             index.setItem(name, false);
-            unreserve(name, false);
+            unreserve(name);
         });
     }
 
-    private void unreserve(String name, boolean lostRace) {
+    private void unreserve(String name) {
         index.setReserved(name, false);
         if (line != null) {
-            line.unreserve(name, lostRace);
+            line.unreserve(name, /* lostRace= */ false);
+        }
+    }
+
+    private void unreserveAfterLostRace(String name) {
+        index.setReserved(name, false);
+        if (line != null) {
+            line.unreserve(name, /* lostRace= */ true);
         }
     }
 
@@ -324,10 +331,10 @@ final class QueueReader {
         });
     }
 
-    /** Forgets a taker that has ended. Offers do not search for such takers, because thousands may be waiting. */
+    /** Removes a taker whose call has completed. Offers do not scan for such takers, because thousands may be waiting. */
     void ended(Taker taker) {
         context.execute(() -> {
-            overdue.remove(taker);
+            expiring.remove(taker);
             if (takers.remove(taker)) {
                 adjustLine();
             }
@@ -385,14 +392,14 @@ final class QueueReader {
         // Let calls give up only if no item is free. A remaining free item is reserved for another client's turn, but
         // that client may have crashed, in which case the item will come to us.
         if (index.freeAt(0) == null) {
-            endOverdue();
+            expireTakers();
         }
         if (!takers.isEmpty()) {
             scheduleRechecks();
         }
     }
 
-    /** Returns whether a taker is waiting, after dropping those at the front that have only just ended. */
+    /** Returns whether a taker is waiting, after dropping completed calls from the front of the queue. */
     private boolean hasTaker() {
         while (!takers.isEmpty() && takers.element().hasEnded()) {
             takers.remove();
@@ -400,8 +407,8 @@ final class QueueReader {
         return !takers.isEmpty();
     }
 
-    private void endOverdue() {
-        overdue.entrySet().removeIf(call -> {
+    private void expireTakers() {
+        expiring.entrySet().removeIf(call -> {
             boolean waiting = takers.remove(call.getKey()); // otherwise it is trying to take an offered item
             if (waiting) {
                 call.getValue().run();

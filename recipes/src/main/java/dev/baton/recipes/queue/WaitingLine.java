@@ -362,7 +362,7 @@ final class WaitingLine {
         var unused = Requests.retry(
                         client,
                         CLEANUP_TIMEOUT,
-                        () -> Requests.afterQuorumSync(true, client, parent, () -> QueueLayout.names(client, parent)))
+                        () -> Requests.afterQuorumSync(client, parent, () -> QueueLayout.names(client, parent)))
                 .thenAccept(names -> names.stream()
                         .filter(name -> name.startsWith(owner))
                         .forEach(name -> created(ZnodePath.child(parent, name))));

@@ -506,7 +506,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         private void lookUp() {
             Requests.retry(client, ACK_TIMEOUT, () -> {
                         CompletableFuture<Optional<Stat>> claimStat =
-                                Requests.afterQuorumSync(true, client, path, () -> client.existsAsync(claim.path()));
+                                Requests.afterQuorumSync(client, path, () -> client.existsAsync(claim.path()));
                         return claimStat.thenCombine(client.existsAsync(path), Found::new);
                     })
                     .whenComplete((found, error) -> {

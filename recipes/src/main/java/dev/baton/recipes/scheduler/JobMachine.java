@@ -112,10 +112,10 @@ final class JobMachine {
     /** Whether this instance's schedule has been in effect at some point since it registered. */
     private boolean joined;
 
-    /** Whether this instance has found that its schedule agrees with the stored next time. */
+    /** Whether this instance has checked that its schedule yields the next scheduled time that is stored in the state. */
     private boolean verified;
 
-    /** Whether the last write stores a next time that this instance has computed. */
+    /** Whether the last write includes the next scheduled time, as computed by this instance. */
     private boolean writesNextTime;
 
     /** Whether a live instance has the schedule that is in effect, according to the last read. */
@@ -124,7 +124,7 @@ final class JobMachine {
     /** Whether something has changed since the last read was sent. */
     private boolean outdated;
 
-    private @Nullable JobRun own;
+    private @Nullable JobRun currentRun;
 
     /** The outcome of this instance's run, until it is recorded. */
     private @Nullable JobRun ended;
@@ -299,7 +299,7 @@ final class JobMachine {
     private void plan(@Nullable JobState state, long nowMillis) {
         long idle = state == null || needsAttention(state, nowMillis) ? 0 : idleMillis(state, nowMillis);
         if (idle > 0) {
-            rest(idle);
+            waitIdle(idle);
         } else {
             phase = Phase.LOCKING;
             commands.tryLock();
@@ -314,8 +314,7 @@ final class JobMachine {
     }
 
     /**
-     * Returns how long this instance can wait before it reads again. If a scheduled run is due, returns its time minus
-     * the current time, which is not positive.
+     * Returns how long this instance can wait before it reads again. If a scheduled run is due, the result is zero, or negative by the amount that the run is late.
      */
     private long idleMillis(JobState state, long nowMillis) {
         if (!isScheduling(state)) {
@@ -352,11 +351,11 @@ final class JobMachine {
         } else if (mustRestartSchedule(state)) {
             restartSchedule(state, nowMillis);
         } else if (state.control().runRequested()) {
-            begin(state, nowMillis, nowMillis, true);
+            begin(state, nowMillis, nowMillis, /* manual= */ true);
         } else if (isScheduling(state) && hasOwnSchedule(state) && mustRewind(state, nowMillis)) {
             rewind(state, nowMillis);
         } else {
-            due(state, nowMillis);
+            runIfDue(state, nowMillis);
         }
     }
 
@@ -380,25 +379,33 @@ final class JobMachine {
         write(Phase.SKIPPING, state.withCursor(nowMillis).withHistory(history), nowMillis);
     }
 
-    private void due(JobState state, long nowMillis) {
+    private void runIfDue(JobState state, long nowMillis) {
         long idle = idleMillis(state, nowMillis);
         if (idle > 0) {
             unlock();
-            rest(idle);
+            waitIdle(idle);
             return;
         }
         // Do not ask the schedule again: its function could fail this time, and yield a time that is not due.
         long next = nowMillis + idle;
-        long latest =
-                spec.misfire() == MisfirePolicy.RUN_ALL || spec.hasFixedDelay() ? next : latestBy(next, nowMillis);
+        long latest = spec.misfire() == MisfirePolicy.RUN_ALL || spec.hasFixedDelay()
+                ? next
+                : latestTimeUpTo(next, nowMillis);
         JobState handled = state.handled(next, latest);
         if (spec.misfire() == MisfirePolicy.SKIP && nowMillis - latest > lateMillis) {
             Instant now = Instant.ofEpochMilli(nowMillis);
-            JobRun missed =
-                    new JobRun(Instant.ofEpochMilli(latest), now, now, JobOutcome.MISSED, instance, token, "", false);
+            JobRun missed = new JobRun(
+                    Instant.ofEpochMilli(latest),
+                    now,
+                    now,
+                    JobOutcome.MISSED,
+                    instance,
+                    token,
+                    "",
+                    /* manual= */ false);
             write(Phase.SKIPPING, handled.ended(missed), nowMillis);
         } else {
-            begin(handled, latest, nowMillis, false);
+            begin(handled, latest, nowMillis, /* manual= */ false);
         }
     }
 
@@ -406,7 +413,7 @@ final class JobMachine {
         Instant due = Instant.ofEpochMilli(dueMillis);
         Instant now = Instant.ofEpochMilli(nowMillis);
         JobRun run = new JobRun(due, now, Instant.EPOCH, JobOutcome.RUNNING, instance, token, "", manual);
-        own = run;
+        currentRun = run;
         write(Phase.BEGINNING, state.started(run), nowMillis);
     }
 
@@ -414,7 +421,7 @@ final class JobMachine {
      * Returns the last scheduled time up to now. It searches the last minute first and then progressively further back,
      * so that it does not visit every scheduled time in a long outage.
      */
-    private long latestBy(long next, long nowMillis) {
+    private long latestTimeUpTo(long next, long nowMillis) {
         long latest = next;
         for (long back = 60_000; ; back *= 24) {
             long from = Math.max(next, nowMillis - back);
@@ -451,7 +458,7 @@ final class JobMachine {
     /** Reports that another instance holds the lock. */
     void busy() {
         if (phase == Phase.LOCKING) {
-            rest(BUSY_MILLIS);
+            waitIdle(BUSY_MILLIS);
         }
     }
 
@@ -471,7 +478,7 @@ final class JobMachine {
     void refused() {
         if (phase != Phase.WAITING && phase != Phase.RUNNING && phase != Phase.OVER) {
             unlock();
-            rest(REFUSED_MILLIS);
+            waitIdle(REFUSED_MILLIS);
         }
     }
 
@@ -481,7 +488,7 @@ final class JobMachine {
         // function would restart the schedule forever.
         verified |= writesNextTime;
         switch (phase) {
-            case BEGINNING -> run(Objects.requireNonNull(own));
+            case BEGINNING -> run(Objects.requireNonNull(currentRun));
             case SKIPPING -> read(Phase.REVIEWING);
             case ENDING -> {
                 ended = null;
@@ -503,11 +510,11 @@ final class JobMachine {
 
     /** Reports that the task has ended. */
     void ran(JobOutcome outcome, String message, long nowMillis) {
-        JobRun run = own;
+        JobRun run = currentRun;
         if (phase != Phase.RUNNING || run == null) {
             return;
         }
-        own = null;
+        currentRun = null;
         if (token == 0) {
             retryAfterFailure(); // the lock was lost during the run; its next holder records that
             return;
@@ -540,7 +547,7 @@ final class JobMachine {
     }
 
     private void run(JobRun run) {
-        own = run;
+        currentRun = run;
         phase = Phase.RUNNING;
         commands.runTask(run);
     }
@@ -575,7 +582,7 @@ final class JobMachine {
         commands.backOff();
     }
 
-    private void rest(long millis) {
+    private void waitIdle(long millis) {
         phase = Phase.WAITING;
         if (stopping) {
             finish();
@@ -611,7 +618,7 @@ final class JobMachine {
 
     @Override
     public String toString() {
-        return "JobMachine[" + phase + (token == 0 ? "" : " locked") + (stopping ? " stopping" : "") + " own=" + own
-                + "]";
+        return "JobMachine[" + phase + (token == 0 ? "" : " locked") + (stopping ? " stopping" : "") + " own="
+                + currentRun + "]";
     }
 }

@@ -163,7 +163,7 @@ public final class FileStorage implements Storage {
             RecoveredState recovered = recovery.run();
             startTimes = recovery.times();
             foreignZxid = recovery.foreignZxid();
-            snapshots.refuse(recovery.refusedSnapshots());
+            snapshots.refuse(recovery.rejectedSnapshots());
             log.start(recovered.lastZxid());
             started = true;
             return recovered;

@@ -50,7 +50,7 @@ final class LogFiles implements AutoCloseable {
 
     private long recordEnd;
     private long recordZxid;
-    private boolean ofLearner;
+    private boolean writtenByMember;
 
     /** The zxid that precedes the first one in the file, or 0 if the header does not record it. */
     private long previousZxid;
@@ -64,8 +64,8 @@ final class LogFiles implements AutoCloseable {
     }
 
     /** Sets whether Baton wrote these files as an ensemble member; see {@link LogTail#inspect}. */
-    void setOfLearner(boolean member) {
-        ofLearner = member;
+    void setWrittenByMember(boolean member) {
+        writtenByMember = member;
     }
 
     /** Creates a reader for all entries after a zxid. */
@@ -152,7 +152,7 @@ final class LogFiles implements AutoCloseable {
             if (entry != null) {
                 return entry;
             }
-            LogTail.State tail = LogTail.inspect(in, recordEnd, recordZxid, ofLearner);
+            LogTail.State tail = LogTail.inspect(in, recordEnd, recordZxid, writtenByMember);
             // A running server may have appended records since the read failed, which only looks like damage.
             endFile(tail == LogTail.State.DAMAGED && hasGrown(in) ? LogTail.State.CLEAN : tail);
         }
@@ -169,7 +169,7 @@ final class LogFiles implements AutoCloseable {
         buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, size)).limit(0);
         if (size < LogFormat.HEADER_BYTES) {
             // A crash can leave a new file without a complete header.
-            endFile(LogTail.inspect(in, recordEnd, recordZxid, ofLearner));
+            endFile(LogTail.inspect(in, recordEnd, recordZxid, writtenByMember));
             return;
         }
         fill(in, LogFormat.HEADER_BYTES);
@@ -179,7 +179,7 @@ final class LogFiles implements AutoCloseable {
         recordEnd = LogFormat.HEADER_BYTES;
         if (magic == 0 && version == 0) {
             // The sector with the header never reached the disk. Whatever follows decides whether that is damage.
-            endFile(LogTail.inspect(in, recordEnd, recordZxid, ofLearner));
+            endFile(LogTail.inspect(in, recordEnd, recordZxid, writtenByMember));
         } else if (magic != LogFormat.MAGIC || version != LogFormat.VERSION) {
             throw damaged(new Position(file, 0), "the file does not begin with a log header");
         }

@@ -51,10 +51,11 @@ final class LogTail {
     /**
      * Classifies the bytes from {@code position}, where the record with {@code lastZxid} ends, to the end of the file.
      *
-     * @param ofLearner whether Baton wrote the file as an ensemble member. A learner that is catching up writes many
+     * @param writtenByMember whether Baton wrote the file as an ensemble member. A learner that is catching up writes many
      *     minutes' worth of transactions in one batch
      */
-    static State inspect(FileChannel channel, long position, long lastZxid, boolean ofLearner) throws IOException {
+    static State inspect(FileChannel channel, long position, long lastZxid, boolean writtenByMember)
+            throws IOException {
         long end = lastNonZero(channel, position, channel.size()) + 1;
         if (end <= position) {
             return State.CLEAN;
@@ -75,7 +76,7 @@ final class LogTail {
             // rest is torn. With no mark at all, fall back to heuristics.
             damaged = !batchEndsHere
                     && new Inspection(bytes(channel, position, end), (int) (position % SECTOR_BYTES), lastZxid)
-                            .isDamaged(ofLearner);
+                            .isDamaged(writtenByMember);
         }
         return damaged ? State.DAMAGED : State.TORN;
     }
@@ -158,15 +159,15 @@ final class LogTail {
             this.lastZxid = lastZxid;
         }
 
-        boolean isDamaged(boolean ofLearner) {
-            int follower = follower(0);
-            if (follower >= 0) {
+        boolean isDamaged(boolean writtenByMember) {
+            int nextValid = findValidRecord(0);
+            if (nextValid >= 0) {
                 // A valid record follows the bad one. A crash explains that only if the bad one lost a sector and all
                 // later records could belong to the same unsynced batch.
                 // Baton ends every batch with a mark, so in a member's log the missing mark itself indicates a crash.
-                boolean interrupted = ofLearner || !isIntactFrom(follower);
-                boolean lost = hasHalfOfMark() || hasLostSector(follower) && !isZeroData(follower, interrupted);
-                return !lost || !isOneBatch(follower, ofLearner);
+                boolean interrupted = writtenByMember || !isIntactFrom(nextValid);
+                boolean lost = hasHalfOfMark() || hasLostSector(nextValid) && !isZeroData(nextValid, interrupted);
+                return !lost || !isOneBatch(nextValid, writtenByMember);
             }
             // The bad record is the last one. If it is complete and lost no sector, a crash cannot explain it.
             return isComplete() && !hasLostSector(tail.length) && !hasHalfOfMark();
@@ -177,25 +178,25 @@ final class LogTail {
          * lost sector still holds part of the mark, so it is not all zeros.
          */
         private boolean hasHalfOfMark() {
-            int border = SECTOR_BYTES - sectorOffset;
-            if (border >= BatchEnd.BYTES || tail.length <= BatchEnd.BYTES) {
+            int boundary = SECTOR_BYTES - sectorOffset;
+            if (boundary >= BatchEnd.BYTES || tail.length <= BatchEnd.BYTES) {
                 return false;
             }
-            return border >= ZERO_RUN_MIN && isZero(0, Math.min(border, LogFormat.RECORD_HEADER_BYTES))
-                    || isZero(BatchEnd.BYTES, Math.min(tail.length, border + SECTOR_BYTES));
+            return boundary >= ZERO_RUN_MIN && isZero(0, Math.min(boundary, LogFormat.RECORD_HEADER_BYTES))
+                    || isZero(BatchEnd.BYTES, Math.min(tail.length, boundary + SECTOR_BYTES));
         }
 
         /** Returns whether all following records may have waited for the same sync. */
-        private boolean isOneBatch(int follower, boolean ofLearner) {
+        private boolean isOneBatch(int nextValid, boolean writtenByMember) {
             if (tail.length > BATCH_BYTES_MAX) {
                 return false;
             }
-            long first = timeOf(follower);
+            long first = timeOf(nextValid);
             long last = first;
-            for (int at = follower; at >= 0; at = follower(at + sizeOf(at))) {
+            for (int at = nextValid; at >= 0; at = findValidRecord(at + sizeOf(at))) {
                 last = timeOf(at);
             }
-            return ofLearner || last - first <= BATCH_MILLIS_MAX;
+            return writtenByMember || last - first <= BATCH_MILLIS_MAX;
         }
 
         private int sizeOf(int at) {
@@ -207,7 +208,7 @@ final class LogTail {
         }
 
         /** Returns the position of the next valid record, or -1. */
-        private int follower(int from) {
+        private int findValidRecord(int from) {
             for (int at = from; at + LogFormat.RECORD_OVERHEAD_BYTES + LogFormat.ENTRY_BYTES_MIN <= tail.length; at++) {
                 if (isRecord(at)) {
                     return at;
@@ -255,21 +256,23 @@ final class LogTail {
          * can extend a lost sector's run, so being near a boundary counts too if both ends of the run are, or if
          * something else indicates that a write was {@code interrupted}.
          */
-        private boolean isZeroData(int follower, boolean interrupted) {
+        private boolean isZeroData(int nextValid, boolean interrupted) {
             int length = view.getInt(Long.BYTES);
-            if (length + LogFormat.RECORD_OVERHEAD_BYTES != follower || tail[follower - 1] != LogFormat.END_OF_RECORD) {
+            if (length + LogFormat.RECORD_OVERHEAD_BYTES != nextValid
+                    || tail[nextValid - 1] != LogFormat.END_OF_RECORD) {
                 return false;
             }
             int slack = interrupted ? Long.BYTES : 0;
             int run = 0;
-            for (int at = LogFormat.RECORD_HEADER_BYTES; at < follower; at++) {
+            for (int at = LogFormat.RECORD_HEADER_BYTES; at < nextValid; at++) {
                 if (tail[at] == 0) {
                     run++;
                 } else {
-                    boolean atBorder = isBorderIn(at - slack, at) || isBorderIn(at - run, at - run + slack);
-                    boolean nearBorders =
-                            isBorderIn(at - Long.BYTES, at) && isBorderIn(at - run, at - run + Long.BYTES);
-                    if (run >= SECTOR_BYTES && (atBorder || nearBorders)) {
+                    boolean atBoundary =
+                            hasSectorBoundaryIn(at - slack, at) || hasSectorBoundaryIn(at - run, at - run + slack);
+                    boolean nearBoundaries = hasSectorBoundaryIn(at - Long.BYTES, at)
+                            && hasSectorBoundaryIn(at - run, at - run + Long.BYTES);
+                    if (run >= SECTOR_BYTES && (atBoundary || nearBoundaries)) {
                         return false;
                     }
                     run = 0;
@@ -278,14 +281,14 @@ final class LogTail {
             return true;
         }
 
-        private boolean isBorderIn(int first, int last) {
+        private boolean hasSectorBoundaryIn(int first, int last) {
             return (sectorOffset + last) % SECTOR_BYTES <= last - first;
         }
 
         /** Returns whether the rest of the tail consists of valid records, without a gap. */
-        private boolean isIntactFrom(int follower) {
-            int end = follower;
-            while (follower(end) == end) {
+        private boolean isIntactFrom(int nextValid) {
+            int end = nextValid;
+            while (findValidRecord(end) == end) {
                 end += sizeOf(end);
             }
             return end == tail.length;

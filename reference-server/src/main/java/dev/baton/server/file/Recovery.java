@@ -56,17 +56,17 @@ final class Recovery {
     private long upTo = Long.MAX_VALUE;
 
     /** Whether this is a dry run by {@link #check}, which must not change any file. */
-    private boolean isCheck;
+    private boolean dryRun;
 
     /** The newest snapshot that was once complete but is now unreadable. */
     private DataDir.@Nullable Numbered damagedSnapshot;
 
-    private final Set<Path> refusedSnapshots = new HashSet<>();
+    private final Set<Path> rejectedSnapshots = new HashSet<>();
 
     /** The snapshot and logs from which the tree was built. */
     private final Set<Path> used = new LinkedHashSet<>();
 
-    /** The first transaction of an epoch that does not fit the intact tree before it, or {@link Zxid#NONE}. */
+    /** The zxid of the first digest mismatch if it begins an epoch, which suggests a log from another history; otherwise {@link Zxid#NONE}. */
     private long foreignZxid = Zxid.NONE;
 
     private StartTimes times = StartTimes.NONE;
@@ -116,7 +116,7 @@ final class Recovery {
         // Validate before truncating, so that a recovery that fails leaves the log as it was.
         checkEnd(logs);
         if (torn != null) {
-            cut(torn.file(), torn.offset());
+            truncateTornWrite(torn.file(), torn.offset());
         }
         long replayed = System.nanoTime();
         syncUsedFiles();
@@ -138,7 +138,7 @@ final class Recovery {
 
     /** A dry run of {@link #run}, with the same result or exception. A server may be running on the directory. */
     RecoveredState check() throws IOException {
-        isCheck = true;
+        dryRun = true;
         dir.refuseMixedUp();
         new LogMarker(dir).requireLog();
         epochs.load();
@@ -206,8 +206,8 @@ final class Recovery {
     }
 
     /** Returns the snapshots that {@link #run} could not use, although they look complete. */
-    Set<Path> refusedSnapshots() {
-        return Set.copyOf(refusedSnapshots);
+    Set<Path> rejectedSnapshots() {
+        return Set.copyOf(rejectedSnapshots);
     }
 
     private EnsembleRecord recoverEnsemble() throws IOException {
@@ -225,12 +225,12 @@ final class Recovery {
         List<DataDir.Numbered> snapshots =
                 dir.snapshotFiles().stream().filter(file -> file.zxid() <= upTo).toList();
         SnapshotReader snapshotReader = new SnapshotReader(opener, options.hashSeed());
-        List<String> refused = new ArrayList<>();
+        List<String> rejected = new ArrayList<>();
         DataDir.Numbered wrongDigest = null;
         for (DataDir.Numbered file : snapshots.subList(0, Math.min(SNAPSHOTS_TRIED_MAX, snapshots.size()))) {
             // Apache ZooKeeper leaves an incomplete file if it is interrupted, so that does not count as damage.
             if (!SnapshotReader.looksComplete(opener, file)) {
-                refused.add(file.path().getFileName() + ": not whole");
+                rejected.add(file.path().getFileName() + ": incomplete");
                 continue;
             }
             // An older snapshot is better only if the log reaches from it to the one with the wrong digest. Otherwise
@@ -241,23 +241,23 @@ final class Recovery {
             try {
                 SnapshotReader.Loaded loaded = snapshotReader.load(file);
                 if (!loaded.digestMatches()) {
-                    refused.add(file.path().getFileName() + ": wrong digest");
-                    refusedSnapshots.add(file.path());
+                    rejected.add(file.path().getFileName() + ": wrong digest");
+                    rejectedSnapshots.add(file.path());
                     wrongDigest = wrongDigest == null ? file : wrongDigest;
                     continue;
                 }
                 use(file, loaded);
-                if (!refused.isEmpty()) {
+                if (!rejected.isEmpty()) {
                     LOG.warn(
                             "newer snapshots cannot be used dir={} used=0x{} refused={}",
                             dir.snapshots(),
                             Long.toHexString(file.zxid()),
-                            refused);
+                            rejected);
                 }
                 return true;
             } catch (IOException | MalformedRecordException e) {
-                refused.add(file.path().getFileName() + ": " + e);
-                refusedSnapshots.add(file.path());
+                rejected.add(file.path().getFileName() + ": " + e);
+                rejectedSnapshots.add(file.path());
                 // Falling back is safe only if the log reaches this snapshot's zxid, which checkEnd verifies.
                 damagedSnapshot = damagedSnapshot == null ? file : damagedSnapshot;
             }
@@ -268,7 +268,7 @@ final class Recovery {
         }
         // Snapshots exist but none is usable. Starting with an empty tree would silently drop all data.
         if (!snapshots.isEmpty()) {
-            throw new StorageException("None of the snapshots in " + dir.snapshots() + " can be read: " + refused
+            throw new StorageException("None of the snapshots in " + dir.snapshots() + " can be read: " + rejected
                     + ". Restore one from a backup or from another server of the ensemble.");
         }
         return false;
@@ -289,7 +289,7 @@ final class Recovery {
     }
 
     private void use(DataDir.Numbered file, SnapshotReader.Loaded loaded) {
-        refusedSnapshots.remove(file.path());
+        rejectedSnapshots.remove(file.path());
         used.add(file.path());
         tree = loaded.tree();
         snapshotZxid = file.zxid();
@@ -340,7 +340,7 @@ final class Recovery {
                     + ", but its file currentEpoch shows that this member had data. Restore the missing files,"
                     + " or remove the whole data directory of this member so that it resynchronizes from the others.");
         }
-        if (isCheck) {
+        if (dryRun) {
             return;
         }
         // The disk may have been replaced. Record that before writing the empty snapshot, which would otherwise make
@@ -365,7 +365,7 @@ final class Recovery {
         try (LogFiles log = new LogFiles(opener, files, lastZxid);
                 LoadThread thread = new LoadThread()) {
             // Only Baton writes the ensemble file. If it exists, one batch in the log may span many minutes.
-            log.setOfLearner(ensemble.load() != null);
+            log.setWrittenByMember(ensemble.load() != null);
             List<TxnEntry> batch = new ArrayList<>();
             long batchBegin = 0;
             for (byte[] entry = log.next(); entry != null && log.zxid() <= upTo; entry = log.next()) {
@@ -448,7 +448,7 @@ final class Recovery {
     }
 
     /** Truncates a torn write, none of which was acknowledged. */
-    private void cut(Path file, long position) throws IOException {
+    private void truncateTornWrite(Path file, long position) throws IOException {
         LOG.warn("truncating an incomplete write at the end of a log file={} position={}", file, position);
         try (FileChannel channel = opener.open(file, StandardOpenOption.WRITE)) {
             BatchEnd.seal(channel, position);

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a recovery dry run: the state with which the server would start.
  *
- * @param refusedSnapshots snapshots that look complete, but which the server cannot use
+ * @param rejectedSnapshots snapshots that look complete, but which the server cannot use
  * @param awaitsData what {@link FileStorage#awaitsData} would return after the recovery
  */
-public record RecoveryCheck(RecoveredState state, Set<Path> refusedSnapshots, boolean awaitsData) {
+public record RecoveryCheck(RecoveredState state, Set<Path> rejectedSnapshots, boolean awaitsData) {
     /** Read-only file access. A missing directory appears empty, as it would be once the server has created it. */
     private static final class ReadOnly implements FileOpener {
         @Override
@@ -53,6 +53,6 @@ public record RecoveryCheck(RecoveredState state, Set<Path> refusedSnapshots, bo
                 && (dir.files().exists(dir.awaitsDataMarker())
                         || (!options.autocreate() && dir.snapshotFiles().isEmpty()));
         return new RecoveryCheck(
-                state, recovery.refusedSnapshots(), marked && state.lastZxid() == 0 && state.currentEpoch() == 0);
+                state, recovery.rejectedSnapshots(), marked && state.lastZxid() == 0 && state.currentEpoch() == 0);
     }
 }

@@ -37,14 +37,15 @@ public final class SessionTracker<C> {
         tickNanos = tickMillis * NANOS_PER_MILLI;
     }
 
-    /**
-     * Removes all sessions and starts again.
-     *
-     * @param collectTouches whether the caller will use {@link #takeTouched()}; a learner reports these sessions to its
-     *     leader
-     */
-    public void reset(boolean collectTouches) {
-        collecting = collectTouches;
+    /** Removes all sessions. Afterwards, {@link #takeTouched()} returns the active ones, which a learner reports to its leader. */
+    public void resetAndCollectTouches() {
+        reset();
+        collecting = true;
+    }
+
+    /** Removes all sessions, and stops collecting the active ones. */
+    public void reset() {
+        collecting = false;
         touched.clear();
         byId.clear();
         buckets.clear();

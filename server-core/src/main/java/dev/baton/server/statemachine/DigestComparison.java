@@ -175,7 +175,7 @@ final class DigestComparison {
                 && differingSince.values().stream().anyMatch(since -> now - since > 2 * tickNanos)
                 && (!context.isLeading() || rounds.values().stream().anyMatch(this::hasEndedUndecided))) {
             nextReportNanos = now + REPORT_INTERVAL_NANOS;
-            context.out.reportProblem(Severity.ERROR, dispute());
+            context.out.reportProblem(Severity.ERROR, describeDispute());
         }
     }
 
@@ -268,7 +268,7 @@ final class DigestComparison {
         if (round.digests.values().stream().distinct().count() > 1) {
             zab.learnersWithDigests().forEach(each -> send(each, reply.zxid(), round));
         }
-        judge(reply.zxid(), round);
+        checkAgainstQuorum(reply.zxid(), round);
         releaseWritesIfSettled(round);
     }
 
@@ -281,7 +281,7 @@ final class DigestComparison {
         round.digests.compute(self, (member, stale) -> own);
         zab.learnersWithDigests().forEach(observer -> send(observer, known.zxid(), round));
         if (own != null) {
-            judge(known.zxid(), round);
+            checkAgainstQuorum(known.zxid(), round);
         } else if (known.zxid() == context.tree.lastZxid()) {
             reply(known.zxid(), round);
         }
@@ -301,7 +301,7 @@ final class DigestComparison {
         round.digests.putAll(own);
         zab.forward(new PeerMessage.Digests(zxid, own));
         compareWith(context.role.leader(), zxid, round);
-        judge(zxid, round);
+        checkAgainstQuorum(zxid, round);
     }
 
     private void compareWith(long member, long zxid, Round round) {
@@ -330,7 +330,7 @@ final class DigestComparison {
         }
     }
 
-    private void judge(long zxid, Round round) {
+    private void checkAgainstQuorum(long zxid, Round round) {
         rememberIfUndecided(round);
         Long agreed = digestOfQuorum(round);
         Long own = round.digests.get(self);
@@ -346,7 +346,7 @@ final class DigestComparison {
                 + (repairCount < REPAIRS_MAX
                         ? "It stops serving, moves its files aside and loads a snapshot."
                         : "It stays out of the ensemble until it is restarted, because " + REPAIRS_MAX
-                                + " snapshots in a row did not repair it." + suspicion())
+                                + " snapshots in a row did not repair it." + senderHint())
                 + " See 'Data of a member differs' in the runbook.";
     }
 
@@ -354,7 +354,7 @@ final class DigestComparison {
      * Returns a hint for the operator that the member sending the snapshots may have corrupt memory. That member's
      * digest is updated incrementally, so it would not reveal the corruption.
      */
-    private String suspicion() {
+    private String senderHint() {
         long sender = zab.master();
         return sender == RoleChange.NO_LEADER
                 ? ""
@@ -402,7 +402,7 @@ final class DigestComparison {
         if (zab.isDiverged()) {
             return verdict;
         }
-        return hasProblem() ? dispute() : null;
+        return hasProblem() ? describeDispute() : null;
     }
 
     /** Returns whether this member knows of a difference. */
@@ -410,7 +410,7 @@ final class DigestComparison {
         return zab.isDiverged() || !differingSince.isEmpty() || !undecided.isEmpty();
     }
 
-    private String dispute() {
+    private String describeDispute() {
         SortedSet<Long> others = new TreeSet<>(differingSince.keySet());
         Map<Long, List<Long>> groups = new LinkedHashMap<>();
         undecided.forEach((member, digest) -> {

@@ -38,25 +38,25 @@ import org.jspecify.annotations.Nullable;
  * <p>This class only observes; no protocol decision depends on it.
  */
 final class MemberMonitor {
-    private static final String CONNECTION_ENDED = "connection ended";
+    private static final String CONNECTION_CLOSED = "connection closed";
     private static final String NO_ANSWER = "no answer";
     private static final String SYNCHRONIZING = "synchronizing";
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final long NEVER = Long.MAX_VALUE;
-    private static final long REPEAT_NANOS = 60 * SECOND_NANOS;
+    private static final long REPORT_INTERVAL_NANOS = 60 * SECOND_NANOS;
 
     /** How long a member may be missing before it is reported. An election takes less time than this. */
-    private static final long PATIENCE_NANOS = SECOND_NANOS;
+    private static final long GRACE_NANOS = SECOND_NANOS;
 
     /** How long a starting member waits before it reports a missing quorum. The others may still be starting. */
-    private static final long START_PATIENCE_NANOS = 2 * SECOND_NANOS;
+    private static final long START_GRACE_NANOS = 2 * SECOND_NANOS;
 
     /** The time within which members that can reach each other are expected to elect a leader. */
     private static final long ELECTION_NANOS_MAX = 10 * SECOND_NANOS;
 
     /** How long a leader waits for a member that it has never heard from, which is probably still starting. */
-    private static final long JOIN_PATIENCE_NANOS = 10 * SECOND_NANOS;
+    private static final long JOIN_GRACE_NANOS = 10 * SECOND_NANOS;
 
     /** While there is no leader, how long a member counts as answering after its last message. */
     private static final long RECENT_NANOS = 10 * SECOND_NANOS;
@@ -115,9 +115,13 @@ final class MemberMonitor {
 
         private long presenceNanos;
 
-        /** Records whether the member is considered lost. */
-        void change(boolean nowLost, long nowNanos) {
-            lost = nowLost;
+        void markLost(long nowNanos) {
+            lost = true;
+            changedNanos = nowNanos;
+        }
+
+        void clearLost(long nowNanos) {
+            lost = false;
             changedNanos = nowNanos;
         }
     }
@@ -183,7 +187,7 @@ final class MemberMonitor {
                 && next.reason() != TransitionReason.STORAGE_FAILED
                 && next.reason() != TransitionReason.STORAGE_BEHIND;
         if (leaderLeft && !peer(master).lost) {
-            lose(master, textOf(next.reason()));
+            markLost(master, textOf(next.reason()));
         }
         boolean served = isServing();
         role = next;
@@ -199,15 +203,18 @@ final class MemberMonitor {
                 peer.served = false;
                 peer.joining = false;
                 peer.presenceNanos = sinceNanos;
-                peer.change(false, sinceNanos);
+                peer.clearLost(sinceNanos);
             }
         }
     }
 
-    /** Records that the election connection to a member is open or closed. */
-    void connected(long member, boolean open) {
-        peer(member).connected = open;
-        peer(member).refused &= !open;
+    void onElectionConnectionOpened(long member) {
+        peer(member).connected = true;
+        peer(member).refused = false;
+    }
+
+    void onElectionConnectionClosed(long member) {
+        peer(member).connected = false;
     }
 
     /** Records why an attempt to connect to a member has failed. */
@@ -249,7 +256,7 @@ final class MemberMonitor {
 
     /** Records that the quorum connection to a member has closed. */
     void connectionEnded(long member) {
-        ended(member, CONNECTION_ENDED);
+        onDisconnect(member, CONNECTION_CLOSED);
     }
 
     /** Records that this member closes the quorum connection to another one. */
@@ -261,27 +268,27 @@ final class MemberMonitor {
                     TOO_MANY_WRITES,
                     CONFIG_TOO_NEW,
                     SYNC_FAILED,
-                    PROTOCOL_VIOLATION -> ended(member, textOf(reason));
+                    PROTOCOL_VIOLATION -> onDisconnect(member, textOf(reason));
             default -> {
                 // Don't blame the peer. The cause lies with this member, which reports it along with its new role.
             }
         }
     }
 
-    private void ended(long member, String reason) {
+    private void onDisconnect(long member, String reason) {
         Peer peer = peer(member);
         peer.failure = reason;
         LearnerStatus learner = learners().get(member);
         boolean served = peer.served || learner != null && learner.serving();
         boolean expected = zab.isLeaderMoving();
         if (isLeading() && served && !expected && !peer.lost && others().contains(member)) {
-            lose(member, reason);
+            markLost(member, reason);
         }
     }
 
     private static String textOf(TransitionReason reason) {
         return switch (reason) {
-            case LEADER_LOST -> CONNECTION_ENDED;
+            case LEADER_LOST -> CONNECTION_CLOSED;
             case LEADER_SILENT, LEARNER_SILENT -> NO_ANSWER;
             default -> reason.name().toLowerCase(Locale.ROOT).replace('_', ' ');
         };
@@ -298,14 +305,14 @@ final class MemberMonitor {
         if (isLearning()) {
             return peer(master).lost ? NEVER : leaderHeardNanos + leaderSilenceNanos;
         }
-        return hasLeader() ? NEVER : Math.max(nextReportNanos, sinceNanos + patienceNanos(isQuorumReachable()));
+        return hasLeader() ? NEVER : Math.max(nextReportNanos, sinceNanos + noLeaderGraceNanos(isQuorumReachable()));
     }
 
-    private long patienceNanos(boolean quorum) {
+    private long noLeaderGraceNanos(boolean quorum) {
         if (quorum) {
             return ELECTION_NANOS_MAX;
         }
-        return hasServed ? PATIENCE_NANOS : START_PATIENCE_NANOS;
+        return hasServed ? GRACE_NANOS : START_GRACE_NANOS;
     }
 
     /** Returns whether this member has found a leader, even if it is still synchronizing. */
@@ -320,7 +327,7 @@ final class MemberMonitor {
             checkLearners(now);
         } else if (now >= nextDeadlineNanos()) {
             if (isLearning()) {
-                lose(master, NO_ANSWER);
+                markLost(master, NO_ANSWER);
             } else {
                 reportNoLeader(now);
             }
@@ -351,13 +358,13 @@ final class MemberMonitor {
             } else if (peer.lost || evidence.presence() == Presence.UNKNOWN) {
                 continue;
             } else if (evidence.presence() == Presence.JOINING && !peer.served) {
-                if (!peer.joining && waitedNanos >= PATIENCE_NANOS) {
+                if (!peer.joining && waitedNanos >= GRACE_NANOS) {
                     peer.joining = true;
                     String address = addressOf(member);
                     context.out.report(events -> events.memberJoining(member, address));
                 }
-            } else if (peer.served || waitedNanos >= patienceFor(member, peer)) {
-                lose(member, Objects.requireNonNullElse(evidence.problem(), NO_ANSWER));
+            } else if (peer.served || waitedNanos >= graceNanosFor(member, peer)) {
+                markLost(member, Objects.requireNonNullElse(evidence.problem(), NO_ANSWER));
             }
         }
     }
@@ -373,9 +380,9 @@ final class MemberMonitor {
         peer.joining = false;
     }
 
-    private long patienceFor(long member, Peer peer) {
+    private long graceNanosFor(long member, Peer peer) {
         // Allow extra time for an observer, which cannot connect until its observer master is serving.
-        return peer.heardNanos == NEVER || mayUseObserverMaster(member) ? JOIN_PATIENCE_NANOS : PATIENCE_NANOS;
+        return peer.heardNanos == NEVER || mayUseObserverMaster(member) ? JOIN_GRACE_NANOS : GRACE_NANOS;
     }
 
     /** Sends this member's view to its learners, and the state of itself and its observers to its master. */
@@ -401,8 +408,8 @@ final class MemberMonitor {
         }
     }
 
-    private void lose(long member, String reason) {
-        peer(member).change(true, context.nowNanos);
+    private void markLost(long member, String reason) {
+        peer(member).markLost(context.nowNanos);
         peer(member).lastProblem = reason;
         trends.observed(member, State.LOST, reason.equals(NO_ANSWER) ? silentNanos(member) : 0);
         String address = addressOf(member);
@@ -426,7 +433,7 @@ final class MemberMonitor {
                 ? null
                 : new ServerEvents.Synchronisation(
                         learner.sync(), learner.missingCount(), learner.syncNanos() / NANOS_PER_MILLI);
-        peer.change(false, context.nowNanos);
+        peer.clearLost(context.nowNanos);
         trends.observed(member, State.RETURNED, 0);
         String address = addressOf(member);
         ServerEvents.Quorum quorum = quorum();
@@ -434,7 +441,7 @@ final class MemberMonitor {
     }
 
     private void reportNoLeader(long now) {
-        nextReportNanos = now + REPEAT_NANOS;
+        nextReportNanos = now + REPORT_INTERVAL_NANOS;
         if (context.isDiskHung()) {
             context.out.report(events -> events.ensembleProblem(
                     Severity.WARN, "this member cannot rejoin the ensemble while its disk is not responding"));
@@ -523,9 +530,9 @@ final class MemberMonitor {
         if (member == master) {
             return masterIsSilent ? Evidence.missing(NO_ANSWER) : serving(member);
         }
-        HealthExchange.State told = masterIsSilent ? null : exchange.reported(master, member);
-        if (told != null && told.presence() != Presence.UNKNOWN) {
-            return ofReport(told, peer.refused ? peer.failure : "the leader has no contact with it");
+        HealthExchange.State reported = masterIsSilent ? null : exchange.reported(master, member);
+        if (reported != null && reported.presence() != Presence.UNKNOWN) {
+            return ofReport(reported, peer.refused ? peer.failure : "the leader has no contact with it");
         }
         // An election connection stays open if the other process hangs or its machine loses power.
         return peer.refused
@@ -552,7 +559,7 @@ final class MemberMonitor {
         if (!learner.serving()) {
             return new Evidence(Presence.JOINING, null, SYNCHRONIZING);
         }
-        return learner.silentNanos() >= PATIENCE_NANOS ? Evidence.missing(NO_ANSWER) : serving(learner.id());
+        return learner.silentNanos() >= GRACE_NANOS ? Evidence.missing(NO_ANSWER) : serving(learner.id());
     }
 
     /** Returns the evidence about a member that this one hears from on a quorum connection. */
@@ -561,9 +568,9 @@ final class MemberMonitor {
         return new Evidence(Presence.SERVING, own == null ? null : own.conditions(), null);
     }
 
-    private static Evidence ofReport(HealthExchange.State told, String reason) {
-        return switch (told.presence()) {
-            case SERVING -> new Evidence(Presence.SERVING, told.conditions(), null);
+    private static Evidence ofReport(HealthExchange.State reported, String reason) {
+        return switch (reported.presence()) {
+            case SERVING -> new Evidence(Presence.SERVING, reported.conditions(), null);
             case JOINING -> new Evidence(Presence.JOINING, null, SYNCHRONIZING);
             case UNKNOWN, ANSWERING, MISSING -> Evidence.missing(reason);
         };
@@ -584,10 +591,10 @@ final class MemberMonitor {
                 continue;
             }
             allReport &= exchange.reported(follower.id(), follower.id()) != null;
-            HealthExchange.State told = exchange.reported(follower.id(), observer);
+            HealthExchange.State reported = exchange.reported(follower.id(), observer);
             // An observer that has moved can still have a silent connection to its previous master.
-            if (told != null && (best == null || best.presence() == Presence.MISSING)) {
-                best = ofReport(told, NO_ANSWER);
+            if (reported != null && (best == null || best.presence() == Presence.MISSING)) {
+                best = ofReport(reported, NO_ANSWER);
             }
         }
         if (best != null) {
@@ -659,7 +666,7 @@ final class MemberMonitor {
         return members;
     }
 
-    /** Judges the ensemble from this member's evidence. */
+    /** Returns the health of the ensemble, as far as this member can tell. */
     Verdict verdict() {
         boolean answersClients = context.mode != ServerView.Mode.NOT_SERVING;
         MemberHealth own = new MemberHealth(

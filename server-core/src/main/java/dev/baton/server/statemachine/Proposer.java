@@ -138,7 +138,7 @@ final class Proposer {
     /** The learners with waiting requests. */
     private final Map<Long, Learner> learners = new HashMap<>();
 
-    private final ObserverWrites ofObservers = new ObserverWrites();
+    private final ObserverWrites observerWrites = new ObserverWrites();
 
     /** Whether this leader has yet to check the ACL of the root znode. */
     private boolean rootUnchecked;
@@ -158,8 +158,8 @@ final class Proposer {
 
     private boolean lacksCapacity() {
         if (!context.isLeading()) {
-            return bytes + ofObservers.bytes() >= context.limits.proposalBytesMax()
-                    || queue.size() + ofObservers.count() >= FORWARDED_COUNT_MAX;
+            return bytes + observerWrites.bytes() >= context.limits.proposalBytesMax()
+                    || queue.size() + observerWrites.count() >= FORWARDED_COUNT_MAX;
         }
         return bytes >= context.limits.proposalBytesMax()
                 || queue.size() >= context.limits.proposalCountMax()
@@ -207,7 +207,7 @@ final class Proposer {
         writers = new FairQueue<>();
         permitted = null;
         learners.clear();
-        ofObservers.clear();
+        observerWrites.clear();
     }
 
     /** Processes the requests of learners whose turn it is, and returns the next connection that may write, or null. */
@@ -228,8 +228,8 @@ final class Proposer {
 
     /** Returns the fair-queuing cost of a write. Even the smallest write costs one proposal slot. */
     private long costOf(int opCode, long requestBytes) {
-        long place = Math.max(1, context.limits.proposalBytesMax() / context.limits.proposalCountMax());
-        return Math.max(place, opCode == OpCode.MULTI.code() ? MULTI_COST_FACTOR * requestBytes : requestBytes);
+        long slotBytes = Math.max(1, context.limits.proposalBytesMax() / context.limits.proposalCountMax());
+        return Math.max(slotBytes, opCode == OpCode.MULTI.code() ? MULTI_COST_FACTOR * requestBytes : requestBytes);
     }
 
     // ---- writes of this server and its clients ----
@@ -249,12 +249,12 @@ final class Proposer {
             // the queue.
             writers.removeIf(writer -> writer instanceof ClientConnection gone && gone.ended());
         }
-        writers.add(connection.writeTicket, sharing() * costOf(opCode, requestBytes));
+        writers.add(connection.writeTicket, localCostFactor() * costOf(opCode, requestBytes));
         return false;
     }
 
     /** Returns the factor for a local connection's cost, so that all waiting ones together get one learner's share. */
-    private long sharing() {
+    private long localCostFactor() {
         return 1L + Math.max(0, writers.size() - learners.size());
     }
 
@@ -294,7 +294,7 @@ final class Proposer {
         }
         long work = proposeOrForward(connection, session, pending, request);
         if (waited) {
-            writers.charge(connection.writeTicket, sharing() * work);
+            writers.charge(connection.writeTicket, localCostFactor() * work);
         }
         return true;
     }
@@ -432,7 +432,7 @@ final class Proposer {
      */
     void request(long learner, PeerMessage.Request request) {
         if (writers.isEmpty() && !isFull()) {
-            take(learner, request, false);
+            take(learner, request, /* movedMeanwhile= */ false);
             return;
         }
         Learner waiting = learners.computeIfAbsent(learner, Learner::new);
@@ -500,7 +500,7 @@ final class Proposer {
         PeerMessage.Request sent = write && !moved
                 ? request
                 : messageOf(request.sessionId(), request.cxid(), moved ? MOVED : FAILING, request.identities());
-        ofObservers.add(sent.sessionId(), sent.cxid(), sizeOf(sent));
+        observerWrites.add(sent.sessionId(), sent.cxid(), sizeOf(sent));
         context.zab.forward(sent);
     }
 
@@ -626,7 +626,7 @@ final class Proposer {
      */
     @Nullable
     PendingWrite pollForwarded(TxnHeader txn) {
-        ofObservers.applied(txn);
+        observerWrites.applied(txn);
         if (!isFromHere(txn) || queue.stream().noneMatch(write -> isOrigin(write, txn))) {
             return null;
         }

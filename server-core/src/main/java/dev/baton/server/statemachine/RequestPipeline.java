@@ -135,8 +135,8 @@ final class RequestPipeline {
 
     /** Resumes a connection after the client has read some of its output. */
     void drained(ClientConnection connection) {
-        boolean unheard = (connection.pauseReasons & ClientConnection.PAUSED_OUTBOUND) != 0;
-        if (memory.update(connection.channel) && unheard && connection.session != null) {
+        boolean readingPaused = (connection.pauseReasons & ClientConnection.PAUSED_OUTBOUND) != 0;
+        if (memory.update(connection.channel) && readingPaused && connection.session != null) {
             // Renew the session. The server isn't reading this client's pings, but a client that reads its replies is
             // alive.
             context.sessions.touch(connection.session, context.nowNanos);
@@ -159,7 +159,7 @@ final class RequestPipeline {
         while (!connection.ended() && connection.queue.element() != request) {
             QueuedRequest head = connection.queue.element();
             Verify.that(head.kind != QueuedRequest.Kind.WRITE, "a connection's writes must be applied in order");
-            replyToHead(connection, head, true);
+            replyToHead(connection, head, /* cannotWait= */ true);
         }
     }
 
@@ -227,7 +227,7 @@ final class RequestPipeline {
         context.counters.receivedCount++;
     }
 
-    /** Returns whether the server must handle a frame now. */
+    /** Returns whether to handle a frame now. A frame that arrives during the handshake is queued for later instead. */
     private boolean accepts(
             ClientConnection connection,
             int xid,
@@ -236,7 +236,7 @@ final class RequestPipeline {
             int bytes,
             @Nullable CheckedProof proof) {
         return switch (connection.state) {
-            case READY -> !connection.finishing && isHeard(connection);
+            case READY -> !connection.finishing && renewIfOpen(connection);
             case CONNECTING -> {
                 QueuedRequest deferred = new QueuedRequest(
                         QueuedRequest.Kind.DEFERRED,
@@ -259,7 +259,7 @@ final class RequestPipeline {
     }
 
     /** Returns whether the session is still open, and renews it if so. */
-    private boolean isHeard(ClientConnection connection) {
+    private boolean renewIfOpen(ClientConnection connection) {
         Session<ClientConnection> session =
                 Verify.notNull(connection.session, "a ready connection must have a session");
         if (session.closing()) {
@@ -289,7 +289,7 @@ final class RequestPipeline {
             case WRITE -> admitWrite(connection, xid, request, bytes, sinceNanos);
             case SYNC ->
                 admitSync(connection, pending(QueuedRequest.Kind.SYNC, connection, xid, request, bytes, sinceNanos));
-            case CONNECTION -> identify(connection, xid, request);
+            case CONNECTION -> authenticate(connection, xid, request);
             case INTERNAL -> admitMalformed(connection, xid, spec.code(), sinceNanos);
         }
     }
@@ -300,7 +300,7 @@ final class RequestPipeline {
      */
     private void admitLocal(ClientConnection connection, int xid, OpRequest request, int bytes, long sinceNanos) {
         if (request.op() == OpCode.PING) {
-            replies.read(connection, xid, request, connection.identities, sinceNanos, true);
+            replies.read(connection, xid, request, connection.identities, sinceNanos, /* cannotWait= */ true);
         } else {
             admitRead(connection, xid, request, bytes, sinceNanos);
         }
@@ -309,7 +309,14 @@ final class RequestPipeline {
     private void admitRead(ClientConnection connection, int xid, OpRequest request, int bytes, long sinceNanos) {
         if (connection.queue.isEmpty() && !replies.outboundFull(connection)) {
             if (reads.mayRead(connection, bytes)
-                    && reads.read(connection, xid, request, bytes, connection.identities, sinceNanos, false)) {
+                    && reads.read(
+                            connection,
+                            xid,
+                            request,
+                            bytes,
+                            connection.identities,
+                            sinceNanos,
+                            /* cannotWait= */ false)) {
                 return;
             }
         }
@@ -348,16 +355,18 @@ final class RequestPipeline {
     }
 
     private void admitWithoutLeader(ClientConnection connection, int xid, OpCode op, long sinceNanos) {
-        boolean ownEnd = op == OpCode.CLOSE_SESSION && !context.tree.sessions().contains(connection.sessionId());
+        boolean closesReadOnlySession =
+                op == OpCode.CLOSE_SESSION && !context.tree.sessions().contains(connection.sessionId());
         QueuedRequest pending = new QueuedRequest(
                 QueuedRequest.Kind.REFUSED, xid, sinceNanos, connection.identities, null, op.code(), 0);
-        pending.err = ownEnd ? 0 : ErrorCode.NOT_READ_ONLY.code();
-        connection.finishing = ownEnd;
+        // A session that was opened in read-only mode exists only on this member, so closing it needs no leader.
+        pending.err = closesReadOnlySession ? 0 : ErrorCode.NOT_READ_ONLY.code();
+        connection.finishing = closesReadOnlySession;
         enqueue(connection, pending);
         processQueue(connection);
     }
 
-    private void identify(ClientConnection connection, int xid, OpRequest request) {
+    private void authenticate(ClientConnection connection, int xid, OpRequest request) {
         if (request instanceof Auth.Request auth) {
             authenticator.auth(connection, xid, auth);
         } else {
@@ -368,8 +377,8 @@ final class RequestPipeline {
 
     private void admitMalformed(ClientConnection connection, int xid, int type, long sinceNanos) {
         OpCode op = OpCode.of(type);
-        boolean identifies = op != null && op.spec().kind() == OpKind.CONNECTION;
-        if (!identifies && !authenticator.admits(connection, xid, op)) {
+        boolean authenticates = op != null && op.spec().kind() == OpKind.CONNECTION;
+        if (!authenticates && !authenticator.admits(connection, xid, op)) {
             return;
         }
         boolean known = op != null && op.spec().topLevel();
@@ -401,7 +410,7 @@ final class RequestPipeline {
                     || replies.outboundFull(connection)
                     || connection.awaitedBytes > 0
                     || head.kind == QueuedRequest.Kind.READ && !reads.mayRead(connection, head.bytes);
-            if (waits || !replyToHead(connection, head, false)) {
+            if (waits || !replyToHead(connection, head, /* cannotWait= */ false)) {
                 break;
             }
         }

@@ -68,7 +68,7 @@ public final class Server implements PeerListener {
     private boolean halted;
 
     /** The configuration that the znode {@code /zookeeper/config} shows, or will show after its transaction. */
-    private EnsembleConfig shown;
+    private EnsembleConfig publishedConfig;
 
     /** The token of the storage operation that built the current tree, or 0. */
     private long builtTreeToken;
@@ -89,7 +89,7 @@ public final class Server implements PeerListener {
         treeSender =
                 new TreeSender(context.out, context.tree, config.snapshots().oldStateBytesMax());
         view = new ServerView(context, service, monitor, trends);
-        shown = context.zabConfig.ensembleConfig();
+        publishedConfig = context.zabConfig.ensembleConfig();
     }
 
     /** Returns the work that the driver must carry out after each turn. Each call returns the same object. */
@@ -139,7 +139,7 @@ public final class Server implements PeerListener {
         service.snapshots.start();
         monitor.start();
         if (!zab.isStandalone()) {
-            service.configZnode.use(shown, false);
+            service.configZnode.use(publishedConfig, /* byTransaction= */ false);
         }
         zab.start();
         takeResults();
@@ -150,11 +150,11 @@ public final class Server implements PeerListener {
         if (halted) {
             return NEVER;
         }
-        long ofMember = Math.min(
+        long memberDeadline = Math.min(
                 Math.min(zab.nextDeadlineNanos(), context.movingUntilNanos),
                 Math.min(readOnlyAtNanos, monitor.nextDeadlineNanos()));
-        ofMember = Math.min(ofMember, context.digests.nextDeadlineNanos());
-        return Math.min(service.nextDeadlineNanos(), Math.max(context.nowNanos, ofMember));
+        memberDeadline = Math.min(memberDeadline, context.digests.nextDeadlineNanos());
+        return Math.min(service.nextDeadlineNanos(), Math.max(context.nowNanos, memberDeadline));
     }
 
     /** Does the work that is due. Calling it early is harmless. */
@@ -168,7 +168,7 @@ public final class Server implements PeerListener {
             takeResultsAndResume();
         }
         if (context.nowNanos >= context.movingUntilNanos) {
-            giveUpMove();
+            abandonLeaderMove();
         }
         if (context.nowNanos >= readOnlyAtNanos) {
             beginReadOnly();
@@ -353,7 +353,7 @@ public final class Server implements PeerListener {
     @Override
     public void peerUp(long peer, PeerConnectionType type) {
         if (type == PeerConnectionType.ELECTION) {
-            monitor.connected(peer, true);
+            monitor.onElectionConnectionOpened(peer);
         }
         zab.peerUp(peer, type);
         takeResultsAndResume();
@@ -362,7 +362,7 @@ public final class Server implements PeerListener {
     @Override
     public void peerDown(long peer, PeerConnectionType type) {
         if (type == PeerConnectionType.ELECTION) {
-            monitor.connected(peer, false);
+            monitor.onElectionConnectionClosed(peer);
         } else {
             forget(peer);
             monitor.connectionEnded(peer);
@@ -385,9 +385,9 @@ public final class Server implements PeerListener {
     @Override
     public void received(long peer, PeerMessage message) {
         monitor.heard(peer);
-        String defect = service.entries.defectOf(message, context.isServing() && peer == zab.master());
-        if (defect != null) {
-            zab.refuse(peer, defect);
+        String violation = service.entries.defectOf(message, context.isServing() && peer == zab.master());
+        if (violation != null) {
+            zab.refuse(peer, violation);
             takeResultsAndResume();
             return;
         }
@@ -570,7 +570,7 @@ public final class Server implements PeerListener {
                 service.snapshots.replacingTree();
                 emptyTree();
             }
-            showConfiguration();
+            publishConfiguration();
             for (LogEntry entry = zab.pollEntry(); entry != null; entry = zab.pollEntry()) {
                 service.apply(entry);
             }
@@ -606,10 +606,10 @@ public final class Server implements PeerListener {
     }
 
     /** Passes a newly activated configuration to its znode. Without reconfiguration, the znode shows the member's file. */
-    private void showConfiguration() {
+    private void publishConfiguration() {
         EnsembleConfig active = zab.ensembleConfig();
-        if (context.config.features().reconfig() && !active.equals(shown)) {
-            shown = active;
+        if (context.config.features().reconfig() && !active.equals(publishedConfig)) {
+            publishedConfig = active;
             long version = active.version();
             boolean inLog = !Zxid.isStart(version) && version <= zab.lastZxid();
             service.configZnode.use(active, inLog && version > zab.appliedZxid());
@@ -633,7 +633,7 @@ public final class Server implements PeerListener {
             treeSender.forgetAll();
             service.end();
         } else if (looking) {
-            giveUpMove();
+            abandonLeaderMove();
         }
         readOnlyAtNanos = looking && context.config.features().readOnlyMode() && !zab.isDiverged()
                 ? context.nowNanos + Math.max(READ_ONLY_AFTER_NANOS, context.zabConfig.tickNanos())
@@ -665,7 +665,7 @@ public final class Server implements PeerListener {
     }
 
     /** Closes the connections of the clients that were waiting for a leadership transfer to complete. */
-    private void giveUpMove() {
+    private void abandonLeaderMove() {
         if (context.isMoving()) {
             context.movingUntilNanos = NEVER;
             service.end();

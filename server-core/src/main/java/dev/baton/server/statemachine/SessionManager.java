@@ -76,7 +76,7 @@ final class SessionManager {
 
     /** Starts leading. The clients of all existing sessions get a full session timeout to reconnect. */
     void beginLeading() {
-        context.sessions.reset(false);
+        context.sessions.reset();
         context.tree
                 .sessions()
                 .forEach((id, timeoutMillis) -> context.sessions.open(id, timeoutMillis, context.nowNanos));
@@ -84,7 +84,7 @@ final class SessionManager {
 
     /** Starts to serve clients as a learner. */
     void beginLearning() {
-        context.sessions.reset(true);
+        context.sessions.resetAndCollectTouches();
     }
 
     /**
@@ -92,12 +92,12 @@ final class SessionManager {
      * when read-only mode ends.
      */
     void beginReadOnly() {
-        context.sessions.reset(false);
+        context.sessions.reset();
     }
 
     /** Stops serving. All connections have already been closed. */
     void end() {
-        context.sessions.reset(false);
+        context.sessions.reset();
         context.closedSessions.clear();
         awaitingRevalidation.clear();
         delayedHandshakes.clear();
@@ -159,6 +159,7 @@ final class SessionManager {
     }
 
     private boolean admits(ConnectRequest request) {
+        // A leader that cannot propose could not create the session, so the client is better off at another server.
         return context.isReadOnly()
                 ? Boolean.TRUE.equals(request.readOnly())
                 : context.isServing() && (!context.isLeading() || context.takesProposals());
@@ -184,7 +185,7 @@ final class SessionManager {
         }
         context.sessions.touch(session, context.nowNanos);
         attach(connection, session);
-        context.counters.answered(true, context.nowNanos - connection.requestedNanos);
+        context.counters.answered(/* update= */ true, context.nowNanos - connection.requestedNanos);
         context.out.report(events -> events.sessionOpened(id, timeoutMillis, connection.channel));
     }
 
@@ -246,7 +247,7 @@ final class SessionManager {
     /** Asks the leader about a session that a client resumes at an observer of this follower. */
     void relay(long observer, PeerMessage.Revalidate message) {
         if (awaitingRevalidation.size() < REVALIDATIONS_MAX) {
-            askLeader(new PendingRevalidation(message, null, observer));
+            revalidateWithLeader(new PendingRevalidation(message, null, observer));
         } else {
             context.zab.disconnect(observer, TransitionReason.TOO_MANY_WRITES);
         }
@@ -258,7 +259,7 @@ final class SessionManager {
      * accept the remaining writes once this revalidation makes this member the owner again, even if the client has
      * abandoned this attempt by then.
      */
-    private void askLeader(PendingRevalidation pending) {
+    private void revalidateWithLeader(PendingRevalidation pending) {
         long id = pending.request.sessionId();
         Session<ClientConnection> session = context.sessions.find(id);
         if (session == null && mayHaveObservers() && context.tree.sessions().contains(id)) {
@@ -287,16 +288,16 @@ final class SessionManager {
     }
 
     /** Relays the leader's reply to an observer, which becomes the session's owner if the session is alive. */
-    private void replyToObserver(PendingRevalidation asked, PeerMessage.Revalidated reply) {
+    private void replyToObserver(PendingRevalidation pending, PeerMessage.Revalidated reply) {
         if (reply.valid()) {
-            int timeoutMillis = asked.request.timeoutMillis();
+            int timeoutMillis = pending.request.timeoutMillis();
             Session<ClientConnection> session = context.sessions.find(reply.sessionId());
             if (session == null) {
                 session = context.sessions.open(reply.sessionId(), timeoutMillis, context.nowNanos);
             }
-            moveTo(asked.observer, session, timeoutMillis);
+            moveTo(pending.observer, session, timeoutMillis);
         }
-        context.zab.reply(asked.observer, reply);
+        context.zab.reply(pending.observer, reply);
     }
 
     /** Returns the sessions that have been active on this learner since the last call. */
@@ -351,16 +352,16 @@ final class SessionManager {
      */
     @Nullable
     ClientConnection revalidated(PeerMessage.Revalidated reply) {
-        PendingRevalidation asked = takeAwaitingRevalidation(reply.sessionId());
-        if (asked != null && asked.observer != NO_OBSERVER) {
-            replyToObserver(asked, reply);
+        PendingRevalidation pending = takeAwaitingRevalidation(reply.sessionId());
+        if (pending != null && pending.observer != NO_OBSERVER) {
+            replyToObserver(pending, reply);
         }
-        ClientConnection connection = asked == null ? null : asked.connection;
+        ClientConnection connection = pending == null ? null : pending.connection;
         if (connection == null || connection.ended()) {
             return null;
         }
         if (!reply.valid()) {
-            refuse(connection, reply.sessionId(), false);
+            refuse(connection, reply.sessionId(), /* known= */ false);
             return null;
         }
         Session<ClientConnection> session = context.sessions.find(reply.sessionId());
@@ -429,6 +430,7 @@ final class SessionManager {
     private long newId() {
         SessionIds source = Verify.notNull(ids, "session IDs must be initialized before the first connection");
         long id = source.next();
+        // IDs are seeded from the wall clock, so they can collide with live sessions if the clock has gone back.
         while (context.tree.sessions().contains(id) || context.sessions.find(id) != null) {
             id = source.next();
         }
@@ -441,17 +443,17 @@ final class SessionManager {
      */
     private void resume(ClientConnection connection, ConnectRequest request) {
         long id = request.sessionId();
-        boolean proved = context.config.passwords().matches(id, request.password());
+        boolean passwordMatches = context.config.passwords().matches(id, request.password());
         Session<ClientConnection> session = context.sessions.find(id);
-        if (proved && context.isReadOnly()) {
+        if (passwordMatches && context.isReadOnly()) {
             resumeReadOnly(connection, session, id);
-        } else if (proved && session != null && session.local()) {
+        } else if (passwordMatches && session != null && session.local()) {
             resumed(connection, session);
-        } else if (proved && !context.isLeading()) {
+        } else if (passwordMatches && !context.isLeading()) {
             connection.state = ClientConnection.State.CONNECTING;
-            askLeader(new PendingRevalidation(
+            revalidateWithLeader(new PendingRevalidation(
                     new PeerMessage.Revalidate(id, connection.timeoutMillis), connection, NO_OBSERVER));
-        } else if (!proved || session == null || session.closing()) {
+        } else if (!passwordMatches || session == null || session.closing()) {
             refuse(connection, id, session != null);
         } else {
             resumed(connection, session);

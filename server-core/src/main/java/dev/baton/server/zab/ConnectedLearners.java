@@ -181,13 +181,13 @@ final class ConnectedLearners {
      * they changed. That way the followers also notice if a voter later returns with less data.
      */
     void reportHistories(long epoch) {
-        boolean news = context.reportCommitted();
+        boolean changed = context.reportCommitted();
         for (LearnerProgress learner : synced()) {
             // An acknowledged but uncommitted entry may still be truncated, which would then look like data loss.
             long kept = Math.min(learner.acked, context.log.committed());
-            news |= !learner.observer && context.election.histories().raise(learner.id, new HistoryEnd(epoch, kept));
+            changed |= !learner.observer && context.election.histories().raise(learner.id, new HistoryEnd(epoch, kept));
         }
-        if (news) {
+        if (changed) {
             context.election.sendReports();
         }
     }
@@ -208,10 +208,10 @@ final class ConnectedLearners {
         List<LearnerProgress> late = byId.values().stream()
                 .filter(learner -> !learner.observer && nowNanos >= learner.inQuorumUntil(context.config))
                 .toList();
-        boolean spared = late.isEmpty()
+        boolean quorumWithoutThem = late.isEmpty()
                 || context.quorum()
                         .isQuorum(sid -> isVoting(sid) ? !late.contains(byId.get(sid)) : sid == context.self());
-        return spared ? List.of() : late;
+        return quorumWithoutThem ? List.of() : late;
     }
 
     /** Returns whether the leader can immediately send more to any learner. */
@@ -228,10 +228,10 @@ final class ConnectedLearners {
     long deadlineNanos() {
         long first = Long.MAX_VALUE;
         for (LearnerProgress learner : byId.values()) {
-            long counts = learner.inQuorumUntil(context.config);
+            long inQuorumUntil = learner.inQuorumUntil(context.config);
             // A learner that has stopped counting may stay connected. Don't keep returning that past deadline, or the
             // event loop would spin.
-            first = Math.min(first, counts > checkedAt ? counts : learner.disconnectAt(context.config));
+            first = Math.min(first, inQuorumUntil > checkedAt ? inQuorumUntil : learner.disconnectAt(context.config));
         }
         return first;
     }

@@ -22,7 +22,7 @@ import java.util.SortedMap;
  */
 final class EnsembleGuard {
     /** The minimum interval between repeated log messages about a persistent problem. */
-    static final long REPEAT_NANOS = 60_000_000_000L;
+    static final long LOG_INTERVAL_NANOS = 60_000_000_000L;
 
     private static final long STORE_MARKS_NANOS = 5_000_000_000L;
     private static final long RETRY_NANOS_MIN = 100_000_000;
@@ -36,9 +36,9 @@ final class EnsembleGuard {
     private long marksSeen;
     private long marksStoredAt = Long.MIN_VALUE;
     private long storeMarksAt = Election.NEVER;
-    private long refusedLeader = ZabContext.NOBODY;
-    private long refusedUntil;
-    private int refusals;
+    private long backoffLeader = ZabContext.NOBODY;
+    private long backoffUntil;
+    private int failedAttempts;
 
     EnsembleGuard(ZabContext context, EnsembleRecord found) {
         this.context = context;
@@ -61,7 +61,7 @@ final class EnsembleGuard {
      * Returns the identity that this member is bound to. A member without transactions has nothing to lose, so it may
      * join any ensemble.
      */
-    EnsembleId binding() {
+    EnsembleId boundId() {
         return context.log.last() == Zxid.NONE ? EnsembleId.NONE : ensemble.id();
     }
 
@@ -70,7 +70,7 @@ final class EnsembleGuard {
      * A leader that adopted the identity of such data would wrongly appear to have that data.
      */
     EnsembleId idForLeader() {
-        return ensemble.hasStandaloneData() ? EnsembleId.NONE : binding();
+        return ensemble.hasStandaloneData() ? EnsembleId.NONE : boundId();
     }
 
     /** Returns whether this member has data that it wrote in standalone mode and that no ensemble has adopted. */
@@ -83,12 +83,12 @@ final class EnsembleGuard {
      * one.
      */
     boolean isForeign(EnsembleId other) {
-        return other.isConfirmed() && binding().isConfirmed() && binding().differsFrom(other);
+        return other.isConfirmed() && boundId().isConfirmed() && boundId().differsFrom(other);
     }
 
     /** Returns whether this member's data belongs to a different ensemble than the leader's. */
     boolean mustNotFollow(EnsembleId leader) {
-        return binding().isConfirmed() && binding().differsFrom(leader);
+        return boundId().isConfirmed() && boundId().differsFrom(leader);
     }
 
     /**
@@ -97,8 +97,8 @@ final class EnsembleGuard {
      */
     boolean hasUnsharedHistory(EnsembleId leader) {
         return ensemble.hasStandaloneData()
-                && binding().isKnown()
-                && leader.value() != binding().value();
+                && boundId().isKnown()
+                && leader.value() != boundId().value();
     }
 
     /**
@@ -168,7 +168,7 @@ final class EnsembleGuard {
     void save() {
         EnsembleConfig active = context.active();
         EnsembleConfig pending = context.pending();
-        if (context.lists.areFromFiles() || context.isReconfiguring()) {
+        if (context.lists.areStatic() || context.isReconfiguring()) {
             ensemble = ensemble.withConfigs(
                     active.version() == 0 ? null : active, pending == null || isInHistory(pending) ? null : pending);
         }
@@ -228,7 +228,7 @@ final class EnsembleGuard {
         long now = context.nowNanos();
         Long quiet = quietUntil.get(key);
         if (quiet == null || now >= quiet) {
-            quietUntil.put(key, now + REPEAT_NANOS);
+            quietUntil.put(key, now + LOG_INTERVAL_NANOS);
             context.ready.reportProblem(severity, text);
         }
     }
@@ -237,23 +237,24 @@ final class EnsembleGuard {
      * Records that this member has left a leader that it cannot follow. The first retry is immediate, and later ones
      * back off exponentially.
      */
-    void refuse(long leader) {
-        refusals = leader == refusedLeader ? Math.min(refusals + 1, RETRY_DOUBLINGS_MAX) : 0;
-        refusedLeader = leader;
-        long pause = refusals == 0 ? 0 : Math.min(RETRY_NANOS_MIN << refusals, context.config.initLimitNanos());
-        refusedUntil = context.nowNanos() + pause;
+    void backOffFrom(long leader) {
+        failedAttempts = leader == backoffLeader ? Math.min(failedAttempts + 1, RETRY_DOUBLINGS_MAX) : 0;
+        backoffLeader = leader;
+        long backoffNanos =
+                failedAttempts == 0 ? 0 : Math.min(RETRY_NANOS_MIN << failedAttempts, context.config.initLimitNanos());
+        backoffUntil = context.nowNanos() + backoffNanos;
     }
 
     /** Resets the backoff, because this member is now serving as a leader or learner. */
     void onServing() {
-        refusedLeader = ZabContext.NOBODY;
+        backoffLeader = ZabContext.NOBODY;
     }
 
     /**
      * Returns the earliest time at which this member may follow {@code leader} again, which is in the past if it may do
      * so now.
      */
-    long refusedUntil(long leader) {
-        return leader == refusedLeader ? refusedUntil : Long.MIN_VALUE;
+    long backoffUntil(long leader) {
+        return leader == backoffLeader ? backoffUntil : Long.MIN_VALUE;
     }
 }

@@ -57,7 +57,7 @@ final class EpochDiscovery {
      * Sends the ensemble identity to a learner that belongs to another ensemble. The message contains the epoch, so it
      * too is held back until the epoch is on disk.
      */
-    void introduceTo(PeerMessage.LearnerInfo learner) {
+    void sendEnsembleId(PeerMessage.LearnerInfo learner) {
         context.sendAfter(
                 acceptedToken,
                 learner.sid(),
@@ -91,13 +91,13 @@ final class EpochDiscovery {
      * agreed on together with the history of the epoch.
      */
     private void adoptFirstConfiguration() {
-        if (context.lists.areFromFiles()) {
+        if (context.lists.areStatic()) {
             EnsembleConfig list = context.lists.toPropose(context.active(), context.pending(), epoch);
             if (list != null) {
-                context.see(list);
+                context.recordProposed(list);
             }
         } else if (context.isReconfiguring() && context.active().version() == 0 && context.pending() == null) {
-            context.see(context.active().withVersion(Zxid.start(epoch)));
+            context.recordProposed(context.active().withVersion(Zxid.start(epoch)));
         }
     }
 

@@ -49,15 +49,14 @@ final class FollowingState implements RoleState {
     private static final int SYNCS_MAX = 100_000;
 
     /**
-     * The first interval of {@link #askLeader}. It is well above Apache ZooKeeper's finalize wait of 200 ms, which
-     * every notification restarts, so that the questions cannot keep that member from ending its election.
+     * The first interval of {@link #probeLeader}. It is well above Apache ZooKeeper's finalize wait of 200 ms, which every notification restarts, so that the probes cannot keep that member from finishing its election.
      */
-    private static final long ASK_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
+    private static final long PROBE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
-    private static final long ASK_NANOS_MAX = TimeUnit.SECONDS.toNanos(4);
+    private static final long PROBE_NANOS_MAX = TimeUnit.SECONDS.toNanos(4);
 
     private final ZabContext context;
-    private final TransitionReason entered;
+    private final TransitionReason entryReason;
     private final long leader;
     private final boolean observer;
 
@@ -79,7 +78,7 @@ final class FollowingState implements RoleState {
     private Stage stage = Stage.CONNECTING;
     private SyncBuffer buffer = SyncBuffer.behind(Zxid.NONE);
     private boolean snapshotAwaited;
-    private boolean newLeaderHeard;
+    private boolean newLeaderReceived;
     private int leaderFeatures;
     private EnsembleId ensemble = EnsembleId.NONE;
 
@@ -105,10 +104,10 @@ final class FollowingState implements RoleState {
     private long retryAt = Election.NEVER;
     private long timeoutAt;
 
-    /** The earliest time to ask a leader that has not accepted this member for its vote, and the last interval. */
-    private long askAt;
+    /** When this member may next check that a leader that has not accepted it still intends to lead. */
+    private long probeAt;
 
-    private long askIntervalNanos = ASK_NANOS_MIN;
+    private long probeIntervalNanos = PROBE_NANOS_MIN;
 
     /** Whether the master has opened a new election connection, and has sent nothing on the quorum connection since. */
     private boolean masterReconnected;
@@ -134,14 +133,14 @@ final class FollowingState implements RoleState {
 
     private boolean readingPaused;
 
-    /** @param entered why this member follows the leader */
-    FollowingState(ZabContext context, ElectionResult result, TransitionReason entered) {
+    /** @param entryReason why this member follows the leader */
+    FollowingState(ZabContext context, ElectionResult result, TransitionReason entryReason) {
         this.context = context;
-        this.entered = entered;
+        this.entryReason = entryReason;
         this.leader = result.leader();
         this.designated = result.leader();
         this.observer = result.role() == PeerState.OBSERVING;
-        this.nonVoting = context.takeWithoutVote(leader);
+        this.nonVoting = context.takeNonVoting(leader);
         this.master = observer ? context.chooseMaster(leader) : leader;
         this.electedEpoch = result.vote().peerEpoch();
     }
@@ -170,9 +169,9 @@ final class FollowingState implements RoleState {
 
     @Override
     public void enter(long nowNanos) {
-        context.role(role(), ZabPhase.DISCOVERY, leader, 0, entered);
+        context.role(role(), ZabPhase.DISCOVERY, leader, 0, entryReason);
         connectUntil = nowNanos + context.config.initLimitNanos();
-        askAt = nowNanos + askIntervalNanos;
+        probeAt = nowNanos + probeIntervalNanos;
         // Give up on an unresponsive observer master early, since another follower can take its place.
         timeoutAt = master == leader ? connectUntil : nowNanos + context.config.tickNanos();
         connect();
@@ -206,7 +205,7 @@ final class FollowingState implements RoleState {
                 masterReconnected
                         ? "nothing was received for syncLimit, and member " + master + " seems to have restarted"
                         : "nothing was received for " + (stage == Stage.SYNCED ? "syncLimit" : "initLimit") + " ("
-                                + TimeUnit.NANOSECONDS.toMillis(toleratedSilence()) + " ms)";
+                                + TimeUnit.NANOSECONDS.toMillis(silenceTimeoutNanos()) + " ms)";
             case LEADER_LOST -> "the connection was closed; see also the log of member " + master;
             case STORAGE_BEHIND -> "this member's disk made no progress for syncLimit";
             default -> reason.toString();
@@ -256,11 +255,11 @@ final class FollowingState implements RoleState {
         } else if (master == leader && mayAcceptLater(nowNanos)) {
             stage = Stage.CONNECTING;
             retryAt = nowNanos + ZabConfig.CONNECT_RETRY_NANOS;
-            askLeader(nowNanos);
+            probeLeader(nowNanos);
         } else {
             // Back off before trying this leader again. The next election is likely to have the same result.
             if (stage != Stage.SERVING) {
-                context.guard.refuse(leader);
+                context.guard.backOffFrom(leader);
             }
             context.leave(TransitionReason.LEADER_LOST);
         }
@@ -284,11 +283,11 @@ final class FollowingState implements RoleState {
      * Checks with backoff that the elected member still intends to lead. It may have joined an established leader
      * or be waiting for a stalled disk, and would then refuse this member until {@code initLimit}.
      */
-    private void askLeader(long nowNanos) {
-        if (nowNanos >= askAt && context.election.isAboutToLead(leader)) {
-            askIntervalNanos = Math.min(2 * askIntervalNanos, ASK_NANOS_MAX);
-            askAt = nowNanos + askIntervalNanos;
-            context.election.repeatVoteTo(leader);
+    private void probeLeader(long nowNanos) {
+        if (nowNanos >= probeAt && context.election.isAboutToLead(leader)) {
+            probeIntervalNanos = Math.min(2 * probeIntervalNanos, PROBE_NANOS_MAX);
+            probeAt = nowNanos + probeIntervalNanos;
+            context.election.resendVoteTo(leader);
         }
     }
 
@@ -317,7 +316,7 @@ final class FollowingState implements RoleState {
         }
     }
 
-    private long toleratedSilence() {
+    private long silenceTimeoutNanos() {
         return switch (stage) {
             case SERVING -> context.config.silenceLimitNanos();
             case SYNCED -> context.config.syncLimitNanos(); // the leader sends no pings yet
@@ -362,7 +361,7 @@ final class FollowingState implements RoleState {
     void onHeard(long nowNanos) {
         masterReconnected = false;
         if (timeoutAt != Election.NEVER) {
-            timeoutAt = nowNanos + toleratedSilence();
+            timeoutAt = nowNanos + silenceTimeoutNanos();
         }
     }
 
@@ -457,11 +456,11 @@ final class FollowingState implements RoleState {
      * Leaves a leader that would overwrite transactions that this member has and the leader does not know. This is not
      * reported as an error for an observer master, which may just be lagging behind the leader.
      */
-    private boolean leaveAndKeepData(String whose) {
+    private boolean leaveAndKeepData(String leaderDescription) {
         if (master == leader) {
-            context.waits.onRefused(leader, whose);
+            context.waits.onRefused(leader, leaderDescription);
         }
-        context.guard.refuse(leader);
+        context.guard.backOffFrom(leader);
         context.leave(TransitionReason.DATA_KEPT);
         return true;
     }
@@ -480,7 +479,7 @@ final class FollowingState implements RoleState {
         }
         if (context.diverged && !(message instanceof PeerMessage.Snap)) {
             // Applying entries on top of diverged data would not repair it.
-            context.guard.refuse(leader);
+            context.guard.backOffFrom(leader);
             context.leave(TransitionReason.DATA_DIFFERS);
             return true;
         }
@@ -603,12 +602,12 @@ final class FollowingState implements RoleState {
     }
 
     private boolean onNewLeader(PeerMessage.NewLeader message) {
-        if (newLeaderHeard || message.epoch() != epoch) {
+        if (newLeaderReceived || message.epoch() != epoch) {
             return false;
         }
-        newLeaderHeard = true;
-        leaderConfiguration = context.lists.areFromFiles()
-                ? context.lists.ofLeader(message.config(), epoch, leaderFeatures, context.active())
+        newLeaderReceived = true;
+        leaderConfiguration = context.lists.areStatic()
+                ? context.lists.fromLeader(message.config(), epoch, leaderFeatures, context.active())
                 : context.parse(message.config());
         // NEWLEADER can arrive while the storage is still checking the snapshot. In that case, onSnapshotReceived
         // adopts the history.
@@ -711,7 +710,7 @@ final class FollowingState implements RoleState {
                 designated = ((PeerMessage.InformAndActivate) message).designatedLeader();
                 yield onInform(((PeerMessage.InformAndActivate) message).entry());
             }
-            case PING -> pong((PeerMessage.Ping) message);
+            case PING -> replyToPing((PeerMessage.Ping) message);
             case SYNC -> onSyncReply();
             case LEADER_INFO -> {
                 context.guard.confirm(((PeerMessage.LeaderInfo) message).ensemble());
@@ -782,7 +781,7 @@ final class FollowingState implements RoleState {
         return Math.min(context.config.tickNanos(), context.config.silenceLimitNanos() / 2);
     }
 
-    private boolean pong(PeerMessage.Ping ping) {
+    private boolean replyToPing(PeerMessage.Ping ping) {
         context.send(master, new PeerMessage.Pong(ping.zxid(), List.copyOf(touched.values())));
         touched.clear();
         answeredAt = context.nowNanos();
@@ -887,7 +886,7 @@ final class FollowingState implements RoleState {
         timeoutAt = nowNanos + context.config.initLimitNanos();
         snapshotAwaited = false;
         context.installSnapshot(zxid);
-        if (newLeaderHeard) {
+        if (newLeaderReceived) {
             adoptHistory();
         }
         limitBuffer(nowNanos);
@@ -941,7 +940,7 @@ final class FollowingState implements RoleState {
         InvariantViolationException.unless(
                 stage != Stage.SERVING
                         || context.currentEpoch() == epoch && context.log.applied() <= context.log.committed(),
-                () -> "serving without a result of the election: " + this + " " + context.log);
+                () -> "serving in the wrong epoch, or with uncommitted entries applied: " + this + " " + context.log);
     }
 
     @Override

@@ -46,7 +46,7 @@ final class LeaderMove {
     private final ConnectedLearners learners;
     private Stage stage = Stage.NONE;
     private long next = ZabContext.NOBODY;
-    private long until = Long.MAX_VALUE;
+    private long deadline = Long.MAX_VALUE;
 
     /** The learners that have been told the successor and have not disconnected yet. */
     private final SortedSet<Long> leaving = new TreeSet<>();
@@ -129,7 +129,7 @@ final class LeaderMove {
         }
         stage = Stage.WAITING;
         next = member;
-        until = nowNanos + WAIT_NANOS_MAX;
+        deadline = nowNanos + WAIT_NANOS_MAX;
     }
 
     /** Tells the successor to take over as soon as it has caught up. */
@@ -140,16 +140,16 @@ final class LeaderMove {
         LearnerProgress learner = learners.find(next);
         if (learner == null) {
             abandon("Member " + next + " has closed its connection.");
-        } else if (learner.acked >= context.log.last() && name(learner)) {
+        } else if (learner.acked >= context.log.last() && announceSuccessor(learner)) {
             stage = Stage.NAMED;
-            until = nowNanos + WAIT_NANOS_MAX;
+            deadline = nowNanos + WAIT_NANOS_MAX;
         }
     }
 
     /**
      * Announces the successor to a learner, provided that all commits have been sent to it. Returns whether they have.
      */
-    private boolean name(LearnerProgress learner) {
+    private boolean announceSuccessor(LearnerProgress learner) {
         long last = context.log.last();
         boolean complete = context.log.committed() == last && learner.committedSent >= last;
         if (complete && supportsTransfer(learner)) {
@@ -163,7 +163,7 @@ final class LeaderMove {
         context.ready.reportLeaderMove(next, problem);
         stage = Stage.NONE;
         next = ZabContext.NOBODY;
-        until = Long.MAX_VALUE;
+        deadline = Long.MAX_VALUE;
     }
 
     /** Handles a learner's disconnect. Returns whether this member must step down now. */
@@ -174,9 +174,9 @@ final class LeaderMove {
         } else if (stage == Stage.NAMED && peer == next) {
             // Tell the others only now: the successor would reject them while it was still a follower.
             stage = Stage.TAKEN;
-            until = nowNanos + LEAVE_NANOS_MAX;
+            deadline = nowNanos + LEAVE_NANOS_MAX;
             context.ready.reportLeaderMove(next, null);
-            learners.all().forEach(this::name);
+            learners.all().forEach(this::announceSuccessor);
         }
         return stage == Stage.TAKEN && leaving.isEmpty();
     }
@@ -188,7 +188,7 @@ final class LeaderMove {
 
     /** Handles a timeout. Returns whether this member must step down now. */
     boolean onDeadline(long nowNanos) {
-        if (nowNanos < until) {
+        if (nowNanos < deadline) {
             return false;
         }
         if (stage == Stage.WAITING) {
@@ -203,7 +203,7 @@ final class LeaderMove {
     }
 
     long deadlineNanos() {
-        return until;
+        return deadline;
     }
 
     @Override

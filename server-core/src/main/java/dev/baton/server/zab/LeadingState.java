@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeadingState implements RoleState {
     private final ZabContext context;
-    private final TransitionReason entered;
+    private final TransitionReason entryReason;
     private final ConnectedLearners learners;
     private final EpochDiscovery epochDiscovery;
     private final SortedSet<Long> syncedVoters = new TreeSet<>();
@@ -38,7 +38,7 @@ final class LeadingState implements RoleState {
     private final ReadIndexTracker readIndex;
     private final LeaderMove move;
     private ZabPhase phase = ZabPhase.DISCOVERY;
-    private long currentToken;
+    private long currentEpochToken;
     private @Nullable LearnerStream stream;
     private long timeoutAt = Election.NEVER;
     private long pingAt = Election.NEVER;
@@ -52,10 +52,10 @@ final class LeadingState implements RoleState {
     /** Whether the epoch has run out of zxids. A new epoch must begin once everything is committed. */
     private boolean exhausted;
 
-    /** @param entered why this member leads */
-    LeadingState(ZabContext context, TransitionReason entered) {
+    /** @param entryReason why this member leads */
+    LeadingState(ZabContext context, TransitionReason entryReason) {
         this.context = context;
-        this.entered = entered;
+        this.entryReason = entryReason;
         learners = new ConnectedLearners(context);
         epochDiscovery = new EpochDiscovery(context, learners);
         acks = new AckTracker(context::quorum);
@@ -118,7 +118,7 @@ final class LeadingState implements RoleState {
             beginBroadcast(nowNanos);
             return;
         }
-        context.role(PeerState.LEADING, ZabPhase.DISCOVERY, context.self(), 0, entered);
+        context.role(PeerState.LEADING, ZabPhase.DISCOVERY, context.self(), 0, entryReason);
         timeoutAt = nowNanos + context.config.discoveryLimitNanos();
         List<PeerMessage.LearnerInfo> waiting = new ArrayList<>(context.earlyLearners.values());
         context.earlyLearners.clear();
@@ -220,7 +220,7 @@ final class LeadingState implements RoleState {
             context.trace("learner " + learner + " sent " + message);
             drop(from, TransitionReason.PROTOCOL_VIOLATION);
         } else if (message instanceof PeerMessage.Request request && request.isSync()) {
-            ask(learner, request);
+            addSyncRequest(learner, request);
         }
         advance(nowNanos);
         return allowed && isForServer(message);
@@ -252,7 +252,7 @@ final class LeadingState implements RoleState {
         if (context.guard.isForeign(info.ensemble()) || epoch() != 0 && isOfOtherEnsemble(info)) {
             context.waits.warnOfForeign(info.sid(), info.ensemble());
             // Send this ensemble's identity instead of just disconnecting, so that the learner can log why it leaves.
-            epochDiscovery.introduceTo(info);
+            epochDiscovery.sendEnsembleId(info);
             return;
         }
         int features = info.features() & context.config.features();
@@ -277,7 +277,7 @@ final class LeadingState implements RoleState {
         learner.stage = LearnerProgress.Stage.EPOCH_ACKED;
         if (ack.isPromise()) {
             // Record this before counting the promise, which may itself reveal that the voter has lost data.
-            context.election.histories().show(learner.id, new HistoryEnd(ack.currentEpoch(), ack.lastZxid()));
+            context.election.histories().recordHistory(learner.id, new HistoryEnd(ack.currentEpoch(), ack.lastZxid()));
             context.waits.warnIfDataLost(learner.id);
         }
         if (phase == ZabPhase.DISCOVERY) {
@@ -311,7 +311,7 @@ final class LeadingState implements RoleState {
         // For safety, a quorum without this member would suffice. But the leader's tree must have the whole history
         // before the leader prepares the first request on it.
         if (phase == ZabPhase.SYNCHRONIZATION
-                && context.isDurable(currentToken)
+                && context.isDurable(currentEpochToken)
                 && context.quorum().isQuorum(sid -> sid == context.self() || syncedVoters.contains(sid))) {
             beginBroadcast(nowNanos);
         }
@@ -338,7 +338,7 @@ final class LeadingState implements RoleState {
         context.waits.warnIfWritesMayBeLost(epochDiscovery::hasPromised);
         // The ensemble identity must reach the disk before the epoch, as it does on a follower.
         context.guard.save();
-        currentToken = context.setEpochs(context.acceptedEpoch(), epoch());
+        currentEpochToken = context.setEpochs(context.acceptedEpoch(), epoch());
         stream = new LearnerStream(context, epoch());
         timeoutAt = nowNanos + context.config.initLimitNanos();
         context.role(PeerState.LEADING, phase, context.self(), epoch(), TransitionReason.PROGRESS);
@@ -352,7 +352,7 @@ final class LeadingState implements RoleState {
      */
     private void synchronize(LearnerProgress learner, long nowNanos) {
         if (learner.stage == LearnerProgress.Stage.EPOCH_ACKED
-                && (context.active().isVoter(learner.id) || context.isDurable(currentToken))) {
+                && (context.active().isVoter(learner.id) || context.isDurable(currentEpochToken))) {
             stream().begin(learner, nowNanos);
         }
     }
@@ -386,10 +386,10 @@ final class LeadingState implements RoleState {
             context.leave(TransitionReason.RECONFIGURED);
             return;
         }
-        learners.synced().forEach(learner -> serve(nowNanos, learner));
+        learners.synced().forEach(learner -> startServing(nowNanos, learner));
         // The configuration that was just activated may have removed this member from the voters.
         if (!context.active().isVoter(context.self())) {
-            stepDown(designated(), nowNanos);
+            stepDown(designatedLeader(), nowNanos);
         }
     }
 
@@ -397,15 +397,15 @@ final class LeadingState implements RoleState {
      * Returns the leader under the active configuration: this member if it is still a voter, otherwise the most
      * up-to-date connected voter.
      */
-    private long designated() {
+    private long designatedLeader() {
         if (context.active().isVoter(context.self())) {
             return context.self();
         }
         long best = ZabContext.NOBODY;
         for (long voter : context.active().voters()) {
-            boolean may = learners.isVoting(voter)
+            boolean eligible = learners.isVoting(voter)
                     && QuorumVerifier.of(context.active()).weight(voter) > 0;
-            if (may && (best == ZabContext.NOBODY || acks.of(voter) > acks.of(best))) {
+            if (eligible && (best == ZabContext.NOBODY || acks.of(voter) > acks.of(best))) {
                 best = voter;
             }
         }
@@ -430,7 +430,7 @@ final class LeadingState implements RoleState {
      * Starts serving a learner. Its silence timeout starts only now, because a learner has nothing to send between its
      * ACK of NEWLEADER and the first ping.
      */
-    private void serve(long nowNanos, LearnerProgress learner) {
+    private void startServing(long nowNanos, LearnerProgress learner) {
         learner.serve(nowNanos);
         readIndex.onServing(learner);
         context.send(learner.id, new PeerMessage.UpToDate());
@@ -473,7 +473,7 @@ final class LeadingState implements RoleState {
             acks.onAck(learner.id, learner.acked);
         }
         if (phase == ZabPhase.BROADCAST) {
-            serve(nowNanos, learner);
+            startServing(nowNanos, learner);
         }
         return true;
     }
@@ -505,7 +505,7 @@ final class LeadingState implements RoleState {
 
     private void activateConfiguration(EnsembleConfig next, long nowNanos) {
         context.activate(next);
-        long leader = designated();
+        long leader = designatedLeader();
         stream().onActivated(next.version(), leader);
         if (leader != context.self()) {
             // Send the new configuration before stepping down closes the connections.
@@ -514,7 +514,7 @@ final class LeadingState implements RoleState {
         }
     }
 
-    private void ask(@Nullable LearnerProgress learner, PeerMessage.Request request) {
+    private void addSyncRequest(@Nullable LearnerProgress learner, PeerMessage.Request request) {
         readIndex.add(learner, request);
         beginReadRound();
     }
@@ -555,7 +555,7 @@ final class LeadingState implements RoleState {
     /** Asks a quorum to confirm the sync of a local client. */
     void sync(long nowNanos, PeerMessage.Request request) {
         if (phase == ZabPhase.BROADCAST) {
-            ask(null, request);
+            addSyncRequest(null, request);
             advance(nowNanos);
         }
     }
@@ -573,7 +573,7 @@ final class LeadingState implements RoleState {
         phase = ZabPhase.SYNCHRONIZATION;
         context.localSyncs.clear();
         context.installSnapshot(zxid);
-        currentToken = context.treeToken;
+        currentEpochToken = context.treeToken;
         context.role(PeerState.LEADING, phase, RoleChange.NO_LEADER, 0, TransitionReason.PROGRESS);
     }
 
@@ -583,7 +583,7 @@ final class LeadingState implements RoleState {
         LearnerProgress learner = learners.find(peer);
         if (learner != null) {
             learner.congested = congested;
-            onTaken(nowNanos, learner);
+            onDrained(nowNanos, learner);
         }
         advance(nowNanos);
     }
@@ -592,7 +592,7 @@ final class LeadingState implements RoleState {
      * Treats a connection that has drained as progress. A learner that does not send PROGRESS gives no other sign of
      * life during synchronization.
      */
-    private void onTaken(long nowNanos, LearnerProgress learner) {
+    private void onDrained(long nowNanos, LearnerProgress learner) {
         if (!learner.congested) {
             onProgress(nowNanos, learner);
         }
@@ -601,13 +601,13 @@ final class LeadingState implements RoleState {
     private boolean onProgress(long nowNanos, LearnerProgress learner) {
         if (learner.isSyncing()) {
             learner.heardAt = nowNanos;
-            extendLimit(learner);
+            extendSyncTimeout(learner);
         }
         return true;
     }
 
     /** Extends the timeout for reaching a quorum, which may depend on a learner that is still receiving the history. */
-    private void extendLimit(LearnerProgress learner) {
+    private void extendSyncTimeout(LearnerProgress learner) {
         if (phase != ZabPhase.SYNCHRONIZATION || learner.observer) {
             return;
         }
@@ -625,7 +625,7 @@ final class LeadingState implements RoleState {
         }
         if (ok) {
             stream().onLoaded(learner, zxid, nowNanos);
-            extendLimit(learner);
+            extendSyncTimeout(learner);
         } else {
             stream().onLoadFailed(learner);
         }
@@ -680,7 +680,7 @@ final class LeadingState implements RoleState {
         boolean serving = phase == ZabPhase.BROADCAST;
         InvariantViolationException.unless(
                 !serving || context.currentEpoch() == epoch() && context.log.applied() <= context.log.committed(),
-                () -> "leading without a result of the election: " + this + " " + context.log);
+                () -> "leading in the wrong epoch, or with uncommitted entries applied: " + this + " " + context.log);
         for (LearnerProgress learner : learners.all()) {
             InvariantViolationException.unless(
                     context.connectedPeers.contains(learner.id)

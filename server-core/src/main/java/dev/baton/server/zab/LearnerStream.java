@@ -80,9 +80,9 @@ final class LearnerStream {
             context.send(learner.id, new PeerMessage.Diff(committed()));
         }
         if (plan.source() == Source.WINDOW) {
-            follow(learner, plan.from(), nowNanos);
+            streamFromWindow(learner, plan.from(), nowNanos);
         } else {
-            load(learner, plan);
+            startTransfer(learner, plan);
         }
     }
 
@@ -108,7 +108,7 @@ final class LearnerStream {
      * first applies its whole history. That history is durable by now: the learner has replied to the leader's own
      * promise, which the storage thread wrote after the history.
      */
-    private void load(LearnerProgress learner, SyncPlan plan) {
+    private void startTransfer(LearnerProgress learner, SyncPlan plan) {
         learner.stage = LearnerProgress.Stage.TRANSFERRING;
         if (plan.source() == Source.SNAPSHOT) {
             if (!established) {
@@ -129,15 +129,15 @@ final class LearnerStream {
         learner.heardAt = nowNanos;
         learner.transferNanos = nowNanos - learner.transferSince;
         if (zxid >= context.log.windowFloor()) {
-            follow(learner, zxid, nowNanos);
+            streamFromWindow(learner, zxid, nowNanos);
         } else if (zxid >= context.log.history().floor()) {
-            load(learner, new SyncPlan(Action.DIFF, Source.LOG, zxid));
+            startTransfer(learner, new SyncPlan(Action.DIFF, Source.LOG, zxid));
         } else {
             context.disconnect(learner.id, TransitionReason.FELL_BEHIND);
         }
     }
 
-    private void follow(LearnerProgress learner, long from, long nowNanos) {
+    private void streamFromWindow(LearnerProgress learner, long from, long nowNanos) {
         learner.stage = LearnerProgress.Stage.CATCHING_UP;
         learner.sent = from;
         learner.committedSent = from;
@@ -152,13 +152,15 @@ final class LearnerStream {
      * Sends each learner as much as it can take now. Returns the learners that need entries no longer in the window.
      */
     List<LearnerProgress> sendPending(ConnectedLearners learners, long nowNanos) {
-        boolean allFollow = true;
+        boolean allWithinWindow = true;
         for (LearnerProgress learner : learners.all()) {
-            allFollow &= sendPending(learner, nowNanos);
+            allWithinWindow &= sendPending(learner, nowNanos);
         }
-        return allFollow
+        return allWithinWindow
                 ? List.of()
-                : learners.all().stream().filter(learner -> !canFollow(learner)).toList();
+                : learners.all().stream()
+                        .filter(learner -> !isWithinWindow(learner))
+                        .toList();
     }
 
     /**
@@ -167,7 +169,7 @@ final class LearnerStream {
      * @return false if the entries that the learner needs next are no longer in the window
      */
     private boolean sendPending(LearnerProgress learner, long nowNanos) {
-        if (!canFollow(learner)) {
+        if (!isWithinWindow(learner)) {
             return false;
         }
         if (!learner.streams() || learner.congested) {
@@ -202,7 +204,7 @@ final class LearnerStream {
      * Returns whether the window still has the entries that the learner needs next, or the learner needs none at the
      * moment.
      */
-    private boolean canFollow(LearnerProgress learner) {
+    private boolean isWithinWindow(LearnerProgress learner) {
         return !learner.streams() || learner.congested || firstNeeded(learner) >= context.log.windowFloor();
     }
 

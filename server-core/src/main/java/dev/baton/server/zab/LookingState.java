@@ -112,7 +112,7 @@ final class LookingState implements RoleState {
     public long deadlineNanos() {
         ElectionResult result = context.election.result();
         // If there is a result but this member is still looking, it is backing off from that leader.
-        long next = result == null ? context.election.deadlineNanos() : context.guard.refusedUntil(result.leader());
+        long next = result == null ? context.election.deadlineNanos() : context.guard.backoffUntil(result.leader());
         return Math.min(next, copy.deadlineNanos());
     }
 

@@ -28,35 +28,35 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberLists {
     private final EnsembleConfig file;
-    private final @Nullable Reconfiguration changes;
+    private final @Nullable Reconfiguration reconfiguration;
 
     MemberLists(ZabConfig config) {
         Reconfiguration all = config.reconfiguration();
         file = config.ensembleConfig();
-        changes = all != null && all.isByFiles() ? all : null;
+        reconfiguration = all != null && all.isByFiles() ? all : null;
     }
 
     /** Returns whether each member reads its list from its own file. */
-    boolean areFromFiles() {
-        return changes != null;
+    boolean areStatic() {
+        return reconfiguration != null;
     }
 
     /** Returns whether the operator has decided to continue without members that are permanently lost. */
     boolean areForced() {
-        return changes != null && changes.source() == Reconfiguration.Source.FILES_FORCED;
+        return reconfiguration != null && reconfiguration.source() == Reconfiguration.Source.FILES_FORCED;
     }
 
     /** Returns the active list from the data directory, or the list from the file if the directory has none. */
-    EnsembleConfig inForce(EnsembleRecord found) {
-        EnsembleConfig kept = found.active();
+    EnsembleConfig active(EnsembleRecord found) {
+        EnsembleConfig storedActive = found.active();
         if (replaced(found) != null) {
             // The forced list must supersede every list that this member has stored.
-            EnsembleConfig last = Objects.requireNonNull(ZabConfig.latest(kept, found.pending()));
+            EnsembleConfig last = Objects.requireNonNull(ZabConfig.latest(storedActive, found.pending()));
             return file.withVersion(last.version() + 1);
         }
         // The stored list takes precedence. Otherwise, editing the files could create a quorum that doesn't overlap
         // with the one that committed the last writes.
-        return kept == null || changes == null ? file : kept;
+        return storedActive == null || reconfiguration == null ? file : storedActive;
     }
 
     /**
@@ -84,7 +84,7 @@ final class MemberLists {
     }
 
     private @Nullable EnsembleConfig parse(String text) {
-        return changes == null ? null : Notification.parseConfig(text);
+        return reconfiguration == null ? null : Notification.parseConfig(text);
     }
 
     /**
@@ -93,13 +93,13 @@ final class MemberLists {
      */
     QuorumVerifier withFile(EnsembleConfig active, @Nullable EnsembleConfig pending, QuorumVerifier quorum) {
         boolean known = haveSameVoters(active, file) || pending != null && haveSameVoters(pending, file);
-        return changes == null || known ? quorum : new JointQuorum(quorum, QuorumVerifier.of(file));
+        return reconfiguration == null || known ? quorum : new JointQuorum(quorum, QuorumVerifier.of(file));
     }
 
     /** Returns the list that a new leader activates with its epoch, or null if that list is already active. */
     @Nullable
     EnsembleConfig toPropose(EnsembleConfig active, @Nullable EnsembleConfig pending, long epoch) {
-        if (changes == null || pending == null && active.version() != 0 && haveSameVoters(active, file)) {
+        if (reconfiguration == null || pending == null && active.version() != 0 && haveSameVoters(active, file)) {
             return null;
         }
         // Prefer a pending list from an earlier leader to the one in the file, since it may already be active on other
@@ -109,18 +109,18 @@ final class MemberLists {
 
     /** Returns whether this member's file asks for other voters than the active list has. */
     boolean isChangeWaiting(EnsembleConfig active) {
-        return changes != null && !haveSameVoters(active, file);
+        return reconfiguration != null && !haveSameVoters(active, file);
     }
 
     /** Adds both lists to a vote: the one from the file, as Apache ZooKeeper sends it, and the active one. */
     Notification withLists(Notification vote, EnsembleConfig active) {
-        return changes == null ? vote : vote.withLists(file.text(), active.version() == 0 ? "" : active.text());
+        return reconfiguration == null ? vote : vote.withLists(file.text(), active.version() == 0 ? "" : active.text());
     }
 
     /** Returns the list to send to a learner. A learner that does not store lists gets the one from the file. */
     String listFor(LearnerProgress learner, EnsembleConfig list) {
-        boolean keeps = PeerFeatures.has(learner.features, PeerFeatures.MEMBER_LISTS);
-        return changes == null || keeps ? list.text() : file.text();
+        boolean storesLists = PeerFeatures.has(learner.features, PeerFeatures.MEMBER_LISTS);
+        return reconfiguration == null || storesLists ? list.text() : file.text();
     }
 
     /**
@@ -130,7 +130,7 @@ final class MemberLists {
      *     its file
      */
     @Nullable
-    EnsembleConfig ofLeader(String text, long epoch, int leaderFeatures, EnsembleConfig active) {
+    EnsembleConfig fromLeader(String text, long epoch, int leaderFeatures, EnsembleConfig active) {
         EnsembleConfig list = parse(text);
         if (list == null || PeerFeatures.has(leaderFeatures, PeerFeatures.MEMBER_LISTS)) {
             return list;

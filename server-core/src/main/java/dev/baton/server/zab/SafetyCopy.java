@@ -86,12 +86,12 @@ final class SafetyCopy {
     private long bestSource() {
         // Only an empty member copies, so a copy never replaces anything. Its mark must have an epoch, because the copy
         // must stay below that mark.
-        boolean wanted = context.log.last() == Zxid.NONE
+        boolean mayCopy = context.log.last() == Zxid.NONE
                 && context.currentEpoch() == 0
                 && context.election.histories().mark(context.self()).epoch() > 0
                 && PeerFeatures.has(context.config.features(), PeerFeatures.HISTORY_REPORTS)
                 && context.isStorageIdle();
-        return wanted ? context.election.bestLookingVoter().orElse(ZabContext.NOBODY) : ZabContext.NOBODY;
+        return mayCopy ? context.election.bestLookingVoter().orElse(ZabContext.NOBODY) : ZabContext.NOBODY;
     }
 
     long deadlineNanos() {
@@ -121,7 +121,7 @@ final class SafetyCopy {
             context.send(
                     source,
                     new PeerMessage.LearnerInfo(
-                            false,
+                            /* observer= */ false,
                             Zxid.NONE,
                             context.self(),
                             PeerMessage.LearnerInfo.PROTOCOL_VERSION,

@@ -79,7 +79,7 @@ final class WaitReporter {
         reportAt = situationSince + context.config.startWaitNanos();
         if (context.nowNanos() >= reportAt) {
             context.guard.report(Severity.WARN, situation, "this member " + describe(now));
-            reportAt = context.nowNanos() + EnsembleGuard.REPEAT_NANOS;
+            reportAt = context.nowNanos() + EnsembleGuard.LOG_INTERVAL_NANOS;
         }
     }
 
@@ -129,7 +129,7 @@ final class WaitReporter {
                 Severity.WARN,
                 "foreign " + peer,
                 "member " + peer + " belongs to ensemble " + other + " and this member to ensemble "
-                        + context.guard.binding()
+                        + context.guard.boundId()
                         + ". They do not vote for each other, and keep their data. To merge them, see 'No quorum'"
                         + " in the runbook.");
     }
@@ -150,7 +150,8 @@ final class WaitReporter {
                     Severity.WARN,
                     "lost " + member,
                     (member == context.self() ? "this member" : "member " + member)
-                            + " has returned with less data than it had: " + histories.shown(member) + " instead of "
+                            + " has returned with less data than it had: " + histories.historyOf(member)
+                            + " instead of "
                             + histories.mark(member)
                             + ". Its disk is new or was restored from an old copy. It will get the missing data from"
                             + " the leader. Until then, keep the other members running.");
@@ -167,7 +168,7 @@ final class WaitReporter {
                     "the ensemble continues with the latest history that remains, which may lack"
                             + " acknowledged transactions: data was lost on " + name(histories.votersWithLostData())
                             + (missing.isEmpty() ? "" : ", and forceMembers=true ignores " + name(missing))
-                            + ". The history is " + histories.shown(context.self()) + ", and the voters had "
+                            + ". The history is " + histories.historyOf(context.self()) + ", and the voters had "
                             + histories.marks() + ".");
         }
     }
@@ -215,7 +216,7 @@ final class WaitReporter {
     private String describeRefusal() {
         return "stays out of the ensemble and keeps its data: member " + refusedLeader + " leads " + refusedEnsemble
                 + ", which lacks this member's transactions up to " + Zxid.format(context.log.last())
-                + " (ensemble " + context.guard.binding() + "). This member has waited " + waitedSeconds()
+                + " (ensemble " + context.guard.boundId() + "). This member has waited " + waitedSeconds()
                 + " s, and will wait indefinitely. To join and use the other members' data, stop this"
                 + " member, move its version-2 directory away, and start it again. "
                 + (hasVote()

@@ -33,7 +33,7 @@ final class ZabContext {
     /** The server ID that denotes no member, for example when there is no leader. */
     static final long NOBODY = -1;
 
-    /** The number of followers that an observer tries in a row before it tries the leader. */
+    /** How many times in a row an observer tries to connect to a follower before it falls back to the leader. */
     private static final int MASTER_ATTEMPTS = 6;
 
     final ZabConfig config;
@@ -106,7 +106,7 @@ final class ZabContext {
     private long successor = NOBODY;
 
     /** The previous leader, if this member left it because it went silent. The next election does not wait for it. */
-    private OptionalLong suspect = OptionalLong.empty();
+    private OptionalLong silentLeader = OptionalLong.empty();
 
     private EnsembleConfig active;
     private @Nullable EnsembleConfig pending;
@@ -120,7 +120,7 @@ final class ZabContext {
         this.acceptedEpoch = state.acceptedEpoch();
         this.currentEpoch = state.currentEpoch();
         this.lists = new MemberLists(config);
-        this.active = lists.inForce(state.ensemble());
+        this.active = lists.active(state.ensemble());
         this.quorum = QuorumVerifier.of(active);
         this.guard = new EnsembleGuard(this, state.ensemble());
         this.election = new Election(config.self(), active, config.election(), this::sendVote);
@@ -130,7 +130,7 @@ final class ZabContext {
         boolean newDisk = acceptedEpoch == 0 && log.last() == Zxid.NONE;
         election.histories().restore(state.ensemble().reported(), newDisk, lists.areForced());
         ZabConfig.Reconfiguration changes = config.reconfiguration();
-        if (lists.areFromFiles()) {
+        if (lists.areStatic()) {
             election.trustLeadersMembership();
         } else if (changes != null) {
             election.relayVotes();
@@ -141,13 +141,13 @@ final class ZabContext {
                 : ZabConfig.latest(changes.lastSeen(), state.ensemble().pending());
         if (lastSeen != null && lastSeen.version() > active.version()) {
             configure(active, lastSeen);
-        } else if (lists.areFromFiles()) {
+        } else if (lists.areStatic()) {
             configure(active, null);
         }
     }
 
     private void sendVote(long to, Notification notification) {
-        EnsembleId own = guard.binding();
+        EnsembleId own = guard.boundId();
         Notification vote = lists.withLists(notification, active);
         if (PeerFeatures.has(config.features(), PeerFeatures.HISTORY_REPORTS)) {
             vote = vote.with(new HistoryReport(history(), election.histories().marks()));
@@ -199,7 +199,7 @@ final class ZabContext {
 
     /** Returns whether the configuration can change through transactions. */
     boolean isReconfiguring() {
-        return config.reconfiguration() != null && !lists.areFromFiles();
+        return config.reconfiguration() != null && !lists.areStatic();
     }
 
     /** Returns the configuration in a message, or null if there is none or the configuration cannot change. */
@@ -212,7 +212,7 @@ final class ZabContext {
      * Records a proposed configuration. This member might miss its commit, so from now on it commits nothing without a
      * quorum of that configuration.
      */
-    void see(EnsembleConfig next) {
+    void recordProposed(EnsembleConfig next) {
         EnsembleConfig last = pending == null ? active : pending;
         if (next.version() > last.version()) {
             configure(active, next);
@@ -233,7 +233,7 @@ final class ZabContext {
 
     /** Forgets the pending configuration if it is no longer part of the history. It was never committed. */
     private void dropPendingAfter(long zxid) {
-        if (pending != null && pending.version() > zxid && !lists.areFromFiles()) {
+        if (pending != null && pending.version() > zxid && !lists.areStatic()) {
             configure(active, null);
         }
     }
@@ -251,23 +251,23 @@ final class ZabContext {
                 && !log.history().contains(pending.version())) {
             configure(active, null);
         }
-        see(fromLeader);
+        recordProposed(fromLeader);
     }
 
-    private void configure(EnsembleConfig inForce, @Nullable EnsembleConfig next) {
-        active = inForce;
+    private void configure(EnsembleConfig newActive, @Nullable EnsembleConfig next) {
+        active = newActive;
         pending = next;
-        QuorumVerifier present = QuorumVerifier.of(inForce);
+        QuorumVerifier present = QuorumVerifier.of(newActive);
         // While a change is pending, either configuration may turn out to be the committed one, so require both.
         quorum = lists.withFile(
-                inForce, next, next == null ? present : new JointQuorum(present, QuorumVerifier.of(next)));
-        if (quorum.isVoter(self()) && !inForce.isVoter(self())) {
+                newActive, next, next == null ? present : new JointQuorum(present, QuorumVerifier.of(next)));
+        if (quorum.isVoter(self()) && !newActive.isVoter(self())) {
             // This member is not a voter in the active configuration, so it cannot be elected. It must still vote,
             // because members that also count the next configuration may be waiting for it.
             election.relayVotes();
         }
-        election.configure(inForce, quorum);
-        ready.add(new EnsembleConfigChange(inForce, next, lists.areFromFiles()));
+        election.configure(newActive, quorum);
+        ready.add(new EnsembleConfigChange(newActive, next, lists.areStatic()));
     }
 
     long acceptedEpoch() {
@@ -333,7 +333,7 @@ final class ZabContext {
     void append(LogEntry entry) {
         EnsembleConfig next = isReconfiguring() ? entry.ensembleConfig() : null;
         if (next != null) {
-            see(next);
+            recordProposed(next);
         }
         long token = storage.next(nowNanos);
         log.append(entry, token);
@@ -345,8 +345,8 @@ final class ZabContext {
     }
 
     /** Records this member's current history, for comparison with its mark. Others may report that it once had more. */
-    void showHistory() {
-        election.histories().show(self(), history());
+    void recordOwnHistory() {
+        election.histories().recordHistory(self(), history());
     }
 
     /** Records that this member has the history of an established leader on its disk, and tells the other members. */
@@ -362,7 +362,7 @@ final class ZabContext {
     /** Raises this member's mark to its last committed and durable transaction. Returns whether the mark changed. */
     boolean reportCommitted() {
         long kept = Math.min(log.persisted(), log.committed());
-        showHistory();
+        recordOwnHistory();
         return election.histories().raise(self(), new HistoryEnd(currentEpoch, kept));
     }
 
@@ -432,7 +432,7 @@ final class ZabContext {
             treeDropped = false;
             treeToken = storage.next(nowNanos);
             log.reload(treeToken);
-            ready.add(new StorageOp.Truncate(treeToken, log.last(), true));
+            ready.add(new StorageOp.Truncate(treeToken, log.last(), /* rebuildTree= */ true));
         }
     }
 
@@ -442,7 +442,7 @@ final class ZabContext {
      */
     private void reportTruncated(long zxid) {
         long transactions = log.history().countBetween(zxid, log.last());
-        boolean routine = guard.binding().isConfirmed()
+        boolean routine = guard.boundId().isConfirmed()
                 && zxid >= knownCommitted()
                 && election.histories().votersWithLostData().isEmpty();
         if (!routine) {
@@ -477,7 +477,7 @@ final class ZabContext {
      * entries. An epoch has only one leader, so all members have its entries in the same order.
      */
     private boolean isContainedIn(long zxid) {
-        return guard.binding().isConfirmed()
+        return guard.boundId().isConfirmed()
                 && Zxid.epoch(log.last()) == Zxid.epoch(zxid)
                 && Zxid.counter(log.last()) <= Zxid.counter(zxid);
     }
@@ -556,10 +556,10 @@ final class ZabContext {
      * Returns whether this member may follow a leader only as a non-voter, and clears that state. Called once, when the
      * member starts following.
      */
-    boolean takeWithoutVote(long leader) {
-        boolean without = leader == overtakenLeader;
+    boolean takeNonVoting(long leader) {
+        boolean nonVoting = leader == overtakenLeader;
         overtakenLeader = NOBODY;
-        return without;
+        return nonVoting;
     }
 
     /**
@@ -581,13 +581,13 @@ final class ZabContext {
 
     /** Leaves a leader that is silent although the connection is open. */
     void leaveSilent(long leader) {
-        suspect = OptionalLong.of(leader);
+        silentLeader = OptionalLong.of(leader);
         leave(TransitionReason.LEADER_SILENT);
     }
 
     OptionalLong takeSilentLeader() {
-        OptionalLong taken = suspect;
-        suspect = OptionalLong.empty();
+        OptionalLong taken = silentLeader;
+        silentLeader = OptionalLong.empty();
         return taken;
     }
 

@@ -188,12 +188,12 @@ public final class ZabMachine {
     }
 
     /** Closes the quorum connection to a peer that has sent an invalid transaction. */
-    public void refuse(long peer, String defect) {
+    public void refuse(long peer, String violation) {
         if (context.connectedPeers.contains(peer)) {
             context.guard.report(
                     Severity.ERROR,
                     "refused " + peer,
-                    "member " + peer + " violated the protocol, closing its connection: " + defect);
+                    "member " + peer + " violated the protocol, closing its connection: " + violation);
             disconnect(peer, TransitionReason.PROTOCOL_VIOLATION);
         }
     }
@@ -295,12 +295,12 @@ public final class ZabMachine {
 
     /** Returns whether a peer has announced {@link PeerFeatures#TRENDS}, is serving, and is not congested. */
     public boolean takesTrends(long peer) {
-        return takes(peer, PeerFeatures.TRENDS);
+        return canSend(peer, PeerFeatures.TRENDS);
     }
 
     /** Sends a health report to a peer. Returns false if the peer does not support it, or cannot take it now. */
     public boolean sendHealth(long peer, PeerMessage.Health report) {
-        if (!takes(peer, PeerFeatures.HEALTH)) {
+        if (!canSend(peer, PeerFeatures.HEALTH)) {
             return false;
         }
         context.send(peer, report);
@@ -312,7 +312,7 @@ public final class ZabMachine {
         return role instanceof FollowingState following && following.followsBaton();
     }
 
-    private boolean takes(long peer, int feature) {
+    private boolean canSend(long peer, int feature) {
         if (role instanceof FollowingState following && following.master() == peer) {
             return following.exchanges(feature);
         }
@@ -692,13 +692,13 @@ public final class ZabMachine {
         }
         context.waits.onMember(from, notification.state() == PeerState.LOOKING);
         context.lists.compare(from, notification.config(), context.guard);
-        activateReportedConfig(context.lists.areFromFiles() ? notification.inForce() : notification.config(), now);
+        activateReportedConfig(context.lists.areStatic() ? notification.inForce() : notification.config(), now);
         ElectionResult held = role instanceof LookingState ? context.election.result() : null;
         if (held != null && held.leader() == from && notification.state() == PeerState.LOOKING) {
             // This member was backing off before following that leader again, and it is no longer leading.
             changeTo(new LookingState(context, TransitionReason.LEADER_LOST), now);
         }
-        context.showHistory();
+        context.recordOwnHistory();
         context.election.onNotification(now, from, notification);
         HistoryReport report = notification.report();
         // A delayed notification can understate what its sender has now, so log only a loss that the sender admits.
@@ -740,17 +740,19 @@ public final class ZabMachine {
                 context.election.histories().onRoleLost();
                 disconnectAll(reason);
                 changeTo(
-                        successor == ZabContext.NOBODY ? new LookingState(context, reason) : under(successor, reason),
+                        successor == ZabContext.NOBODY
+                                ? new LookingState(context, reason)
+                                : roleUnder(successor, reason),
                         now);
                 changed = true;
             } else if (role instanceof LookingState) {
                 ElectionResult result = context.election.result();
                 // Defer the result while backing off from a leader that this member recently failed to join.
-                if (result != null && now >= context.guard.refusedUntil(result.leader())) {
+                if (result != null && now >= context.guard.backoffUntil(result.leader())) {
                     if (result.role() == PeerState.LEADING && Election.isWithoutData(result.vote())) {
                         context.waits.warnIfDataMayExist();
                     }
-                    changeTo(chosen(result), now);
+                    changeTo(roleAfterElection(result), now);
                     changed = true;
                 }
             }
@@ -759,8 +761,8 @@ public final class ZabMachine {
         context.waits.onHold(role instanceof LeadingState leading ? leading.hold() : context.election.hold());
     }
 
-    private RoleState under(long leader, TransitionReason reason) {
-        TransitionReason entered = reason == TransitionReason.LEADER_MOVED ? reason : TransitionReason.ELECTED;
+    private RoleState roleUnder(long leader, TransitionReason reason) {
+        TransitionReason entryReason = reason == TransitionReason.LEADER_MOVED ? reason : TransitionReason.ELECTED;
         PeerState state;
         if (leader == context.self()) {
             state = PeerState.LEADING;
@@ -769,11 +771,11 @@ public final class ZabMachine {
         }
         Vote vote = context.election.adoptLeader(state, leader, context.log.last(), context.currentEpoch());
         return state == PeerState.LEADING
-                ? new LeadingState(context, entered)
-                : new FollowingState(context, new ElectionResult(state, vote), entered);
+                ? new LeadingState(context, entryReason)
+                : new FollowingState(context, new ElectionResult(state, vote), entryReason);
     }
 
-    private RoleState chosen(ElectionResult result) {
+    private RoleState roleAfterElection(ElectionResult result) {
         if (result.role() == PeerState.LEADING) {
             return new LeadingState(context, TransitionReason.ELECTED);
         }

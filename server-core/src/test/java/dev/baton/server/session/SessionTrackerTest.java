@@ -16,7 +16,7 @@ class SessionTrackerTest {
 
     @Test
     void aLeaderEndsBothKinds() {
-        sessions.reset(false);
+        sessions.reset();
         Session<String> global = sessions.open(1, 200, 0);
         Session<String> local = sessions.openLocal(2, 300, 0);
         assertThat(sessions.localCount()).isEqualTo(1);
@@ -29,7 +29,7 @@ class SessionTrackerTest {
 
     @Test
     void aLearnerEndsItsLocalOnesAndTellsWhomItHeardOfTheOthers() {
-        sessions.reset(true);
+        sessions.resetAndCollectTouches();
         Session<String> global = sessions.open(1, 200, 0);
         Session<String> local = sessions.openLocal(2, 300, 0);
         sessions.touch(global, MILLI);
@@ -44,7 +44,7 @@ class SessionTrackerTest {
 
     @Test
     void anUpgradedOneIsTheLeadersToEnd() {
-        sessions.reset(true);
+        sessions.resetAndCollectTouches();
         Session<String> session = sessions.openLocal(2, 300, 0);
         sessions.upgradeToGlobal(session, MILLI);
         assertThat(session.local()).isFalse();
@@ -57,7 +57,7 @@ class SessionTrackerTest {
 
     @Test
     void whereALeaderUpgradesItsOwnTheDeadlineStays() {
-        sessions.reset(false);
+        sessions.reset();
         Session<String> session = sessions.openLocal(2, 300, 0);
         sessions.upgradeToGlobal(session, 50 * MILLI);
         assertThat(sessions.pollExpired(300 * MILLI)).isNull();

@@ -371,7 +371,7 @@ public final class ContentionDriver {
 
         @Override
         public void list(int ticket, boolean sync) {
-            var request = Requests.afterQuorumSync(sync, client, parent, () -> client.getChildrenAsync(parent));
+            var request = Requests.afterQuorumSyncIf(sync, client, parent, () -> client.getChildrenAsync(parent));
             // A listing after a sync looks for our own znode, which could not be deleted if that listing failed. A
             // downgrade admits no new holder.
             if (!sync && spec.replaced() == null) {
@@ -394,7 +394,7 @@ public final class ContentionDriver {
         public void listLocally(int ticket) {
             List<String> known = ownName == null ? null : participants.exactListingFor(ownName);
             if (known == null) {
-                list(ticket, false);
+                list(ticket, /* sync= */ false);
             } else {
                 enqueue(participant -> participant.listed(ticket, known));
             }

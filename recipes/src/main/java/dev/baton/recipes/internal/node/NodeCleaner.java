@@ -60,7 +60,7 @@ public final class NodeCleaner {
     private static final long RECHECK_LIMIT_NANOS = Duration.ofMinutes(2).toNanos();
 
     /** How long the first znode that is due waits for others to share its batch. */
-    private static final long GATHER_NANOS = Duration.ofMillis(100).toNanos();
+    private static final long LINGER_NANOS = Duration.ofMillis(100).toNanos();
 
     /** A delete that could not be sent within this time of its read is dropped, because the read is outdated. */
     private static final long READ_VALID_NANOS = Duration.ofSeconds(1).toNanos();
@@ -106,7 +106,7 @@ public final class NodeCleaner {
         long dueNanos;
         long serial;
         boolean usedByOthers;
-        boolean ofParticipants;
+        boolean holdsParticipants;
 
         /** Whether the cleaner has worked on a child since the last check, so that the znode may still become empty. */
         boolean childPending;
@@ -135,7 +135,7 @@ public final class NodeCleaner {
     private final BatonClient client;
     private final int chrootLength;
 
-    /** The znodes that wait or are being read. A znode leaves this map when its delete is sent. */
+    /** The znodes that are queued or being read. A znode leaves this map when its delete is sent. */
     private final Map<String, Item> byPath = new HashMap<>();
 
     private final TreeSet<Item> waiting = new TreeSet<>();
@@ -177,13 +177,13 @@ public final class NodeCleaner {
         add(path, fingerprint, expiresInNanos, true);
     }
 
-    private void add(String path, Fingerprint fingerprint, long expiresInNanos, boolean ofParticipants) {
+    private void add(String path, Fingerprint fingerprint, long expiresInNanos, boolean holdsParticipants) {
         if (client.state().isFinal() || (drained != null && drained.isDone())) {
             return;
         }
         keep(path);
         Item item = new Item(path, fingerprint, System.nanoTime() + expiresInNanos, client.lastZxid());
-        item.ofParticipants = ofParticipants;
+        item.holdsParticipants = holdsParticipants;
         byPath.put(path, item);
         enqueue(item, item.expiryNanos + IDLE_NANOS);
         if (waiting.size() > PENDING_MAX) {
@@ -191,7 +191,7 @@ public final class NodeCleaner {
             waiting.pollLast();
             warnOnce("more than " + PENDING_MAX + " znodes are waiting to be cleaned up", path, null);
         }
-        arm();
+        scheduleNextBatch();
     }
 
     /** Cancels a znode's deletion. Returns its fingerprint, or null if no deletion is pending or it is too late. */
@@ -214,11 +214,11 @@ public final class NodeCleaner {
      * Schedules the next batch, unless it is already scheduled earlier or the maximum number of batches is in flight.
      * Each batch calls this method again when it finishes.
      */
-    private void arm() {
+    private void scheduleNextBatch() {
         if (waiting.isEmpty() || batches >= BATCHES_MAX || context.isClosing()) {
             return;
         }
-        long at = waiting.first().dueNanos + GATHER_NANOS;
+        long at = waiting.first().dueNanos + LINGER_NANOS;
         if (timer == Timer.NONE || at - timerNanos < 0) {
             setTimer(at);
         }
@@ -238,7 +238,7 @@ public final class NodeCleaner {
             setTimer(System.nanoTime() + IDLE_NANOS);
         } else {
             startBatches();
-            arm();
+            scheduleNextBatch();
         }
     }
 
@@ -266,7 +266,7 @@ public final class NodeCleaner {
     private void batchEnded() {
         batches--;
         if (drained == null) {
-            arm();
+            scheduleNextBatch();
         } else {
             continueDraining(drained);
         }
@@ -345,7 +345,7 @@ public final class NodeCleaner {
                 leaveToServer(item);
             } else if (!item.fingerprint.matches(stat) || stat.aversion() != 0) {
                 LOG.debug("not deleting a znode that another client has replaced or changed path={}", item.path);
-            } else if (hasChildren && !item.ofParticipants && !item.childPending) {
+            } else if (hasChildren && !item.holdsParticipants && !item.childPending) {
                 LOG.debug("not deleting a znode that has other children path={}", item.path);
             } else if (hasChildren || isInUse(item, stat)) {
                 item.seenZxid = stat.pzxid();

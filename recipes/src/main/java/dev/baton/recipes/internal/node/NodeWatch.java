@@ -364,13 +364,13 @@ public final class NodeWatch<T> extends SessionTask {
      */
     public static CompletableFuture<NodeSnapshot> readConfirmedAsync(BatonClient client, String path, boolean confirm) {
         return snapshot(
-                Requests.afterQuorumSync(confirm, client, path, () -> client.getDataAsync(path)), NodeWatch::of);
+                Requests.afterQuorumSyncIf(confirm, client, path, () -> client.getDataAsync(path)), NodeWatch::of);
     }
 
     /** Reads the children of a znode, optionally confirmed by a quorum. */
     static CompletableFuture<NodeSnapshot> readChildrenAsync(BatonClient client, String path, boolean confirm) {
         return snapshot(
-                Requests.afterQuorumSync(confirm, client, path, () -> client.getChildrenAsync(path)),
+                Requests.afterQuorumSyncIf(confirm, client, path, () -> client.getChildrenAsync(path)),
                 list -> NodeSnapshot.of(list.stat(), null, list.names()));
     }
 

@@ -49,13 +49,16 @@ public final class Requests {
      * recipe needs this whenever it acts on a read without a subsequent write that would reveal stale state.
      */
     public static <T> CompletableFuture<T> afterQuorumSync(
-            boolean needed, BatonClient client, String path, Supplier<CompletableFuture<T>> read) {
-        if (!needed) {
-            return read.get();
-        }
+            BatonClient client, String path, Supplier<CompletableFuture<T>> read) {
         CompletableFuture<Void> synced = RecipeContext.of(client).quorumSync(path);
         CompletableFuture<T> reply = read.get();
         return synced.thenCompose(done -> reply);
+    }
+
+    /** Sends a read, after a quorum sync if one is {@code needed}. */
+    public static <T> CompletableFuture<T> afterQuorumSyncIf(
+            boolean needed, BatonClient client, String path, Supplier<CompletableFuture<T>> read) {
+        return needed ? afterQuorumSync(client, path, read) : read.get();
     }
 
     /**

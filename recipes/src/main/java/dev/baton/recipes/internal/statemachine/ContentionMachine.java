@@ -93,7 +93,7 @@ public final class ContentionMachine implements SessionEvents {
     private @Nullable List<String> earlyListing;
 
     /** The decision that makes the participant wait. */
-    private @Nullable Decision awaited;
+    private @Nullable Decision waitDecision;
 
     /**
      * Whether the predecessor belongs to our session. If so, its deletion may mean that the session has expired, which
@@ -358,12 +358,12 @@ public final class ContentionMachine implements SessionEvents {
             hold();
         } else if (waits && !timedOut) {
             // The predecessor has changed, so the existing watches are on the wrong znodes.
-            if (awaited instanceof Decision.Await before
+            if (waitDecision instanceof Decision.Await before
                     && decision instanceof Decision.Await now
                     && !before.name().equals(now.name())) {
                 dropPredecessors();
             }
-            awaited = decision;
+            waitDecision = decision;
             enter(Phase.WAITING);
         } else {
             giveUpAndRemove(waits ? NotAdmittedReason.TIMEOUT : NotAdmittedReason.BUSY);
@@ -393,7 +393,7 @@ public final class ContentionMachine implements SessionEvents {
                 restart();
             }
         } else if (czxid != own.czxid() || owner != own.owner()) {
-            ownGone(LostReason.NODE_REPLACED);
+            onOwnNodeGone(LostReason.NODE_REPLACED);
         } else {
             revocationRequested |= revoked;
             if (phase == Phase.SUSPENDED) {
@@ -408,7 +408,7 @@ public final class ContentionMachine implements SessionEvents {
     public void nodeGone(int ticket) {
         if (ticket == ownTicket) {
             ownTicket = NONE;
-            ownGone(LostReason.NODE_DELETED);
+            onOwnNodeGone(LostReason.NODE_DELETED);
         } else if (ticket == predecessorTicket) {
             dropPredecessors();
             if (connected && isAdmittedWithoutList()) {
@@ -437,7 +437,7 @@ public final class ContentionMachine implements SessionEvents {
      * session, which may have expired, or if we have waited long and no watch confirms it.
      */
     private boolean isAdmittedWithoutList() {
-        boolean isNext = awaited instanceof Decision.Await await && await.last();
+        boolean isNext = waitDecision instanceof Decision.Await await && await.last();
         boolean ownWatched = ownTicket != NONE && ownWatchConfirmed;
         return isNext && !predecessorInSameSession && (!watchesOwnNode || ownWatched);
     }
@@ -474,7 +474,7 @@ public final class ContentionMachine implements SessionEvents {
             }
         } else if (ticket == ownTicket) {
             ownTicket = NONE;
-            readFailed(failure, () -> ownGone(LostReason.NODE_DELETED));
+            readFailed(failure, () -> onOwnNodeGone(LostReason.NODE_DELETED));
         } else if (ticket == predecessorTicket) {
             dropPredecessors();
             readFailed(failure, () -> enter(Phase.RANKING));
@@ -618,7 +618,7 @@ public final class ContentionMachine implements SessionEvents {
 
     /** Sets any missing watches on what the participant is waiting for. */
     private void watchPredecessors() {
-        Decision.Await await = awaited instanceof Decision.Await one ? one : null;
+        Decision.Await await = waitDecision instanceof Decision.Await one ? one : null;
         if (predecessorTicket == NONE) {
             predecessorTicket = ++lastTicket;
             predecessorInSameSession = false;
@@ -688,7 +688,7 @@ public final class ContentionMachine implements SessionEvents {
         commands.suspended();
     }
 
-    private void ownGone(LostReason reason) {
+    private void onOwnNodeGone(LostReason reason) {
         if (isAdmitted()) {
             lose(reason);
         } else {
@@ -709,7 +709,7 @@ public final class ContentionMachine implements SessionEvents {
         }
         own = own.next();
         earlyListing = null;
-        awaited = null;
+        waitDecision = null;
         revocationRequested = false;
         listTicket = NONE;
         dropWatches();
@@ -766,7 +766,7 @@ public final class ContentionMachine implements SessionEvents {
                 secondPredecessorTicket,
                 parentsOrDeleteTicket,
                 backoffTicket);
-        return phase + flags + " session=0x" + Long.toHexString(session) + " own=" + own + " awaited=" + awaited
+        return phase + flags + " session=0x" + Long.toHexString(session) + " own=" + own + " awaited=" + waitDecision
                 + " early=" + earlyListing + " tickets=" + tickets + " failures=" + failures;
     }
 }

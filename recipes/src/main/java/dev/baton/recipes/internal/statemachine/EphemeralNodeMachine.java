@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>A sequential znode</b> has no name until it is created. After a lost reply, the machine finds it among the
  *       children by its unique prefix. If it is lost or deleted, it is recreated with the same name. A late create from
  *       a lost session can produce a second znode, which disappears with that session.
- *   <li><b>A brief machine</b> delays its watch, so a znode that exists for less than about 250 ms needs none and
+ *   <li><b>A short-lived znode</b> is watched only after a delay, so one that exists for less than about 250 ms needs no watch and
  *       causes no events for its own creation and deletion. The first read after setting the watch detects any earlier
  *       changes.
  *   <li><b>Final data</b> is written just before the deletion, for watchers to see. The driver pipelines both requests,
@@ -71,7 +71,7 @@ public final class EphemeralNodeMachine implements SessionEvents {
 
     private final NodeCommands commands;
     private final boolean takesOver;
-    private final boolean brief;
+    private final boolean shortLived;
     private boolean sequential;
 
     /** The path of the znode, or that of its parent while {@link #unnamed} is not null. */
@@ -152,22 +152,24 @@ public final class EphemeralNodeMachine implements SessionEvents {
      *
      * @param takesOver whether to replace a znode that exists at startup, assuming that it is left over from an earlier
      *     session of this process
-     * @param brief whether the znode is expected to be short-lived
+     * @param shortLived whether the znode is expected to be short-lived
      */
-    public EphemeralNodeMachine(NodeCommands commands, String path, byte[] desired, boolean takesOver, boolean brief) {
+    public EphemeralNodeMachine(
+            NodeCommands commands, String path, byte[] desired, boolean takesOver, boolean shortLived) {
         this.commands = commands;
         this.path = path;
         this.desired = desired;
         this.takesOver = takesOver;
-        this.brief = brief;
-        this.watchesOwnNode = !brief;
+        this.shortLived = shortLived;
+        this.watchesOwnNode = !shortLived;
     }
 
     /**
      * Returns a machine for a znode whose name consists of a unique id, the last path segment and a sequence number.
      */
     public static EphemeralNodeMachine sequential(NodeCommands commands, String path, byte[] desired, UUID id) {
-        var machine = new EphemeralNodeMachine(commands, ZnodePath.parent(path), desired, false, false);
+        var machine = new EphemeralNodeMachine(
+                commands, ZnodePath.parent(path), desired, /* takesOver= */ false, /* shortLived= */ false);
         machine.sequential = true;
         machine.unnamed = OwnNode.first(id, ZnodePath.name(path), null);
         return machine;
@@ -180,12 +182,12 @@ public final class EphemeralNodeMachine implements SessionEvents {
 
     @Override
     public void sessionUp(long sessionId) {
-        if (brief && ownWatchDelayTicket == NONE) {
+        if (shortLived && ownWatchDelayTicket == NONE) {
             ownWatchDelayTicket = ++lastTicket;
             commands.pause(ownWatchDelayTicket, OWN_WATCH_DELAY_ATTEMPT);
         }
         if (session != sessionId) {
-            remember(session);
+            addFormerSession(session);
             watching = false;
             watchTicket = NONE;
         }
@@ -209,7 +211,7 @@ public final class EphemeralNodeMachine implements SessionEvents {
 
     @Override
     public void sessionLost(long sessionId) {
-        remember(sessionId);
+        addFormerSession(sessionId);
         if (session == 0 || session == sessionId) {
             session = 0;
             connected = false;
@@ -221,7 +223,7 @@ public final class EphemeralNodeMachine implements SessionEvents {
         reconcile();
     }
 
-    private void remember(long sessionId) {
+    private void addFormerSession(long sessionId) {
         if (sessionId != 0 && !formerSessions.contains(sessionId)) {
             formerSessions.add(sessionId);
             if (formerSessions.size() > FORMER_SESSIONS_MAX) {
@@ -294,7 +296,7 @@ public final class EphemeralNodeMachine implements SessionEvents {
         String found = unnamed == null ? null : unnamed.among(snapshot.children());
         // The listing revealed the name of our sequential znode. Read it under the same ticket to learn its owner.
         if (found != null) {
-            named(ZnodePath.child(path, found));
+            onNamed(ZnodePath.child(path, found));
             commands.read(ticket, path, needsSync || commandIsFinal);
             return;
         }
@@ -306,7 +308,7 @@ public final class EphemeralNodeMachine implements SessionEvents {
         reconcile();
     }
 
-    private void named(String fullPath) {
+    private void onNamed(String fullPath) {
         path = fullPath;
         unnamed = null;
         commands.named(path);
@@ -428,7 +430,7 @@ public final class EphemeralNodeMachine implements SessionEvents {
             watchTicket = ++lastTicket;
             commands.watch(watchTicket, path);
             // If the watch is set late, the znode may have changed unobserved, so read it again.
-            knownIsCurrent &= !brief && !sequential && watchFailures == 0;
+            knownIsCurrent &= !shortLived && !sequential && watchFailures == 0;
         }
         if (!knownIsCurrent && unnamed != null) {
             commands.list(beginCommand(), path, needsSync || stopping);
@@ -474,7 +476,7 @@ public final class EphemeralNodeMachine implements SessionEvents {
         if (unnamed != null) {
             // Use a new id for each attempt, so that a late create from an earlier one is never mistaken for it.
             unnamed = unnamed.next();
-            commands.createSequential(beginWrite(), ZnodePath.child(path, unnamed.prefix()), desired, this::named);
+            commands.createSequential(beginWrite(), ZnodePath.child(path, unnamed.prefix()), desired, this::onNamed);
         } else if (!known.exists()) {
             commands.create(beginWrite(), path, desired);
         } else if (known.owner() == session) {

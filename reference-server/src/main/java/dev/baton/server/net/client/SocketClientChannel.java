@@ -78,7 +78,7 @@ final class SocketClientChannel extends LoopClientChannel {
         return inChannel == null ? 0 : inChannel.totalPendingWriteBytes();
     }
 
-    /** Returns a number that grows whenever the socket takes bytes. */
+    /** Returns a counter that increases whenever the socket accepts bytes, for detecting a stalled client. */
     long progress() {
         return bytesToChannel - bytesInChannel();
     }

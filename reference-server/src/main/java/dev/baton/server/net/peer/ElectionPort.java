@@ -58,7 +58,7 @@ final class ElectionPort extends PeerPort {
     /** How long to wait for a peer to close a connection that it has replaced, before counting it as still live. */
     static final int REPLACED_MILLIS = 500;
 
-    /** Time for a peer to close a connection that it does not need. */
+    /** How long to wait for a peer to close a connection that only asked it to connect back. */
     private static final int HANG_UP_MILLIS = 2_000;
 
     /** The timeout for the first packet of an optional login, after which the peer is assumed not to log in. */
@@ -71,7 +71,7 @@ final class ElectionPort extends PeerPort {
     private static final int UNANSWERED_MAX = 3;
 
     /** The maximum number of unlisted members that can connect. */
-    private static final int STRANGERS_MAX = 16;
+    private static final int UNLISTED_MAX = 16;
 
     private final SortedMap<Long, Peer> peers = new TreeMap<>();
 
@@ -131,7 +131,7 @@ final class ElectionPort extends PeerPort {
     /** Closes the connections that use the given local address, so that they are reopened on any working network. */
     void closeConnectionsAt(InetAddress own) {
         for (Peer peer : List.copyOf(peers.values())) {
-            if (peer.connection != null && own.equals(peer.connection.ownAddress())) {
+            if (peer.connection != null && own.equals(peer.connection.localAddress())) {
                 peer.connection.close();
             }
         }
@@ -279,7 +279,7 @@ final class ElectionPort extends PeerPort {
     /** Handles a complete handshake. Returns whether the connection stays open and belongs to a peer. */
     private boolean admit(PeerConnection connection) {
         ElectionHello hello = hellos.remove(connection);
-        if (hello == null || !connection.checkPeer(hello.sid(), isListed(hello.sid()) || addStranger(hello))) {
+        if (hello == null || !connection.checkPeer(hello.sid(), isListed(hello.sid()) || addUnlisted(hello))) {
             return false;
         }
         Peer peer = peers.computeIfAbsent(hello.sid(), Peer::new);
@@ -295,17 +295,17 @@ final class ElectionPort extends PeerPort {
         connection.close();
         // A peer with a lower ID requests a connection only if it has none, so any existing connection to it is dead.
         peer.drop(connection);
-        peer.hear(addressesIn(hello));
+        peer.recordAdvertised(addressesIn(hello));
         peer.connectNow();
         return false;
     }
 
     /** Adds an unlisted member under the address that it sent, and returns whether it is allowed to connect. */
-    private boolean addStranger(ElectionHello hello) {
+    private boolean addUnlisted(ElectionHello hello) {
         PeerSettings settings = network.settings();
-        long strangers =
+        long unlisted =
                 peers.keySet().stream().filter(id -> !settings.isPeer(id)).count();
-        if (!settings.admitsUnlisted(hello.sid()) || (!peers.containsKey(hello.sid()) && strangers >= STRANGERS_MAX)) {
+        if (!settings.admitsUnlisted(hello.sid()) || (!peers.containsKey(hello.sid()) && unlisted >= UNLISTED_MAX)) {
             return false;
         }
         peers.computeIfAbsent(hello.sid(), Peer::new).otherAddresses = addressesIn(hello);
@@ -491,22 +491,22 @@ final class ElectionPort extends PeerPort {
          * Stores the addresses that the peer advertises if they differ from its server entry, so that the next attempt
          * tries them. The entry in this member's list may be out of date.
          */
-        void hear(List<Address> said) {
+        void recordAdvertised(List<Address> advertised) {
             PeerSettings settings = network.settings();
-            if (said.isEmpty()
+            if (advertised.isEmpty()
                     || !settings.unlistedAllowed()
                     || !settings.isPeer(serverId)
-                    || said.stream().anyMatch(address -> address.host().equals("0.0.0.0"))) {
+                    || advertised.stream().anyMatch(address -> address.host().equals("0.0.0.0"))) {
                 return;
             }
             List<String> listed = settings.member(serverId).addresses().stream()
                     .map(Address::electionText)
                     .toList();
-            otherIsNext = !said.stream().map(Address::electionText).allMatch(listed::contains);
-            otherAddresses = otherIsNext ? said : List.of();
+            otherIsNext = !advertised.stream().map(Address::electionText).allMatch(listed::contains);
+            otherAddresses = otherIsNext ? advertised : List.of();
         }
 
-        /** Reports a reason once, not for each attempt. */
+        /** Reports a failure only if its reason has changed, so that retries do not flood the log. */
         void reportFailure(String reason) {
             if (!reason.equals(failure)) {
                 failure = reason;
@@ -564,7 +564,7 @@ final class ElectionPort extends PeerPort {
         }
 
         /** Stops using the connection, because the peer has opened another one. */
-        void drop(PeerConnection newcomer) {
+        void drop(PeerConnection replacement) {
             PeerConnection old = connection;
             if (old == null) {
                 return;
@@ -575,8 +575,8 @@ final class ElectionPort extends PeerPort {
                 // closed it already, and a proxy can deliver the close after the new connection. A peer with a higher
                 // ID may itself be delaying its close in this method, so wait twice as long for it.
                 int waitMillis = serverId > network.settings().self() ? 2 * REPLACED_MILLIS : REPLACED_MILLIS;
-                boolean unexplained = !isExplainedByDelay(newcomer);
-                InetSocketAddress address = newcomer.channel().remoteAddress();
+                boolean unexplained = !isExplainedByDelay(replacement);
+                InetSocketAddress address = replacement.channel().remoteAddress();
                 network.schedule(waitMillis, () -> closeReplaced(old, address, unexplained));
             } else {
                 old.close();
@@ -588,31 +588,32 @@ final class ElectionPort extends PeerPort {
          * Returns whether the new connection can be explained by a delay rather than by a duplicate server ID.
          * Connection requests pile up while a member starts or stalls, and each late one replaces the connection.
          */
-        private boolean isExplainedByDelay(PeerConnection newcomer) {
+        private boolean isExplainedByDelay(PeerConnection replacement) {
             if (serverId > network.settings().self()) {
-                return newcomer.openedNanos < requestedUntilNanos;
+                return replacement.openedNanos < requestedUntilNanos;
             }
             // A peer with a lower ID keeps sending requests until it sees the connection, which only its first vote
             // confirms. Requests up to shortly after that vote are therefore harmless.
-            return !hasVoted || newcomer.openedNanos - firstVoteNanos < TimeUnit.MILLISECONDS.toNanos(SETTLED_MILLIS);
+            return !hasVoted
+                    || replacement.openedNanos - firstVoteNanos < TimeUnit.MILLISECONDS.toNanos(SETTLED_MILLIS);
         }
 
         /**
          * Closes a replaced connection, and counts it if it is still open. A network failure leaves one such connection
          * behind, whereas two servers with the same ID do so repeatedly.
          */
-        private void closeReplaced(PeerConnection old, InetSocketAddress newcomer, boolean unexplained) {
+        private void closeReplaced(PeerConnection old, InetSocketAddress replacement, boolean unexplained) {
             if (unexplained && old.channel().isActive()) {
-                countReplacement(newcomer);
+                countReplacement(replacement);
             }
             old.close();
         }
 
-        private void countReplacement(InetSocketAddress newcomer) {
+        private void countReplacement(InetSocketAddress replacement) {
             replacedCount++;
             network.schedule(REPLACED_WINDOW_MILLIS, () -> replacedCount--);
             if (replacedCount == REPLACED_MAX) {
-                network.report(listener -> listener.duplicated(serverId, String.valueOf(newcomer)));
+                network.report(listener -> listener.duplicated(serverId, String.valueOf(replacement)));
             }
         }
 

@@ -82,11 +82,11 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     private boolean receivesFrames;
 
-    /** The connection that gets the rest of the received bytes as frames, after a {@link StreamPacket}. */
+    /** After a {@link StreamPacket}, the connection that must decode the remaining received bytes as frames. */
     private @Nullable PeerConnection restReceiver;
 
     /** The previous socket during a move. It stays open until the peer's first bytes arrive on the new one. */
-    private @Nullable SocketChannel leftChannel;
+    private @Nullable SocketChannel previousChannel;
 
     /** @param peer the member that this member has connected to, or {@link #ANONYMOUS} for an accepted connection */
     PeerConnection(PeerPort port, SocketChannel channel, long peer, String socketName) {
@@ -105,7 +105,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     /** Returns the socket's local address, or null if the socket is closed. */
     @Nullable
-    InetAddress ownAddress() {
+    InetAddress localAddress() {
         return addressOf(channel.localAddress());
     }
 
@@ -333,14 +333,14 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
                 return;
             }
             if (sentBytes() + progressReports <= before) {
-                refuse(PeerRefusalReason.STALLED, "takes nothing");
+                refuse(PeerRefusalReason.STALLED, "the peer has stopped reading");
             } else {
                 refuseIfStalledFor(millis);
             }
         });
     }
 
-    /** Returns a number that grows whenever the socket takes bytes. */
+    /** Returns a counter that increases whenever the socket accepts bytes, for detecting a stalled peer. */
     private long sentBytes() {
         return writtenBytes - waitingBytes();
     }
@@ -371,14 +371,14 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
                 return;
             }
             if (framed.unacknowledgedBytes() - waitingBytes() > UNACKNOWLEDGED_BYTES_MAX) {
-                refuse(PeerRefusalReason.STALLED, "acknowledges nothing");
+                refuse(PeerRefusalReason.STALLED, "the peer has stopped acknowledging");
                 return;
             }
             if (isWritable()) {
                 write(framed.acknowledge());
             }
             // Do not count silence during a move, or while this member has paused reading to wait for its disk.
-            if (channel.config().isAutoRead() && leftChannel == null && framed.countSilence()) {
+            if (channel.config().isAutoRead() && previousChannel == null && framed.countSilence()) {
                 onSilence.run();
             }
             heartbeat(framed, onSilence);
@@ -406,56 +406,56 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
      * Switches to a socket that this member has newly opened. The old socket stays open until the peer answers, because
      * the peer would otherwise conclude that this connection is closed.
      */
-    void moveToCalled(PeerConnection further) {
+    void moveToDialed(PeerConnection replacement) {
         if (stream == null || !isOpen()) {
-            further.close();
+            replacement.close();
             return;
         }
-        new StreamPacket(stream.id, network.settings().self()).writeTo(further.out);
-        further.flush();
-        moveTo(further, stream);
+        new StreamPacket(stream.id, network.settings().self()).writeTo(replacement.out);
+        replacement.flush();
+        moveTo(replacement, stream);
     }
 
     /**
      * Switches to the socket of an accepted connection if its first packet names this stream; returns whether it did.
      */
-    boolean moveToAccepted(PeerConnection further, StreamPacket packet) {
+    boolean moveToAccepted(PeerConnection replacement, StreamPacket packet) {
         if (stream == null || stream.id != packet.streamId() || !receivesFrames || !isOpen()) {
             return false;
         }
-        further.restReceiver = this;
-        moveTo(further, stream);
+        replacement.restReceiver = this;
+        moveTo(replacement, stream);
         return true;
     }
 
-    private void moveTo(PeerConnection further, ResumableStream framed) {
-        port.removeSilently(further);
-        closeLeftChannel();
-        leftChannel = channel;
-        channel = further.channel;
-        channel.pipeline().replace(further, null, this);
+    private void moveTo(PeerConnection replacement, ResumableStream framed) {
+        port.removeSilently(replacement);
+        closePreviousChannel();
+        previousChannel = channel;
+        channel = replacement.channel;
+        channel.pipeline().replace(replacement, null, this);
         framed.resume().forEach(this::write);
         updateReading();
         port.onWritabilityChanged(this);
     }
 
     private void finishMove() {
-        SocketChannel left = leftChannel;
-        if (left == null) {
+        SocketChannel previous = previousChannel;
+        if (previous == null) {
             return;
         }
-        InetAddress before = addressOf(left.localAddress());
-        LOG.warn("connection moved peer={} from={} to={}", peer, left.remoteAddress(), channel.remoteAddress());
-        closeLeftChannel();
-        if (before != null && !before.equals(ownAddress())) {
+        InetAddress before = addressOf(previous.localAddress());
+        LOG.warn("connection moved peer={} from={} to={}", peer, previous.remoteAddress(), channel.remoteAddress());
+        closePreviousChannel();
+        if (before != null && !before.equals(localAddress())) {
             network.networkFailed(before);
         }
     }
 
-    private void closeLeftChannel() {
-        if (leftChannel != null) {
-            leftChannel.close();
-            leftChannel = null;
+    private void closePreviousChannel() {
+        if (previousChannel != null) {
+            previousChannel.close();
+            previousChannel = null;
         }
     }
 
@@ -482,7 +482,7 @@ final class PeerConnection extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext ctx) {
         if (ctx.channel() == channel) {
             stopHandshakeTimer();
-            closeLeftChannel();
+            closePreviousChannel();
             port.remove(this);
         }
     }

@@ -447,7 +447,7 @@ abstract class PeerPort {
         String text = cause.getMessage();
         if (text == null) {
             // A channel that closes before it is connected fails without a message.
-            return "connection ended";
+            return "connection closed";
         }
         String lowerCase = text.toLowerCase(Locale.ROOT);
         return Stream.of("connection refused", "connection reset")

@@ -61,7 +61,7 @@ final class QuorumPort extends PeerPort {
     private final LongSupplier snapshotBytesPending;
     private final Executor workers;
 
-    /** The connections that the state machine knows, by peer. It receives no events from other ones. */
+    /** The connections that have been reported to the state machine, by peer. Other connections cause no events. */
     private final SortedMap<Long, PeerConnection> connections = new TreeMap<>();
 
     private final Queue<PeerConnection> unflushed = new ArrayDeque<>();
@@ -115,13 +115,18 @@ final class QuorumPort extends PeerPort {
         disconnect(leader);
         PeerSettings settings = network.settings();
         this.observerPort = observerPort;
-        List<Address> where = List.of();
+        List<Address> addresses = List.of();
         if (settings.isPeer(leader)) {
             List<Address> other = otherAddresses.getOrDefault(leader, List.of());
             triesOther = !other.isEmpty() && !triesOther;
-            where = triesOther ? other : settings.member(leader).addresses();
+            addresses = triesOther ? other : settings.member(leader).addresses();
         }
-        dial(leader, withObserverPort(where), network.connectedAddress(leader), settings.leaderConnectMillis(), null);
+        dial(
+                leader,
+                withObserverPort(addresses),
+                network.connectedAddress(leader),
+                settings.leaderConnectMillis(),
+                null);
     }
 
     private List<Address> withObserverPort(List<Address> addresses) {
@@ -133,7 +138,7 @@ final class QuorumPort extends PeerPort {
     }
 
     /** Opens another socket to the leader because the current one is silent. The current address is tried last. */
-    private void leaveSilentSocket(long leader) {
+    private void replaceSilentSocket(long leader) {
         PeerSettings settings = network.settings();
         if (isDialing(leader) || !settings.isPeer(leader)) {
             return;
@@ -154,18 +159,18 @@ final class QuorumPort extends PeerPort {
         if (list.equals(votedLists.put(peer, list))) {
             return;
         }
-        List<Address> told = addressesIn(list, peer);
+        List<Address> advertised = addressesIn(list, peer);
         List<String> listed = quorumTexts(network.settings().member(peer).addresses());
-        if (listed.containsAll(quorumTexts(told))) {
+        if (listed.containsAll(quorumTexts(advertised))) {
             otherAddresses.remove(peer);
             return;
         }
-        otherAddresses.put(peer, told);
+        otherAddresses.put(peer, advertised);
         LOG.warn(
                 "member {} advertises the address {}, but this server's configuration file has {}."
                         + " Trying both; correct the file",
                 peer,
-                String.join("|", quorumTexts(told)),
+                String.join("|", quorumTexts(advertised)),
                 String.join("|", listed));
     }
 
@@ -188,7 +193,7 @@ final class QuorumPort extends PeerPort {
         leaderAddress = address;
         PeerConnection silent = connectionToLeader(connection.peer());
         if (silent != null) {
-            silent.moveToCalled(connection);
+            silent.moveToDialed(connection);
             return;
         }
         connections.put(connection.peer(), connection);
@@ -225,7 +230,7 @@ final class QuorumPort extends PeerPort {
     /** Handles the first packet of a learner. The connection replaces an earlier one of the same learner. */
     private void admit(PeerConnection connection, @Nullable PeerMessage first) {
         if (!(first instanceof PeerMessage.LearnerInfo info)) {
-            throw new MalformedRecordException("a learner does not begin with " + first);
+            throw new MalformedRecordException("expected a learner's first packet, but received " + first);
         }
         long learner = info.sid();
         if (!checkLearner(connection, learner)) {
@@ -266,7 +271,7 @@ final class QuorumPort extends PeerPort {
     private void onStreamPacket(PeerConnection connection, StreamPacket packet) {
         if (!connection.isAnonymous()) {
             if (connection == toLeader && !connection.sendsFrames()) {
-                connection.sendFrames(packet.streamId(), () -> leaveSilentSocket(connection.peer()));
+                connection.sendFrames(packet.streamId(), () -> replaceSilentSocket(connection.peer()));
             }
             connection.receiveFrames(packet);
         } else if (checkLearner(connection, packet.sid())) {
@@ -349,8 +354,7 @@ final class QuorumPort extends PeerPort {
     }
 
     /**
-     * Runs a report in a later task of the event loop, because the caller can run while commands are executed. By then a
-     * command may have closed the connection.
+     * Defers a report to a later event loop task, because the caller may be in the middle of executing the state machine's commands. The report is dropped if one of them has closed the connection.
      */
     private void laterIfKnown(PeerConnection connection, Runnable report) {
         network.eventLoop.executor().execute(() -> {

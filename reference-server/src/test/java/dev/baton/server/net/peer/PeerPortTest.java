@@ -19,7 +19,7 @@ class PeerPortTest {
         assertThat(PeerPort.textOf(
                         new IOException("finishConnect(..) failed with error(-104): Connection reset by peer")))
                 .isEqualTo("connection reset");
-        assertThat(PeerPort.textOf(new ClosedChannelException())).isEqualTo("connection ended");
+        assertThat(PeerPort.textOf(new ClosedChannelException())).isEqualTo("connection closed");
         assertThat(PeerPort.textOf(new ConnectException("No route to host"))).isEqualTo("No route to host");
     }
 }

@@ -42,7 +42,7 @@ public final class Election {
     private static final long UNUSABLE_ZXID = -1;
 
     /** The maximum resend interval while the result is held back, as a multiple of the minimum interval. */
-    private static final int HELD_PAUSES_MAX = 10;
+    private static final int HELD_BACKOFF_FACTOR_MAX = 10;
 
     /** A member is considered running until it has left this many resent votes unanswered. */
     private static final int UNANSWERED_MAX = 2;
@@ -87,7 +87,7 @@ public final class Election {
     private boolean lastDecisionUnconfirmed;
 
     /** Whether this member is withholding its proposal until it hears from a voter. */
-    private boolean unheard;
+    private boolean withholdsVote;
 
     /** Whether this member ignores votes and sends none, until the next {@link #start}. */
     private boolean abstains;
@@ -95,7 +95,7 @@ public final class Election {
     private final ReportedHistories histories;
 
     /** Whether to trust the member list in a leader's notification. False if all members have the same list. */
-    private boolean believesListsOfLeaders;
+    private boolean trustsLeadersMembership;
 
     private PeerState state = PeerState.LOOKING;
     private long round;
@@ -103,11 +103,11 @@ public final class Election {
     private Vote proposal = initial;
     private Vote current = initial;
     private EnsembleId ensemble = EnsembleId.NONE;
-    private long repeatAt = NEVER;
-    private long repeatIntervalNanos;
+    private long resendAt = NEVER;
+    private long resendIntervalNanos;
     private long finalizeAt = NEVER;
     private @Nullable ElectionResult result;
-    private boolean echoing;
+    private boolean relaysVotes;
 
     public Election(long self, EnsembleConfig config, ElectionSettings settings, ElectionOutbox out) {
         this.self = self;
@@ -138,7 +138,7 @@ public final class Election {
      * without such a configuration ignore the vote.
      */
     public void relayVotes() {
-        echoing = true;
+        relaysVotes = true;
     }
 
     /**
@@ -146,19 +146,19 @@ public final class Election {
      * differ during a rolling restart. A member that is not in the leader's list follows it as a non-voter.
      */
     public void trustLeadersMembership() {
-        believesListsOfLeaders = true;
+        trustsLeadersMembership = true;
     }
 
     /**
      * Changes the configuration. If this member is looking for a leader, the caller must call {@link #start}
      * afterwards.
      *
-     * @param inForce the active configuration, which this member reports. Only its voters can be elected, because
+     * @param active the active configuration, which this member reports. Only its voters can be elected, because
      *     members that do not know a later configuration would not vote for anyone else
      * @param deciding the quorum whose votes count, covering the active and any pending configuration
      */
-    public void configure(EnsembleConfig inForce, QuorumVerifier deciding) {
-        config = inForce;
+    public void configure(EnsembleConfig active, QuorumVerifier deciding) {
+        config = active;
         quorum = deciding;
         histories.configure(deciding);
     }
@@ -193,10 +193,10 @@ public final class Election {
 
     /** Returns the voters that have sent nothing since this member started. */
     public SortedSet<Long> unheardVoters() {
-        SortedSet<Long> unheard = new TreeSet<>(quorum.voters());
-        unheard.removeAll(heardAt.keySet());
-        unheard.remove(self);
-        return unheard;
+        SortedSet<Long> withholdsVote = new TreeSet<>(quorum.voters());
+        withholdsVote.removeAll(heardAt.keySet());
+        withholdsVote.remove(self);
+        return withholdsVote;
     }
 
     /**
@@ -254,7 +254,8 @@ public final class Election {
      * @param currentEpoch its epoch
      */
     public void start(long nowNanos, long lastZxid, long currentEpoch) {
-        start(nowNanos, lastZxid, currentEpoch, false);
+        withholdsVote = false;
+        beginElection(nowNanos, lastZxid, currentEpoch);
     }
 
     /**
@@ -263,7 +264,8 @@ public final class Election {
      * candidate until it hears from a voter.
      */
     public void startWithoutVote(long nowNanos, long lastZxid, long currentEpoch) {
-        start(nowNanos, lastZxid, currentEpoch, true);
+        withholdsVote = true;
+        beginElection(nowNanos, lastZxid, currentEpoch);
     }
 
     /** Enters the looking state, but stays out of the election until {@link #start}. */
@@ -273,12 +275,12 @@ public final class Election {
         result = null;
     }
 
-    private void start(long nowNanos, long lastZxid, long currentEpoch, boolean doubtful) {
-        histories.show(self, new HistoryEnd(currentEpoch, lastZxid));
+    private void beginElection(long nowNanos, long lastZxid, long currentEpoch) {
+        histories.recordHistory(self, new HistoryEnd(currentEpoch, lastZxid));
         // A diverged member must not win even if its history is the latest, because it would spread its bad data.
         boolean candidate = config.isVoter(self) && !histories.isDiverged();
         initial = candidate ? new Vote(self, lastZxid, round, currentEpoch) : Vote.ofNonVoter(round);
-        unheard = doubtful;
+
         beginRound(nowNanos);
     }
 
@@ -296,8 +298,8 @@ public final class Election {
         settled.clear();
         latest.clear();
         deferred.clear();
-        repeatIntervalNanos = settings.notifyMinNanos();
-        repeatAt = nowNanos + repeatIntervalNanos;
+        resendIntervalNanos = settings.notifyMinNanos();
+        resendAt = nowNanos + resendIntervalNanos;
         sendToAll();
         // A sole voter is already a quorum.
         reconsider(nowNanos);
@@ -325,7 +327,7 @@ public final class Election {
 
     /** Returns the time at which the caller must call {@link #onDeadline}. */
     public long deadlineNanos() {
-        return isUndecided() ? Math.min(repeatAt, finalizeAt) : NEVER;
+        return isUndecided() ? Math.min(resendAt, finalizeAt) : NEVER;
     }
 
     /**
@@ -349,7 +351,7 @@ public final class Election {
      * Sends the vote that elected a member to that member again, which makes it reply with its current vote. A member
      * that has joined another leader or has left the election says so only in reply to such a notification.
      */
-    public void repeatVoteTo(long elected) {
+    public void resendVoteTo(long elected) {
         out.send(elected, new Notification(PeerState.LOOKING, proposal, config.text()).of(ensemble));
     }
 
@@ -398,10 +400,10 @@ public final class Election {
         }
         if (nowNanos >= finalizeAt) {
             decide(proposal);
-        } else if (nowNanos >= repeatAt) {
+        } else if (nowNanos >= resendAt) {
             long longest = hold == null ? settings.notifyMaxNanos() : resendIntervalWhileHeldNanos();
-            repeatIntervalNanos = Math.min(repeatIntervalNanos * 2, longest);
-            repeatAt = nowNanos + repeatIntervalNanos;
+            resendIntervalNanos = Math.min(resendIntervalNanos * 2, longest);
+            resendAt = nowNanos + resendIntervalNanos;
             // Notifications can be lost, so resend with exponential backoff.
             sendToAll();
         }
@@ -420,12 +422,12 @@ public final class Election {
                     || notification.vote().peerEpoch() > 0;
         }
         SortedSet<Long> knownLosses = histories.votersWithLostData();
-        histories.hear(from, notification);
+        histories.onNotification(from, notification);
         boolean newLoss = !knownLosses.containsAll(histories.votersWithLostData());
-        boolean hid = hidesVote();
-        count(nowNanos, from, notification);
+        boolean wasHidden = hidesVote();
+        countVote(nowNanos, from, notification);
         retryDeferredVotes(nowNanos);
-        if (hid && !hidesVote()) {
+        if (wasHidden && !hidesVote()) {
             // Resend the vote now that it is no longer hidden: Apache ZooKeeper members have seen only an empty one.
             sendToAll();
         } else if (newLoss && isUndecided()) {
@@ -438,19 +440,19 @@ public final class Election {
         }
     }
 
-    private void count(long nowNanos, long from, Notification notification) {
+    private void countVote(long nowNanos, long from, Notification notification) {
         long leader = notification.vote().leader();
         // Ignore a notification that only reports marks (see sendReports) and carries no vote.
         if (notification.state() != PeerState.LOOKING && leader == Vote.NOBODY) {
             return;
         }
-        answer(from, notification);
+        replyIfLooking(from, notification);
         if (!isUndecided() || !quorum.isVoter(from)) {
             // The vote doesn't count, but agrees() needs the latest one even after the decision.
             looking.replace(from, notification);
             return;
         }
-        heard(from, leader != Vote.NOBODY);
+        onVoterHeard(from, leader != Vote.NOBODY);
         if (!quorum.isVoter(leader)) {
             // The vote is unusable, but its sender may have just abstained, which can complete the election.
             reconsider(nowNanos);
@@ -470,20 +472,20 @@ public final class Election {
         if (quorum.isVoter(from)) {
             heardAt.put(from, nowNanos);
         }
-        answer(from, notification);
+        replyIfLooking(from, notification);
         if (isUndecided()) {
             reconsider(nowNanos);
         }
     }
 
-    private void heard(long from, boolean votes) {
+    private void onVoterHeard(long from, boolean votes) {
         if (votes) {
             abstaining.remove(from);
         } else {
             abstaining.add(from);
         }
-        if (unheard) {
-            unheard = false;
+        if (withholdsVote) {
+            withholdsVote = false;
             sendToAll();
         }
     }
@@ -493,7 +495,7 @@ public final class Election {
      * non-voter does not correct a voter's round, because the voter would reply in turn and the exchange would never
      * end.
      */
-    private void answer(long from, Notification notification) {
+    private void replyIfLooking(long from, Notification notification) {
         if (notification.state() != PeerState.LOOKING) {
             return;
         }
@@ -514,7 +516,7 @@ public final class Election {
         Vote vote = notification.vote();
         // Nobody adopts the round of a non-voter, so a relaying non-voter must adopt a voter's round, even an earlier
         // one. If partitioned voters are in different rounds, it stays in the first one that it joined.
-        boolean joins = echoing && !config.isVoter(self) && vote.round() != round && looking.isEmpty();
+        boolean joins = relaysVotes && !config.isVoter(self) && vote.round() != round && looking.isEmpty();
         if (vote.zxid() == UNUSABLE_ZXID || vote.round() < round && !joins) {
             return;
         }
@@ -556,7 +558,7 @@ public final class Election {
      */
     private boolean lacksSupport(Vote vote) {
         long candidate = vote.leader();
-        return believesListsOfLeaders
+        return trustsLeadersMembership
                 && !config.isVoter(candidate)
                 && !histories.reporters().contains(candidate)
                 && !QuorumVerifier.of(config)
@@ -589,7 +591,7 @@ public final class Election {
         if (vote.round() == round) {
             looking.put(from, notification);
             // These votes don't prove that the leader is established, so they must pass the same checks as a proposal.
-            if (hasSettledQuorum(looking, notification) && objection(vote, supporters(looking, notification)) == null) {
+            if (hasSettledQuorum(looking, notification) && holdCause(vote, supporters(looking, notification)) == null) {
                 decide(vote);
                 return;
             }
@@ -618,7 +620,7 @@ public final class Election {
     }
 
     private QuorumVerifier quorumOf(long leader) {
-        Notification leaderVote = believesListsOfLeaders ? settled.of(leader) : null;
+        Notification leaderVote = trustsLeadersMembership ? settled.of(leader) : null;
         if (leaderVote == null) {
             return quorum;
         }
@@ -635,7 +637,7 @@ public final class Election {
     }
 
     /** Returns why the votes of a quorum do not elect their candidate, or null if they do. */
-    private Hold.@Nullable Cause objection(Vote vote, LongPredicate supporters) {
+    private Hold.@Nullable Cause holdCause(Vote vote, LongPredicate supporters) {
         if (histories.isForced()) {
             return null;
         }
@@ -675,7 +677,7 @@ public final class Election {
             }
             return;
         }
-        Hold.Cause cause = objection(proposal, supporters);
+        Hold.Cause cause = holdCause(proposal, supporters);
         long awaitedUntil = isWithoutData(proposal) ? awaitedWithoutDataUntil : awaitedWithDataUntil;
         if (cause != null) {
             holdBack(nowNanos, new Hold(cause, histories.missingFrom(supporters)), NEVER);
@@ -693,11 +695,11 @@ public final class Election {
         hold = reason;
         finalizeAt = untilNanos;
         // Keep resending often: a former leader that has just lost its quorum doesn't vote until it hears a vote.
-        repeatAt = Math.min(repeatAt, nowNanos + resendIntervalWhileHeldNanos());
+        resendAt = Math.min(resendAt, nowNanos + resendIntervalWhileHeldNanos());
     }
 
     private long resendIntervalWhileHeldNanos() {
-        return Math.min(HELD_PAUSES_MAX * settings.notifyMinNanos(), settings.notifyMaxNanos());
+        return Math.min(HELD_BACKOFF_FACTOR_MAX * settings.notifyMinNanos(), settings.notifyMaxNanos());
     }
 
     /** Returns whether the candidate of a vote has no transaction and was never part of an ensemble. */
@@ -758,7 +760,7 @@ public final class Election {
     }
 
     private void send(long to) {
-        out.send(to, mine(to));
+        out.send(to, notificationFor(to));
     }
 
     /**
@@ -777,11 +779,11 @@ public final class Election {
      * Returns the notification to send to another member. While looking for a leader, an observer sends no vote unless
      * it {@linkplain #relayVotes relays} the votes of others. Neither does a member that may be unable to receive.
      */
-    private Notification mine(long to) {
+    private Notification notificationFor(long to) {
         boolean hidden = hidesVote() && !histories.reporters().contains(to);
-        boolean speaks =
-                !unheard && !abstains && !hidden && (echoing || quorum.isVoter(self)) || state != PeerState.LOOKING;
-        Vote ownVote = speaks ? vote() : Vote.ofNonVoter(round);
+        boolean sendsVote = !withholdsVote && !abstains && !hidden && (relaysVotes || quorum.isVoter(self))
+                || state != PeerState.LOOKING;
+        Vote ownVote = sendsVote ? vote() : Vote.ofNonVoter(round);
         return new Notification(state, ownVote, config.text()).of(ensemble);
     }
 }

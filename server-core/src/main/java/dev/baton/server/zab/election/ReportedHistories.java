@@ -32,14 +32,14 @@ public final class ReportedHistories {
     private final SortedMap<Long, HistoryEnd> marks = new TreeMap<>();
 
     /** The histories that voters have reported since this member last lost its role. */
-    private final SortedMap<Long, HistoryEnd> shown = new TreeMap<>();
+    private final SortedMap<Long, HistoryEnd> currentHistories = new TreeMap<>();
 
     /** The members that exchange marks. Apache ZooKeeper members do not. */
     private final SortedSet<Long> reporters = new TreeSet<>();
 
     private QuorumVerifier quorum;
     private boolean forced;
-    private boolean unused;
+    private boolean diskIsNew;
     private boolean diverged;
 
     /** The leader under which this member serves, and its epoch. {@link Vote#NOBODY} while it does not serve. */
@@ -57,12 +57,12 @@ public final class ReportedHistories {
      * Loads the marks that this member has stored.
      *
      * @param newDisk whether this member has never promised an epoch, and has no transaction
-     * @param byForce whether an operator has decided to continue without the data of missing voters
+     * @param forcedByOperator whether an operator has decided to continue without the data of missing voters
      */
-    public void restore(Map<Long, HistoryEnd> stored, boolean newDisk, boolean byForce) {
+    public void restore(Map<Long, HistoryEnd> stored, boolean newDisk, boolean forcedByOperator) {
         marks.putAll(stored);
-        unused = newDisk;
-        forced = byForce;
+        diskIsNew = newDisk;
+        forced = forcedByOperator;
     }
 
     void configure(QuorumVerifier deciding) {
@@ -73,7 +73,7 @@ public final class ReportedHistories {
 
     /** Returns whether the history that a voter has reported is behind its mark. */
     public boolean hasLostData(long voter) {
-        HistoryEnd now = shown.get(voter);
+        HistoryEnd now = currentHistories.get(voter);
         return now != null && now.compareTo(mark(voter)) < 0;
     }
 
@@ -184,7 +184,7 @@ public final class ReportedHistories {
         marks.keySet().removeIf(voter -> !quorum.isVoter(voter));
         marks.replaceAll((voter, mark) -> earlier(mark, history));
         changeCount++;
-        show(self, history);
+        recordHistory(self, history);
         raise(self, history);
         // Raise the leader's mark locally, because an Apache ZooKeeper leader sends no marks.
         raise(leader, new HistoryEnd(epoch, 0));
@@ -196,7 +196,7 @@ public final class ReportedHistories {
      */
     public void onRoleLost() {
         leader = Vote.NOBODY;
-        shown.clear();
+        currentHistories.clear();
     }
 
     /** Merges a mark reported by another member. While serving, ignores marks from epochs later than the leader's. */
@@ -217,22 +217,22 @@ public final class ReportedHistories {
     // ---- the voters' current histories ----
 
     /** Records a voter's current history. */
-    public void show(long voter, HistoryEnd end) {
-        shown.put(voter, end);
+    public void recordHistory(long voter, HistoryEnd end) {
+        currentHistories.put(voter, end);
     }
 
     /** Returns the history that a voter has reported, or the empty history if it has reported none. */
-    public HistoryEnd shown(long voter) {
-        return shown.getOrDefault(voter, HistoryEnd.NONE);
+    public HistoryEnd historyOf(long voter) {
+        return currentHistories.getOrDefault(voter, HistoryEnd.NONE);
     }
 
     /** Records that this member has promised an epoch, so that its disk is no longer new. */
     public void onPromise() {
-        unused = false;
+        diskIsNew = false;
     }
 
     /** Merges the history information in a notification. */
-    void hear(long from, Notification notification) {
+    void onNotification(long from, Notification notification) {
         HistoryReport report = notification.report();
         if (report == null) {
             reporters.remove(from);
@@ -240,7 +240,7 @@ public final class ReportedHistories {
         } else {
             reporters.add(from);
             report.reported().forEach((voter, mark) -> merge(from, voter, mark));
-            show(from, report.present());
+            recordHistory(from, report.present());
         }
     }
 
@@ -253,18 +253,18 @@ public final class ReportedHistories {
         if (state != PeerState.LOOKING) {
             if (vote.leader() != self) {
                 // Forget the voter's reported history, since its leader will bring it up to date.
-                shown.remove(from);
+                currentHistories.remove(from);
             }
         } else if (vote.leader() == from) {
             // The voter's last transactions may be uncommitted, so raise its mark only to the epoch.
             merge(from, from, new HistoryEnd(vote.peerEpoch(), 0));
-            show(from, candidate);
+            recordHistory(from, candidate);
         } else {
             // Use the candidate's history as an upper bound: nobody votes for a candidate that is behind its own
             // history.
-            shown.putIfAbsent(from, candidate);
+            currentHistories.putIfAbsent(from, candidate);
         }
-        if (unused && vote.peerEpoch() > 0) {
+        if (diskIsNew && vote.peerEpoch() > 0) {
             // This member has a new disk, and the sender cannot tell whether it was part of the ensemble before. Assume
             // that it was, and that it has therefore lost data.
             raise(self, new HistoryEnd(vote.peerEpoch(), 0));

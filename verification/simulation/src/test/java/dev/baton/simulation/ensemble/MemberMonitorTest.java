@@ -58,7 +58,7 @@ class MemberMonitorTest {
         assertThat(lost(leader, follower))
                 .singleElement()
                 .asString()
-                .contains("connection ended", "Quorum[present=2, voters=3, spare=0]");
+                .contains("connection closed", "Quorum[present=2, voters=3, spare=0]");
         assertThat(leader.view().members())
                 .filteredOn(member -> member.id() == follower.address())
                 .singleElement()
@@ -117,7 +117,7 @@ class MemberMonitorTest {
         // The leader can notice either of them first.
         assertThat(ensemble.events(left, "memberLost[")).last().asString().contains("present=1");
         // The report shows the later of two events: the quorum connection closing, and a connection attempt failing.
-        String why = "=(connection ended|refused)[^,]*";
+        String why = "=(connection closed|refused)[^,]*";
         assertThat(withoutLeader(left))
                 .singleElement()
                 .asString()
