@@ -23,7 +23,7 @@
 
   <dependencies>
     <dependency>
-      <!-- The runnable jar compiles planted bugs against itself. -->
+      <!-- The runnable jar compiles the mutated source files against itself. -->
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
       <scope>runtime</scope>

@@ -33,8 +33,8 @@ class ArchitectureTest {
     };
 
     /**
-     * The packages between the recipes and the simulation. They use production classes, whose calls lead into the
-     * simulation when the class loader has rewritten them.
+     * The packages that connect the recipes to the simulation. They use production classes, whose calls the class
+     * loader redirects into the simulation.
      */
     private static final String[] RECIPES = {"..simulation.instrument..", "..simulation.recipe.."};
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * not be in the history. A write with an unknown outcome may be there once, or not at all.
  */
 public final class ClientChecker {
-    /** A write of a unique number. */
+    /** A write whose data is a unique number. */
     public static final class Write {
         private final String path;
         private final long value;
@@ -76,7 +76,7 @@ public final class ClientChecker {
         ViolationError.unless(
                 zxid > write.acknowledgedBefore,
                 "G1",
-                "a write took effect at %x; %x was acknowledged before it was asked for",
+                "a write took effect at zxid %x, but zxid %x had already been acknowledged when it was sent",
                 zxid,
                 write.acknowledgedBefore);
         String path = madePath == null ? write.path : madePath;
@@ -84,7 +84,7 @@ public final class ClientChecker {
         ViolationError.unless(
                 there.zxid() == zxid && there.exists() && there.value() == write.value,
                 "G1",
-                "%x at %s is acknowledged at %x; the history has %s there",
+                "the write of %x to %s was acknowledged at zxid %x, but the history has %s at that zxid",
                 write.value,
                 path,
                 zxid,
@@ -93,10 +93,11 @@ public final class ClientChecker {
         latestAcknowledged = Math.max(latestAcknowledged, zxid);
     }
 
-    /** Records that a delete, or another write without a number, has succeeded. */
+    /** Records that a delete, or another write that carries no unique number, has succeeded. */
     public void acknowledged(long zxid) {
         context.reached(CoveragePoint.WRITE_ACKNOWLEDGED);
-        ViolationError.unless(zxid <= historyChecker.lastZxid(), "I5", "%x is acknowledged and not decided", zxid);
+        ViolationError.unless(
+                zxid <= historyChecker.lastZxid(), "I5", "zxid %x was acknowledged but is not committed", zxid);
         latestAcknowledged = Math.max(latestAcknowledged, zxid);
     }
 
@@ -114,14 +115,22 @@ public final class ClientChecker {
 
     /** Checks G5 and G6 for the result of a read. */
     public void read(String path, long zxid, boolean exists, long value, long atLeastZxid) {
-        ViolationError.unless(zxid <= historyChecker.lastZxid(), "I5", "a read shows %x, which is not decided", zxid);
         ViolationError.unless(
-                zxid >= atLeastZxid, "G6", "a read behind a sync shows %x, but %x was acknowledged", zxid, atLeastZxid);
+                zxid <= historyChecker.lastZxid(),
+                "I5",
+                "a read returned the state at zxid %x, which is not committed",
+                zxid);
+        ViolationError.unless(
+                zxid >= atLeastZxid,
+                "G6",
+                "a read after a sync returned the state at zxid %x, but zxid %x was already acknowledged",
+                zxid,
+                atLeastZxid);
         Version there = historyChecker.paths().at(path, zxid);
         ViolationError.unless(
                 there.exists() == exists && (!exists || there.value() == value),
                 "G5",
-                "a read of %s at %x shows %s %x; the history has %s there",
+                "a read of %s at zxid %x returned exists=%s, value=%x, but the history has %s at that zxid",
                 path,
                 zxid,
                 exists,
@@ -146,13 +155,18 @@ public final class ClientChecker {
         for (Write write : refused) {
             Long where = historyChecker.paths().whereAppeared(write.value);
             ViolationError.unless(
-                    where == null, "G15", "%x at %s was refused, and is at %x", write.value, write.path, where);
+                    where == null,
+                    "G15",
+                    "the write of %x to %s was rejected, but was committed at zxid %x",
+                    write.value,
+                    write.path,
+                    where);
         }
         for (Write write : acknowledged) {
             ViolationError.unless(
                     historyChecker.paths().whereAppeared(write.value) != null,
                     "G4",
-                    "%x at %s was acknowledged and is nowhere",
+                    "the write of %x to %s was acknowledged, but is missing from the history",
                     write.value,
                     write.path);
         }

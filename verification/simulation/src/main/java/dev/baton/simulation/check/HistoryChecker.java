@@ -65,12 +65,12 @@ public final class HistoryChecker {
     private long newestEpoch;
     private boolean stopped;
 
-    /** The sessions that a transaction has closed. */
+    /** The sessions that committed transactions have closed. */
     private final Set<Long> ended = new HashSet<>();
 
     private boolean localSessions;
 
-    /** @param disks returns the disk of a voter for its number */
+    /** @param disks returns the disk of the voter with a given id */
     public HistoryChecker(SimContext context, QuorumVerifier quorum, LongFunction<StorageChecker> disks) {
         this(context, quorum, disks, ZnodeHistory.RECIPES);
     }
@@ -195,7 +195,7 @@ public final class HistoryChecker {
         ViolationError.unless(
                 disk.isReplaced() || !quorum().isVoter(member) || listInForce.hasWhatOthersHeard(member),
                 "I4",
-                "member %s has come back without something that it had reported: %s",
+                "member %s restarted with less history than it had reported to the others; its log ends at %s",
                 member,
                 disk.durableEnd());
         long epoch = disk.durableCurrentEpoch();
@@ -207,13 +207,13 @@ public final class HistoryChecker {
         ViolationError.unless(
                 disk.ordered().baseZxid() > zxid || disk.ordered().chainAt(zxid) == decided.chainAt(zxid),
                 "I4",
-                "member %s has come back with epoch %s, and without %x, which was decided before",
+                "member %s restarted with epoch %s but without zxid %x, which was committed in an earlier epoch",
                 member,
                 epoch,
                 zxid);
     }
 
-    /** Records that a leader appends an entry to a history. */
+    /** Records that a leader has appended an entry to its history. */
     public void onOrdered(LogEntry entry, long zxidBefore, long chainBefore) {
         links.putIfAbsent(ChainedLog.next(chainBefore, entry), new Link(entry, zxidBefore, chainBefore));
     }
@@ -234,9 +234,13 @@ public final class HistoryChecker {
         }
         context.reached(CoveragePoint.LEADER_ESTABLISHED);
         ViolationError.unless(
-                disk.durableCurrentEpoch() >= epoch, "I4", "member %s leads epoch %s, not durably", member, epoch);
+                disk.durableCurrentEpoch() >= epoch,
+                "I4",
+                "member %s leads epoch %s without having persisted it",
+                member,
+                epoch);
         Integer other = leaderOfEpoch.put(epoch, member);
-        ViolationError.unless(other == null, "I1", "epoch %s is led by %s and by %s", epoch, other, member);
+        ViolationError.unless(other == null, "I1", "epoch %s has two leaders: members %s and %s", epoch, other, member);
         boolean outdated = epoch < newestEpoch;
         newestEpoch = Math.max(newestEpoch, epoch);
         if (!outdated) {
@@ -244,7 +248,8 @@ public final class HistoryChecker {
             ViolationError.unless(
                     log.baseZxid() > decided.lastZxid() || log.chainAt(decided.lastZxid()) == decided.lastChain(),
                     "I3",
-                    "member %s leads epoch %s with a history up to %x that lacks what was decided up to %x",
+                    "member %s leads epoch %s, but its history up to zxid %x lacks transactions committed "
+                            + "up to zxid %x",
                     member,
                     epoch,
                     log.lastZxid(),
@@ -256,16 +261,19 @@ public final class HistoryChecker {
         }
     }
 
-    /**
-     * Checks I2, I6 and I7: what a member reports as committed is committed for all members, and never less than
-     * before.
-     */
+    /** Checks I2, I6 and I7: a member's commit point agrees with the committed history and never moves backwards. */
     public void onCommitted(int member, boolean leads, long committed, StorageChecker disk) {
         long before = committedOf.getOrDefault(member, 0L);
         if (stopped || committed == before || committed <= 0) {
             return;
         }
-        ViolationError.unless(committed > before, "I7", "member %s has decided %x after %x", member, committed, before);
+        ViolationError.unless(
+                committed > before,
+                "I7",
+                "the commit point of member %s moved back to zxid %x from %x",
+                member,
+                committed,
+                before);
         committedOf.put(member, committed);
         long chain = disk.ordered().chainAt(committed);
         if (chain == ChainedLog.UNKNOWN && disk.ordered().baseZxid() > committed) {
@@ -275,13 +283,18 @@ public final class HistoryChecker {
             ViolationError.unless(
                     decided.chainAt(committed) == chain,
                     "I2",
-                    "member %s has another history up to %x than was decided",
+                    "the history of member %s up to zxid %x differs from the committed history",
                     member,
                     committed);
             return;
         }
         ViolationError.unless(
-                leads, "I5", "member %s takes %x for decided, but %x is the last", member, committed, lastZxid());
+                leads,
+                "I5",
+                "member %s treats zxid %x as committed, but the last committed zxid is %x",
+                member,
+                committed,
+                lastZxid());
         extend(member, committed, chain);
         listInForce.check(member, committed, chain);
     }
@@ -294,7 +307,7 @@ public final class HistoryChecker {
             Link link = links.get(at);
             if (link == null) {
                 throw new ViolationError(
-                        "I2", String.format("member %s decides %x, which no leader has proposed", member, zxid));
+                        "I2", String.format("member %s committed zxid %x, which no leader has proposed", member, zxid));
             }
             more.add(link.entry());
             zxid = link.zxidBefore();
@@ -303,7 +316,7 @@ public final class HistoryChecker {
         ViolationError.unless(
                 zxid == decided.lastZxid() && at == decided.lastChain(),
                 "I2",
-                "member %s decides %x behind another history than was decided up to %x",
+                "member %s committed zxid %x on top of a history that differs from the one committed up to zxid %x",
                 member,
                 committed,
                 lastZxid());
@@ -315,12 +328,21 @@ public final class HistoryChecker {
 
     private void decide(LogEntry entry) {
         ViolationError.unless(
-                Zxid.follows(entry.zxid(), lastZxid()), "I7", "%s is decided after %x", entry, lastZxid());
+                Zxid.follows(entry.zxid(), lastZxid()),
+                "I7",
+                "%s was committed out of order, after zxid %x",
+                entry,
+                lastZxid());
         decided.add(entry);
         lastOfEpoch.put(Zxid.epoch(entry.zxid()), entry.zxid());
         TxnEntry txn = TxnEntry.decode(new WireReader(entry.bytes()));
         TxnHeader header = txn.header();
-        ViolationError.unless(header.zxid() == entry.zxid(), "I3", "%s says %x of itself", entry, header.zxid());
+        ViolationError.unless(
+                header.zxid() == entry.zxid(),
+                "I3",
+                "%s has a different zxid in its transaction header: %x",
+                entry,
+                header.zxid());
         boolean effective = header.type() != TxnType.ERROR && !(txn.txn() instanceof MultiTxn multi && multi.failed());
         if (effective && header.clientId() != 0 && header.type() != TxnType.CREATE_SESSION) {
             checkSession(header);
@@ -329,7 +351,7 @@ public final class HistoryChecker {
         ViolationError.unless(
                 !effective || result.err() == 0,
                 "I12",
-                "%s cannot be applied where it was decided: %s",
+                "committed entry %s cannot be applied to the tree: %s",
                 header,
                 result);
         digests.put(entry.zxid(), tree.digest());
@@ -338,7 +360,11 @@ public final class HistoryChecker {
         if (header.type() == TxnType.CLOSE_SESSION) {
             long id = header.clientId();
             ended.add(id);
-            ViolationError.unless(tree.ephemeralsOf(id).isEmpty(), "I9", "ephemerals of session %x outlive it", id);
+            ViolationError.unless(
+                    tree.ephemeralsOf(id).isEmpty(),
+                    "I9",
+                    "session %x was closed, but its ephemeral znodes still exist",
+                    id);
             sessions.closed(id, header.cxid() == 0, entry.zxid());
         } else if (header.type() == TxnType.MULTI) {
             context.reached(effective ? CoveragePoint.MULTI_APPLIED : CoveragePoint.MULTI_FAILED);
@@ -354,7 +380,7 @@ public final class HistoryChecker {
             ViolationError.unless(
                     localSessions && !ended.contains(id),
                     "G8",
-                    "%s of session %x is decided, which has ended",
+                    "%s was committed for session %x, which is no longer open",
                     header,
                     id);
             context.reached(CoveragePoint.WRITE_OF_LOCAL_SESSION);
@@ -372,13 +398,16 @@ public final class HistoryChecker {
         if (known == null) {
             throw new ViolationError(
                     "I5",
-                    String.format("member %s serves a state at %x; %x is decided", member, shown.zxid(), lastZxid()));
+                    String.format(
+                            "member %s serves the state at zxid %x, which is not in the committed history "
+                                    + "(last zxid %x)",
+                            member, shown.zxid(), lastZxid()));
         }
         long digest = known;
         ViolationError.unless(
                 digest == shown.digest(),
                 "I8",
-                "member %s has digest %x at %x, which should be %x",
+                "member %s has digest %x at zxid %x, expected %x",
                 member,
                 shown.digest(),
                 shown.zxid(),
@@ -399,7 +428,10 @@ public final class HistoryChecker {
     public void checkEphemerals() {
         for (long owner : tree.ephemeralOwners()) {
             ViolationError.unless(
-                    tree.sessions().contains(owner), "I9", "ephemerals of %x, which is no session", owner);
+                    tree.sessions().contains(owner),
+                    "I9",
+                    "ephemeral znodes belong to session %x, which does not exist",
+                    owner);
         }
     }
 }

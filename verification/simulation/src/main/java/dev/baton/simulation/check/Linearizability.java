@@ -16,7 +16,7 @@ public final class Linearizability {
         WRITE,
         /** A write that succeeds only at the expected version. */
         SWAP,
-        /** A swap that the server refused because of the version. */
+        /** A compare-and-set that the server rejected because the version did not match. */
         SWAP_REFUSED,
         READ
     }

@@ -18,10 +18,10 @@ final class ListInForce {
     private final LongFunction<StorageChecker> disks;
     private QuorumVerifier quorum;
 
-    /** The zxid of the last committed transaction that contained a list. */
+    /** The zxid of the last committed transaction that contained a member list. */
     private long lastReconfigZxid;
 
-    /** @param disks returns the disk of a member for its number */
+    /** @param disks returns the disk of the member with a given id */
     ListInForce(QuorumVerifier first, LongFunction<StorageChecker> disks) {
         this.quorum = first;
         this.disks = disks;
@@ -36,7 +36,7 @@ final class ListInForce {
         ViolationError.unless(
                 quorum.isQuorum(sid -> disks.apply(sid).hasStored(zxid, chain)),
                 "I6",
-                "leader %s decides %x, but no quorum of %s has it on disk",
+                "leader %s committed zxid %x, but no quorum of %s has it on disk",
                 leader,
                 zxid,
                 quorum.voters());

@@ -58,7 +58,7 @@ public final class SessionOrderChecker {
             ViolationError.unless(
                     appliedAt == null || !later || read.zxid() >= appliedAt,
                     "G2",
-                    "session %x reads the state at %x, and its earlier write takes effect at %x",
+                    "session %x read the state at zxid %x, but its earlier write took effect later, at zxid %x",
                     write.sessionId(),
                     read.zxid(),
                     appliedAt);

@@ -26,7 +26,7 @@ public final class StorageChecker {
     private final int member;
     private final Supplier<EnsembleRecord> ensemble;
 
-    /** The operations that the storage has not reported. */
+    /** The operations that the storage has not yet reported as durable. */
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
 
     /** The log and the accepted epoch after all submitted operations. */
@@ -34,7 +34,7 @@ public final class StorageChecker {
 
     private long orderedAccepted;
 
-    /** The log and the epochs after all reported operations. */
+    /** The log and the epochs after all operations that were reported as durable. */
     private final ChainedLog durable = new ChainedLog();
 
     private long accepted;
@@ -124,17 +124,27 @@ public final class StorageChecker {
         long last = ordered.lastZxid();
         apply(op, announced, ordered);
         if (op instanceof StorageOp.Append append) {
-            ViolationError.unless(append.zxid() > last, "I7", "the log goes from %x to %x", last, append.zxid());
+            ViolationError.unless(
+                    append.zxid() > last,
+                    "I7",
+                    "the log's zxids do not increase: %x is followed by %x",
+                    last,
+                    append.zxid());
         } else if (op instanceof StorageOp.Truncate cut) {
             long left = ordered.lastZxid();
-            ViolationError.unless(left == cut.zxid(), "I7", "a cut at %x leaves %x", cut.zxid(), left);
+            ViolationError.unless(
+                    left == cut.zxid(), "I7", "truncating the log at zxid %x left it ending at %x", cut.zxid(), left);
         } else if (op instanceof StorageOp.SetEpochs epochs) {
             orderedAccepted = epochs.accepted();
         } else if (op instanceof StorageOp.SnapshotBegin begin) {
             snapshotZxid = begin.zxid();
         } else if (op instanceof StorageOp.SnapshotCommit) {
             ViolationError.unless(
-                    last >= snapshotZxid, "I13", "a snapshot at %x is newer than the log at %x", snapshotZxid, last);
+                    last >= snapshotZxid,
+                    "I13",
+                    "the snapshot at zxid %x is ahead of the log, which ends at %x",
+                    snapshotZxid,
+                    last);
         }
         if (op.token() != StorageOp.NO_TOKEN) {
             pending.add(new Pending(op, ordered.lastChain()));
@@ -168,8 +178,8 @@ public final class StorageChecker {
     }
 
     /**
-     * Checks S2: recovery returns each reported operation, and some of the others in their order. A truncation may be
-     * incomplete. What recovery has returned counts as reported.
+     * Checks S2: recovery must return every operation that was reported as durable, and may return a prefix of the
+     * others. A truncation may be incomplete. Whatever recovery returns counts as durable from then on.
      */
     public void onRecovered(RecoveredState state, Storage storage) {
         takeEpoch(state.acceptedEpoch(), true);
@@ -177,7 +187,7 @@ public final class StorageChecker {
         long last = state.lastZxid();
         long reported = durable.lastZxid();
         while (durable.lastZxid() != last) {
-            holds(!pending.isEmpty(), "a log up to %x instead of %x", last, reported);
+            holds(!pending.isEmpty(), "a log that ends at zxid %x instead of %x", last, reported);
             if (pending.element().op() instanceof StorageOp.Truncate cut
                     && cut.zxid() < last
                     && durable.contains(last)) {
@@ -188,7 +198,11 @@ public final class StorageChecker {
         }
         try (LogCursor log = storage.read(state.snapshotZxid(), last)) {
             for (LogEntry entry : durable.between(state.snapshotZxid(), last)) {
-                holds(Arrays.equals(log.next(), entry.bytes()), "%x in the place of %x", log.zxid(), entry.zxid());
+                holds(
+                        Arrays.equals(log.next(), entry.bytes()),
+                        "an entry with zxid %x that differs from the one written at %x",
+                        log.zxid(),
+                        entry.zxid());
             }
         }
         pending.clear();
@@ -214,7 +228,7 @@ public final class StorageChecker {
             before++;
         }
         // If there is no epoch file, recovery uses the log's epoch, which can be higher.
-        holds(recovered >= reported, "the epoch %s instead of %s", recovered, reported);
+        holds(recovered >= reported, "epoch %s instead of %s", recovered, reported);
     }
 
     private void holds(boolean condition, String what, long found, long expected) {

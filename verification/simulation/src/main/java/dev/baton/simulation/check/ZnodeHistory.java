@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /** Records the state of each path at each zxid. Eight-byte data is treated as a unique number written by a client. */
 public final class ZnodeHistory implements TreeListener {
     /**
-     * The state of a path from a zxid on.
+     * The state of a path starting at a given zxid.
      *
-     * @param value number in its data, 0 for none
+     * @param value the number stored in the znode, or 0 for none
      * @param childrenOnly whether only the children have changed
      */
     public record Version(long zxid, boolean exists, long value, boolean childrenOnly) {}
@@ -88,7 +88,7 @@ public final class ZnodeHistory implements TreeListener {
         return Long.MAX_VALUE;
     }
 
-    /** Returns the zxid at which a number appeared, or null. */
+    /** Returns the zxid at which a number was written, or null if it never was. */
     public @Nullable Long whereAppeared(long value) {
         return appeared.get(value);
     }
@@ -121,7 +121,8 @@ public final class ZnodeHistory implements TreeListener {
         long value = node == null || path.startsWith(free) ? 0 : Values.of(node.data());
         if (value != 0) {
             Long before = appeared.put(value, zxid);
-            ViolationError.unless(before == null, "G1", "%x was written at %x and again at %x", value, before, zxid);
+            ViolationError.unless(
+                    before == null, "G1", "value %x was written twice, at zxids %x and %x", value, before, zxid);
         }
         add(path, new Version(zxid, true, value, false));
     }
@@ -138,6 +139,12 @@ public final class ZnodeHistory implements TreeListener {
         }
         long number = Long.parseLong(path.substring(digits));
         Long before = sequences.put(ZnodePath.parent(path), number);
-        ViolationError.unless(before == null || number > before, "G11", "%s at %x after number %s", path, zxid, before);
+        ViolationError.unless(
+                before == null || number > before,
+                "G11",
+                "sequential znode %s was created at zxid %x, although sequence number %s was already used",
+                path,
+                zxid,
+                before);
     }
 }

@@ -63,7 +63,7 @@ public final class LockChecker implements HistoryChecker.SessionListener {
                 ViolationError.unless(
                         !isLeasePromised(client) || client.safeUntilNanos() <= context.now(),
                         "G8",
-                        "session %x is expired at %x, %s ns before the end of its lease",
+                        "session %x was expired at zxid %x, %s ns before its lease ran out",
                         sessionId,
                         zxid,
                         client.safeUntilNanos() - context.now());
@@ -81,7 +81,7 @@ public final class LockChecker implements HistoryChecker.SessionListener {
         ViolationError.unless(
                 !there || token > newestAdmitted,
                 "G16",
-                "%s is admitted with token %x after %x",
+                "%s acquired the lock with fencing token %x after token %x was granted",
                 program,
                 token,
                 newestAdmitted);
@@ -95,7 +95,7 @@ public final class LockChecker implements HistoryChecker.SessionListener {
         ViolationError.unless(
                 !isLeasePromised(program.client()) || token >= newestUsed,
                 "G16",
-                "%s uses the resource with %x after %x",
+                "%s used the resource with fencing token %x after token %x was used",
                 program,
                 token,
                 newestUsed);

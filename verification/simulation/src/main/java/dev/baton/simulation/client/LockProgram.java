@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * when the lease is in doubt, and hands over the lock only while the lease is valid.
  */
 public final class LockProgram implements Program {
-    /** The state of a hold. */
+    /** The state of the program's hold on the lock. */
     private enum Hold {
         NONE,
         HELD,
@@ -85,7 +85,7 @@ public final class LockProgram implements Program {
                         || hold == Hold.NONE
                         || owner != change.oldSessionId(),
                 "G16",
-                "%s goes on although its session is lost",
+                "%s still holds the lock although its session is lost",
                 this);
     }
 

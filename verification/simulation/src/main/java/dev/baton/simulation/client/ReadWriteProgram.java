@@ -263,8 +263,7 @@ public final class ReadWriteProgram implements Program {
                         workload.clientChecker.refused(first);
                         workload.clientChecker.refused(second);
                     } else {
-                        ViolationError.unless(
-                                !fails || error != null, "I12", "a multi with a failing check went through");
+                        ViolationError.unless(!fails || error != null, "I12", "a multi with a failing check succeeded");
                         settle(first, null, response, zxid, error);
                         settle(second, null, response, zxid, error);
                     }
@@ -303,7 +302,7 @@ public final class ReadWriteProgram implements Program {
             long zxid,
             @Nullable BatonException error) {
         if (error == null) {
-            ViolationError.unless(response != null, "G2", "an answer to a write is empty");
+            ViolationError.unless(response != null, "G2", "a successful write has no response");
             workload.clientChecker.acknowledged(write, made, zxid);
         } else if (error.applied() == Applied.UNKNOWN) {
             workload.clientChecker.unknown(write);

@@ -4,7 +4,7 @@ import dev.baton.simulation.context.SeededRandom;
 
 /** The programs of one run that use the same recipe, and the rules that must hold among them. */
 public interface RecipeWorkload {
-    /** Sets the number of processes that take part. */
+    /** Sets the number of participating processes. */
     void expect(int processes);
 
     /** Starts the program of a process. */

@@ -85,7 +85,7 @@ final class Registers {
         return register;
     }
 
-    /** Returns a register that has room for one more operation. */
+    /** Returns a register whose history has room for one more operation. */
     Register next(SeededRandom random) {
         int index = random.nextInt(COUNT);
         if (!current.get(index).reserve()) {
@@ -100,7 +100,7 @@ final class Registers {
             ViolationError.unless(
                     Linearizability.check(register.known()) != Outcome.NOT_LINEARIZABLE,
                     "LIN",
-                    "no order explains what was done to %s: %s",
+                    "the history of %s is not linearizable: %s",
                     register.path,
                     register.known());
         }

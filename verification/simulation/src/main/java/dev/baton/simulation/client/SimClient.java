@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The process of a client: a production session machine, a transport on the simulated network, and a program. */
+/** A client process, made up of a production session machine, a transport on the simulated network, and a program. */
 public final class SimClient implements Host, Receiver {
     /** Receives each reply before the client acts on it. */
     interface AnswerListener {
@@ -43,7 +43,7 @@ public final class SimClient implements Host, Receiver {
 
     /** Runs callbacks: immediately, unless the process has a callback thread. */
     public interface CallbackExecutor {
-        /** Takes the next callback. The executor runs callbacks in this order. */
+        /** Queues a callback. Callbacks run in the order in which they are offered. */
         void offer(Runnable callback);
     }
 
@@ -89,7 +89,7 @@ public final class SimClient implements Host, Receiver {
 
     /**
      * @param operationNanos timeout of an operation
-     * @param reopenNanos time from the end of a session until the client opens the next one, or {@link #NEVER}
+     * @param reopenNanos delay between losing a session and opening the next one, or {@link #NEVER}
      */
     public SimClient(
             SimContext context,
@@ -112,12 +112,12 @@ public final class SimClient implements Host, Receiver {
         this.reopenNanos = reopenNanos;
     }
 
-    /** Returns the name of a server in the list of hosts. */
+    /** Returns the address under which a server appears in the connect string. */
     public static HostPort host(long server) {
         return new HostPort("m" + server, 2181);
     }
 
-    /** Returns the number of the server with this name. */
+    /** Returns the id of the server with this address. */
     public static long server(HostPort host) {
         return Long.parseLong(host.host().substring(1));
     }
@@ -160,7 +160,7 @@ public final class SimClient implements Host, Receiver {
         return running().timeoutNanos();
     }
 
-    /** Returns the connection state, as the session machine knows it now. Without a process, the state is closed. */
+    /** Returns the connection state as the session machine sees it, or closed if the process is not running. */
     public ConnectionState state() {
         return up && machine != null ? machine.state() : ConnectionState.CLOSED;
     }
@@ -245,7 +245,7 @@ public final class SimClient implements Host, Receiver {
         }
     }
 
-    /** Returns whether the session was closed, or there is no process. */
+    /** Returns whether the session was closed or the process is not running. */
     public boolean isClosed() {
         return machine == null || machine.state().isFinal();
     }
@@ -316,7 +316,7 @@ public final class SimClient implements Host, Receiver {
 
     // ---- requests ----
 
-    /** Sends a request. The order of calls is the order of requests. */
+    /** Sends a request. Requests are sent in call order. */
     public void submit(OpRequest request, String path, ReplyCallback replyCallback) {
         submit(request, path, null, replyCallback);
     }
@@ -580,7 +580,12 @@ public final class SimClient implements Host, Receiver {
         }
         if (header.zxid() > 0) {
             ViolationError.unless(
-                    header.zxid() >= viewZxid, "G3", "session %x sees %x after %x", session, header.zxid(), viewZxid);
+                    header.zxid() >= viewZxid,
+                    "G3",
+                    "session %x saw zxid %x after it had already seen %x",
+                    session,
+                    header.zxid(),
+                    viewZxid);
             viewZxid = header.zxid();
         }
         answerZxid = header.zxid();
@@ -593,7 +598,7 @@ public final class SimClient implements Host, Receiver {
 
     @Override
     public Receiver accept(Connection strange) {
-        throw new ViolationError("NET", "a process connects to a client");
+        throw new ViolationError("NET", "a client does not accept connections");
     }
 
     @Override

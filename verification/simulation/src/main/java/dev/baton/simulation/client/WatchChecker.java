@@ -118,7 +118,7 @@ final class WatchChecker {
     }
 
     private void fired(OneShot watch, WatchedEvent event) {
-        ViolationError.unless(!watch.fired, "I11", "a watch of %s fires twice: %s", watch.path, event);
+        ViolationError.unless(!watch.fired, "I11", "a one-shot watch on %s fired twice: %s", watch.path, event);
         watch.fired = true;
         context.reached(watch.connectionLost ? CoveragePoint.WATCH_FIRED_AFTER_RECONNECT : CoveragePoint.WATCH_FIRED);
         oneShots.remove(watch);
@@ -127,7 +127,7 @@ final class WatchChecker {
             ViolationError.unless(
                     due == event.zxid(),
                     "I11",
-                    "a watch of %s since %x fires for %x; the first change is %x",
+                    "a watch on %s, set at zxid %x, fired for zxid %x, but the first change was at %x",
                     watch.path,
                     watch.sinceZxid,
                     event.zxid(),
@@ -165,7 +165,7 @@ final class WatchChecker {
             ViolationError.unless(
                     due > zxid,
                     "I11",
-                    "session %x is answered with %x, and was not told that %s has changed at %x",
+                    "session %x received a reply at zxid %x before the watch event for the change of %s at zxid %x",
                     client.sessionId(),
                     zxid,
                     watch.path,
@@ -181,7 +181,8 @@ final class WatchChecker {
                 ViolationError.unless(
                         watch.told.contains(version.zxid()),
                         "G7",
-                        "session %x is answered with %x, and its persistent watch did not tell of %s at %x",
+                        "session %x received a reply at zxid %x, but its persistent watch missed the change"
+                                + " of %s at zxid %x",
                         client.sessionId(),
                         zxid,
                         watch.path,

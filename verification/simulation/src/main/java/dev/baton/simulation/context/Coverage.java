@@ -5,11 +5,11 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Counts how often one run, or many, reached each {@link CoveragePoint}. */
+/** Counts how often each {@link CoveragePoint} was reached, in one run or across many. */
 public final class Coverage {
     private final long[] counts = new long[CoveragePoint.values().length];
 
-    /** Counts one more occurrence. */
+    /** Records that a coverage point was reached. */
     public void add(CoveragePoint what) {
         counts[what.ordinal()]++;
     }

@@ -65,7 +65,7 @@ public enum CoveragePoint {
     DISKS_LOST_UNNOTICED,
     /** All disks are replaced one by one, with no leader elected in between. */
     DISKS_LOST_IN_ROLLING_UPDATE,
-    /** An empty member has copied the tree of another one while both wait for a leader. */
+    /** A member with an empty disk has copied another member's tree while both are waiting for a leader. */
     SAFETY_COPY_INSTALLED,
     OPERATOR_STARTED_MEMBER,
     OPERATOR_CLEARED_MEMBER,

@@ -53,7 +53,7 @@ public final class EventQueue {
         events.remove();
         stepsAtThisTime = next.at() == now ? stepsAtThisTime + 1 : 0;
         if (stepsAtThisTime > STEPS_AT_ONE_TIME_MAX) {
-            throw new ViolationError("I15", "events cause each other without end, and no time passes");
+            throw new ViolationError("I15", "livelock: events keep scheduling each other while no time passes");
         }
         now = next.at();
         steps++;

@@ -3,8 +3,8 @@ package dev.baton.simulation.context;
 import java.util.List;
 
 /**
- * A stream of random numbers that depends only on a seed, and is the same on each version of Java. Streams for
- * different purposes do not influence each other.
+ * A random number stream that depends only on its seed and is the same on every Java version. Streams for different
+ * purposes are independent of each other.
  */
 public final class SeededRandom {
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;

@@ -47,7 +47,7 @@ public final class SimContext {
         coverage.add(what);
     }
 
-    /** Adds a step to the trace, of which only the hash is kept. */
+    /** Adds a step to the trace. Only the hash of the trace is kept. */
     public void trace(long who, long what) {
         hash = SeededRandom.mix(hash ^ events.now()) * 31 + who * 7919 + what;
     }

@@ -18,7 +18,7 @@ final class SimFile {
 
     private int writtenTo;
 
-    /** The smallest size since the last sync. */
+    /** The smallest size that the file has had since the last sync. */
     private int sizeMin;
 
     /** Creates a file with this durable content. */

@@ -78,7 +78,7 @@ public final class SimFiles implements FileOpener {
 
     private boolean syncFailed;
 
-    /** The number of changes that the running code may still make before its process dies. */
+    /** The number of disk changes that the running code may still make before its process is killed. */
     private int changesLeft = Integer.MAX_VALUE;
 
     private Runnable observer = () -> {};
@@ -310,7 +310,7 @@ public final class SimFiles implements FileOpener {
 
     // ---- faults ----
 
-    /** Makes the disk full, or gives it space again. */
+    /** Makes the disk full, or frees its space again. */
     public void fill(boolean isFull) {
         full = isFull;
     }

@@ -36,8 +36,8 @@ final class CompoundFaults {
     }
 
     /**
-     * Stalls all disks except one, and breaks the connection of that member to the leader. The member comes back with
-     * entries that are not committed, and that may stay uncommitted for a long time.
+     * Stalls all disks except the target's, and breaks the target's connection to the leader. The target reconnects
+     * with uncommitted entries, which may stay uncommitted for a long time.
      */
     void stallOthers(SimServer target, long nanos) {
         context.reached(CoveragePoint.FAULT_STALLED_OTHERS);
@@ -56,9 +56,8 @@ final class CompoundFaults {
     }
 
     /**
-     * Isolates the leader, which does not notice it. The other members lose their power and forget the leader. One of
-     * them is elected, and dies at about the time at which it chooses an epoch. Then the others come back to the old
-     * leader.
+     * Isolates the leader without its noticing. The other members lose power and forget the leader. One of them is
+     * elected, and crashes at about the time it chooses an epoch. The others then reconnect to the old leader.
      */
     void coup(SimServer leader, long nanos, int orders) {
         context.reached(CoveragePoint.FAULT_COUP);
@@ -193,7 +192,7 @@ final class CompoundFaults {
         }
     }
 
-    /** Takes several snapshots, and then purges the older files, so that members that were offline need a snapshot. */
+    /** Takes several snapshots and then purges the older files, so that members that were offline need a snapshot. */
     void purge(SimServer server) {
         int count = StorageOp.Purge.SNAPSHOTS_KEPT_MIN + 1;
         for (int i = 0; i < count; i++) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class FaultInjector {
     private static final int NORMAL_RATE = 1_000;
 
-    /** The number of ticks after which a process that halted is started again. */
+    /** The number of ticks after which a halted process is restarted. */
     public static final int RESTART_TICKS = 3;
 
     private final SimContext context;
@@ -29,7 +29,7 @@ public final class FaultInjector {
 
     /**
      * @param diskLatencyMaxNanos longest latency of a healthy disk
-     * @param restartNanos time after which a process that halted is started again
+     * @param restartNanos delay before a halted process is restarted
      */
     public FaultInjector(
             SimContext context,
@@ -66,7 +66,7 @@ public final class FaultInjector {
         }
     }
 
-    /** Heals all faults and starts all processes again. */
+    /** Heals all faults and restarts all stopped processes. */
     public void healAll() {
         network.healAll();
         for (SimServer server : servers) {
@@ -171,7 +171,7 @@ public final class FaultInjector {
                 }
             }
             case CLIENT_CUT, CLIENT_CRASH, CLIENT_PAUSE, CLIENT_RESET, CLIENT_LATE, CLIENT_LONELY ->
-                throw new IllegalArgumentException("not of a member: " + fault);
+                throw new IllegalArgumentException("not a fault that applies to a member: " + fault);
         }
     }
 

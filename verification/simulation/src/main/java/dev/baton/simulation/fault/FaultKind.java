@@ -2,16 +2,16 @@ package dev.baton.simulation.fault;
 
 /** The kinds of faults. A kind with a higher weight is drawn more often. */
 public enum FaultKind {
-    /** A process dies and is started again. */
+    /** A process crashes and is restarted. */
     CRASH(10),
-    /** A process dies after this many further outputs. */
+    /** A process crashes after the given number of further outputs. */
     CRASH_AT_STEP(10),
-    /** A process dies, is started again, and dies again before it serves. */
+    /** A process crashes, is restarted, and crashes again before it starts serving. */
     CRASH_TWICE(4),
     /** A machine loses power. Its peers are not notified. */
     POWER_LOSS(5),
     CRASH_ALL(3),
-    /** A bare majority dies simultaneously. */
+    /** A bare majority of the members crashes simultaneously. */
     CRASH_MAJORITY(3),
     /** All processes restart, one after the other. */
     ROLLING_RESTART(1),
@@ -33,13 +33,13 @@ public enum FaultKind {
     RING(2),
     /** The network splits into two halves, and only the target reaches both. */
     BRIDGE(2),
-    /** A link breaks and heals again, this number of times. */
+    /** A link breaks and heals repeatedly. The amount is the number of repetitions. */
     FLAP(2),
     /** One of the target's connections breaks. If the amount is 1, neither side is notified. */
     RESET(6),
-    /** This percentage of the votes is lost. */
+    /** Election packets are lost. The amount is the loss rate in percent. */
     VOTES_LOST(3),
-    /** Packets take this many times as long. */
+    /** Packet delays are multiplied by the amount. */
     SLOW_NETWORK(3),
     /** One link has longer delays. If the amount is odd, it also has little bandwidth. */
     SLOW_LINK(3),
@@ -50,11 +50,11 @@ public enum FaultKind {
     SYNC_ERROR(3),
     /** An operator takes snapshots and deletes the older files. */
     PURGE(4),
-    /** The wall clock jumps by this number of seconds, forward or back. */
+    /** The wall clock jumps forward or back. The amount is the jump in seconds. */
     WALL_JUMP(2),
-    /** The monotonic clock runs slower by this many thousandths. */
+    /** The monotonic clock runs slow. The amount is the drift in parts per thousand. */
     CLOCK_SLOW(2),
-    /** The monotonic clock runs faster by this many thousandths. */
+    /** The monotonic clock runs fast. The amount is the drift in parts per thousand. */
     CLOCK_FAST(2),
     /** A client and a member cannot reach each other. If the amount is not 0, only one direction is cut. */
     CLIENT_CUT(5),
@@ -66,19 +66,20 @@ public enum FaultKind {
     /** All disks except the target's stall, and the target's connection breaks; see {@link CompoundFaults}. */
     STALLED_OTHERS(2),
     /**
-     * The leader is isolated and the others forget it. The leader that they elect dies after this number of outputs.
+     * The leader is isolated and the others forget it. The leader that they elect crashes after the given number of
+     * outputs.
      */
     COUP(2),
     /**
-     * A client reaches only the old leader, while the others elect a new one. The old leader is paused for this number
-     * of ticks. If the number is small, the others leave the old leader instead, and it does not notice.
+     * A client can reach only the old leader while the others elect a new one. The old leader is paused for the given
+     * number of ticks. If that number is small, the others leave the old leader instead, without its noticing.
      */
     CLIENT_LONELY(4),
     /** A member that missed the last commits joins a new epoch, and dies while writing them to disk. */
     LAGGARD(4),
     /**
-     * Each new leader writes an epoch to its disk, and dies before another member has received it. This happens the
-     * given number of times. The last of them comes back late.
+     * Each new leader writes an epoch to its disk, and crashes before another member has received it. This happens the
+     * given number of times, and the last of these leaders restarts late.
      */
     FALSE_STARTS(2),
     /**

@@ -23,7 +23,7 @@ final class BackgroundFaults {
     private static final int LONG_MILLIS = 2_000;
     private static final int SLOWER_MAX = 25;
 
-    /** Sessions with at least this timeout survive the election of a new leader. */
+    /** Sessions with at least this timeout survive a leader election. */
     private static final long PATIENT_NANOS = 4 * SimContext.SECOND;
 
     /**
@@ -68,7 +68,7 @@ final class BackgroundFaults {
         context.events().after(gap, () -> next(strike()));
     }
 
-    /** @return how many milliseconds the fault lasts */
+    /** @return the duration of the fault in milliseconds */
     private long strike() {
         return switch (random.nextInt(8)) {
             case 0 -> ofAll(FaultKind.SLOW_NETWORK, LONG_MILLIS);

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** Replaces the JDK's methods of the same names. These methods wait in virtual time. */
+/** Replacements for the JDK's blocking methods of the same names that wait in virtual time. */
 public final class BlockingCalls {
     private BlockingCalls() {}
 

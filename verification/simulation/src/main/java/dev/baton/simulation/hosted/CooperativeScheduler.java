@@ -44,7 +44,7 @@ final class CooperativeScheduler {
     static CooperativeScheduler here() {
         CooperativeScheduler now = HERE.get();
         if (now == null) {
-            throw new IllegalStateException("this thread lives in no world");
+            throw new IllegalStateException("this thread does not belong to a simulation");
         }
         return now;
     }
@@ -60,13 +60,14 @@ final class CooperativeScheduler {
         thread.turn.release();
         try {
             if (!worlds.tryAcquire(STUCK_SECONDS, TimeUnit.SECONDS)) {
-                AssertionError stuck = new AssertionError(thread.getName() + " waits for what cannot happen here");
+                AssertionError stuck =
+                        new AssertionError(thread.getName() + " is blocked on something that is not simulated");
                 stuck.setStackTrace(thread.getStackTrace());
                 throw stuck;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while " + thread.getName() + " had its turn", e);
+            throw new IllegalStateException("interrupted while " + thread.getName() + " was running", e);
         }
     }
 
@@ -131,7 +132,8 @@ final class CooperativeScheduler {
         if (Thread.currentThread() instanceof CooperativeThread thread) {
             return thread;
         }
-        throw new IllegalStateException("something waits on the thread on which the answers come");
+        throw new IllegalStateException(
+                "a blocking call was made on the simulation thread, which delivers the replies");
     }
 
     /** Waits for the first turn of a thread. */
@@ -139,13 +141,13 @@ final class CooperativeScheduler {
         thread.turn.acquireUninterruptibly();
     }
 
-    /** Ends the last turn of a thread. */
+    /** Hands control back to the simulation when a thread terminates. */
     void exit(CooperativeThread thread) {
         thread.ended = true;
         worlds.release();
     }
 
-    /** Ends the turn of a thread and waits for its next one. */
+    /** Hands control back to the simulation, and waits for the thread's next turn. */
     void rest(CooperativeThread thread) {
         worlds.release();
         thread.turn.acquireUninterruptibly();
@@ -216,7 +218,7 @@ final class CooperativeScheduler {
         private static final long serialVersionUID = 1L;
 
         TestEndedError() {
-            super("the play is over", null, false, false);
+            super("the test has finished", null, false, false);
         }
     }
 

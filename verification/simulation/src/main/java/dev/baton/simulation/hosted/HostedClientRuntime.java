@@ -26,7 +26,7 @@ final class HostedClientRuntime implements HostEnvironment {
 
         @Override
         public void onState(ConnectionStateChange change) {
-            // The client has its own listeners.
+            // Nothing to do, since the client notifies its own listeners.
         }
     };
 
@@ -121,7 +121,7 @@ final class HostedClientRuntime implements HostEnvironment {
     public void toLoop(SimClient client, Runnable order) {
         Hop hop = hops.get(client);
         if (hop == null) {
-            throw new IllegalStateException("no process has connected " + client);
+            throw new IllegalStateException("not connected by any process: " + client);
         }
         hop.until = Math.max(hop.until, stage.context().now() + random.nanos(HOP_NANOS_MAX));
         stage.context().events().at(hop.until, order);
@@ -141,7 +141,7 @@ final class HostedClientRuntime implements HostEnvironment {
     private CallbackQueue laneOf(SimClient client) {
         CallbackQueue callbacks = callbackss.get(client);
         if (callbacks == null) {
-            throw new IllegalStateException("no process has connected " + client);
+            throw new IllegalStateException("not connected by any process: " + client);
         }
         return callbacks;
     }

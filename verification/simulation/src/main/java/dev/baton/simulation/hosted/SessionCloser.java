@@ -121,6 +121,6 @@ final class SessionCloser implements Host, Receiver {
 
     @Override
     public Receiver accept(Connection unexpected) {
-        throw new ViolationError("NET", "a process connects to a client");
+        throw new ViolationError("NET", "a client does not accept connections");
     }
 }

@@ -62,7 +62,7 @@ public final class SimulatedAwaitility {
     public void until(Callable<Boolean> condition) throws InterruptedException {
         untilAsserted(() -> {
             if (!ask(condition)) {
-                throw new AssertionError(what + " did not come about within " + Duration.ofNanos(limitNanos));
+                throw new AssertionError(what + " was not satisfied within " + Duration.ofNanos(limitNanos));
             }
         });
     }

@@ -26,7 +26,7 @@ public final class SimulatedProxy implements Host, AutoCloseable {
         TO_CLIENT
     }
 
-    /** The faults of one direction. */
+    /** The faults that apply to one direction. */
     private static final class Way {
         boolean holds;
         boolean swallows;
@@ -145,7 +145,7 @@ public final class SimulatedProxy implements Host, AutoCloseable {
     private Way way(Direction direction) {
         Way way = ways.get(direction);
         if (way == null) {
-            throw new IllegalArgumentException("no way " + direction);
+            throw new IllegalArgumentException("unknown direction: " + direction);
         }
         return way;
     }
@@ -185,7 +185,7 @@ public final class SimulatedProxy implements Host, AutoCloseable {
         return pipe;
     }
 
-    /** One connection of a client, and the connection from the proxy to the member. */
+    /** A client's connection to the proxy, paired with the proxy's connection to the member. */
     private final class Pipe implements Receiver {
         private final Connection front;
         private final Receiver back = new Receiver() {

@@ -86,7 +86,7 @@ public final class TestHost implements SimCluster {
         return new HostPort("member" + sid, 2181);
     }
 
-    /** Returns the connect string with all members. It is the same for each test. */
+    /** Returns the connect string that lists all members. It is the same for every test. */
     public static String connectString() {
         return LongStream.rangeClosed(1, MEMBERS)
                 .mapToObj(sid -> host(sid).toString())
@@ -96,7 +96,7 @@ public final class TestHost implements SimCluster {
     static TestHost here() {
         TestHost now = HERE.get();
         if (now == null) {
-            throw new IllegalStateException("this thread plays on no stage");
+            throw new IllegalStateException("this thread does not belong to a hosted test");
         }
         return now;
     }
@@ -156,7 +156,7 @@ public final class TestHost implements SimCluster {
     private void runUntil(BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
             if (!context.events().step(PLAY_NANOS_MAX)) {
-                throw new AssertionError("the test has not ended within an hour of its time");
+                throw new AssertionError("the test did not finish within one hour of virtual time");
             }
         }
     }
@@ -187,7 +187,7 @@ public final class TestHost implements SimCluster {
     Host hostOf(String hostPort) {
         Host host = hosts.get(hostPort);
         if (host == null) {
-            throw new IllegalArgumentException("no host has the name " + hostPort + " here: " + hosts.keySet());
+            throw new IllegalArgumentException("unknown host: " + hostPort + " here: " + hosts.keySet());
         }
         return host;
     }

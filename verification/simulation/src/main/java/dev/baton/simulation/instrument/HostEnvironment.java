@@ -14,7 +14,7 @@ public interface HostEnvironment {
 
     /** Creates a thread for a leader task or a queue consumer, without starting it. */
     default Thread newThread(String name, Runnable work) {
-        throw new UnsupportedOperationException("only a hosted test can run the thread " + name);
+        throw new UnsupportedOperationException("only a hosted test can start the thread " + name);
     }
 
     /** Returns the possible mean delays of a client's callback thread. Each client draws one of them. */

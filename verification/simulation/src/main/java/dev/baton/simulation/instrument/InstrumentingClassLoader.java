@@ -109,7 +109,7 @@ public final class InstrumentingClassLoader extends ClassLoader {
                     .getConstructor(SharedWorkload.class, Recipe.class)
                     .newInstance(workload, recipe);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("the programs of recipes cannot be made", e);
+            throw new IllegalStateException("cannot create the recipe programs", e);
         }
     }
 

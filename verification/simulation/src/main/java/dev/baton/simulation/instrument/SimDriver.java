@@ -119,7 +119,7 @@ public final class SimDriver {
 
     /** Does nothing, since a simulated client has no threads. */
     public void awaitThreads(Duration timeout) {
-        // there are no threads to wait for
+        // There are no threads to wait for.
     }
 
     private void told(ConnectionStateChange change) {
@@ -143,7 +143,7 @@ public final class SimDriver {
     }
 
     public void updateHosts(List<HostPort> hosts) {
-        throw new UnsupportedOperationException("servers are changed by the simulation");
+        throw new UnsupportedOperationException("the simulation does not support updating the server list");
     }
 
     public long nowNanos() {
@@ -195,7 +195,7 @@ public final class SimDriver {
         return SimulatedJdk.host().isCallback(client);
     }
 
-    /** Returns whether the process of this driver still runs. A restarted process has another driver. */
+    /** Returns whether this driver's process is still running. A restarted process gets a new driver. */
     private boolean isAlive() {
         return client.incarnation() == incarnation;
     }

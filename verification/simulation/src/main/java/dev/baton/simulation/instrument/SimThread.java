@@ -57,7 +57,7 @@ public final class SimThread {
     public static boolean pass(long nanos) throws InterruptedException {
         SimThread current = CURRENT.get();
         if (current == MAIN) {
-            throw new IllegalStateException("the thread of the simulation must not wait");
+            throw new IllegalStateException("the simulation thread must not block");
         }
         if (!current.interrupted && !current.runIsOver) {
             current.await(nanos);
@@ -101,7 +101,7 @@ public final class SimThread {
         // A simulated thread keeps no process alive.
     }
 
-    /** Runs the work a little later. */
+    /** Schedules the thread's task to start after a short delay. */
     public void start() {
         SimulatedJdk.background(() -> {
             SimulatedJdk.threads().add(this);
@@ -135,7 +135,7 @@ public final class SimThread {
         }
     }
 
-    /** Sets the interrupt flag, and ends a wait a little later. */
+    /** Sets the interrupt flag and, after a short delay, wakes the thread if it is waiting. */
     public void interrupt() {
         if (this == MAIN) {
             return;

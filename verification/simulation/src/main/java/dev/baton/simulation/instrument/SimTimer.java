@@ -61,11 +61,11 @@ final class SimTimer implements ScheduledFuture<Object> {
 
     @Override
     public Object get() {
-        throw new UnsupportedOperationException("no thread can wait in a simulated process");
+        throw new UnsupportedOperationException("a thread cannot wait for a simulated timer");
     }
 
     @Override
     public Object get(long timeout, TimeUnit unit) {
-        throw new UnsupportedOperationException("no thread can wait in a simulated process");
+        throw new UnsupportedOperationException("a thread cannot wait for a simulated timer");
     }
 }

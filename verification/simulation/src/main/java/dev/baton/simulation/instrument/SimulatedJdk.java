@@ -24,7 +24,7 @@ public final class SimulatedJdk {
 
     private record Run(SimContext context, SeededRandom random, HostEnvironment host, List<SimThread> threads) {}
 
-    /** The run of each thread. Threads that a run starts inherit it. */
+    /** The run to which each thread is bound. Threads started by a run inherit the binding. */
     private static final InheritableThreadLocal<@Nullable Run> RUN = new InheritableThreadLocal<>();
 
     private SimulatedJdk() {}
@@ -51,7 +51,7 @@ public final class SimulatedJdk {
     private static Run run() {
         Run now = RUN.get();
         if (now == null) {
-            throw new IllegalStateException("recipes act outside of a run");
+            throw new IllegalStateException("a recipe was called outside of a simulation run");
         }
         return now;
     }

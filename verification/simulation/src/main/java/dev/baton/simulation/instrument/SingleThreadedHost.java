@@ -35,7 +35,7 @@ final class SingleThreadedHost implements HostEnvironment {
     private SimClient actor() {
         SimClient now = actor;
         if (now == null) {
-            throw new IllegalStateException("a recipe acts outside of a process");
+            throw new IllegalStateException("a recipe was called outside of a simulated process");
         }
         return now;
     }

@@ -46,7 +46,7 @@ public record Mutation(
         int oldAt = text.indexOf(OLD);
         int newAt = text.indexOf(NEW);
         if (oldAt < 0 || newAt < oldAt) {
-            throw new IllegalArgumentException(name + ": no old and new text");
+            throw new IllegalArgumentException(name + ": expected the old and the new text");
         }
         String head = text.substring(0, oldAt);
         return new Mutation(

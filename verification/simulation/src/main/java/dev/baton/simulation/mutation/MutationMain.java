@@ -40,7 +40,7 @@ public final class MutationMain {
         this.workers = workers;
     }
 
-    /** Runs the mutations; see the class for the arguments. */
+    /** Runs the command. See the class documentation for the arguments. */
     @SuppressWarnings("SystemOut")
     public static void main(String[] arguments) throws IOException, InterruptedException {
         MutationMain main =

@@ -1,5 +1,5 @@
 /**
- * Deliberate bugs, which prove that the simulator finds them. The list is in
+ * Deliberate bugs that show that the simulator can find them. They are listed in
  * {@code verification/simulation/mutations}.
  */
 @NullMarked

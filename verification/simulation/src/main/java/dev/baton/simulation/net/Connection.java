@@ -22,7 +22,7 @@ public final class Connection {
     private final Stream toListener;
     private final Stream toDialler;
 
-    /** Whether the listener has sent something. */
+    /** Whether the accepting side has sent anything. */
     private boolean answered;
 
     Connection(Network network, Host dialler, Receiver atDialler, Host listener, int port) {
@@ -32,7 +32,7 @@ public final class Connection {
         toDialler = new Stream(listener, dialler, atDialler);
     }
 
-    /** Returns the port of the listener. */
+    /** Returns the port on which the connection was accepted. */
     public int port() {
         return port;
     }
@@ -55,7 +55,7 @@ public final class Connection {
         streamFrom(from).send(what);
     }
 
-    /** Sends a packet whose transmission takes this time. */
+    /** Sends a packet whose transmission takes the given time. */
     public void sendLong(Host from, Object what, long nanos) {
         streamFrom(from).send(what, nanos);
     }

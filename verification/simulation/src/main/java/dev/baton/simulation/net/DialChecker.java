@@ -10,10 +10,10 @@ import java.util.Map;
  * member refuses the connection, or closes it without a message.
  */
 final class DialChecker {
-    /** The largest number of failed attempts in one second. */
+    /** The maximum number of failed connection attempts per second. */
     private static final int ATTEMPTS_MAX = 20;
 
-    /** The attempts of one host to reach another one. */
+    /** One host's attempts to connect to another. */
     private static final class Attempts {
         long secondBegan;
         int count;
@@ -39,7 +39,7 @@ final class DialChecker {
         ViolationError.unless(
                 made.count <= ATTEMPTS_MAX,
                 "I18",
-                "host %s connects to host %s %s times in a second, and never gets an answer",
+                "host %s tried to connect to host %s %s times within one second without getting a response",
                 from.address(),
                 to.address(),
                 made.count);

@@ -1,6 +1,6 @@
 package dev.baton.simulation.net;
 
-/** A process at an address. It can be down, and it can pause while the simulation goes on. */
+/** A process with a network address. It can be down, or paused while the simulation continues. */
 public interface Host {
     /** Returns the address, which is unique in the run. */
     int address();

@@ -123,7 +123,7 @@ public final class Network {
         slowLinks[pair(from, to)] = extraNanos;
     }
 
-    /** A link carries one segment of this size in this time. */
+    /** The bandwidth of a link, as a segment size and the time needed to transmit one segment. */
     public record Bandwidth(int bytes, long nanos) {}
 
     /** Limits what one host sends to the other as a leader or an observer master. Null removes the limit. */

@@ -14,7 +14,7 @@ public final class PausedInput {
         this.context = context;
     }
 
-    /** Pauses the process for this long, unless it is already paused for longer. */
+    /** Pauses the process for the given time, unless it is already paused for longer. */
     public void sleep(long nanos) {
         until = Math.max(until, context.now() + nanos);
     }

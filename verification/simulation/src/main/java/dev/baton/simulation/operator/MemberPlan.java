@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * @param lists the voter ids of each membership, starting with the initial one
  */
 public record MemberPlan(Way way, List<SortedSet<Long>> lists) {
-    /** How the operator changes the list of members. */
+    /** How the operator changes the membership. */
     public enum Way {
         /** The operator changes the file of each member, and restarts the members in any order. */
         FILES,
@@ -24,7 +24,7 @@ public record MemberPlan(Way way, List<SortedSet<Long>> lists) {
         REQUESTS
     }
 
-    /** The number of machines. Members run on some of them. */
+    /** The number of machines, not all of which run a member. */
     public static final int MACHINES = 6;
 
     private static final int CHANGES_MAX = 3;
@@ -72,17 +72,17 @@ public record MemberPlan(Way way, List<SortedSet<Long>> lists) {
         return next;
     }
 
-    /** Returns whether the run begins with a standalone server. */
+    /** Returns whether the run starts with a standalone server. */
     public boolean beginsAlone() {
         return lists.get(0).size() == 1;
     }
 
-    /** Returns the list of members at the start. */
+    /** Returns the initial membership. */
     public EnsembleConfig first() {
         return ensembleConfig(lists.get(0));
     }
 
-    /** Returns the list with these voters, as an operator writes it into a file. */
+    /** Returns the membership with these voters, as an operator would write it in a configuration file. */
     static EnsembleConfig ensembleConfig(Collection<Long> voters) {
         return EnsembleConfig.of(voters.stream().map(MemberPlan::entry).toList());
     }

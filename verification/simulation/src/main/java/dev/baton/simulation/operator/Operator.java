@@ -73,7 +73,7 @@ public final class Operator {
         this.random = context.chance("operator");
     }
 
-    /** Writes the files of the first members, and plans all changes. The caller starts the members. */
+    /** Writes the configuration files of the initial members, and plans all changes. The caller starts the members. */
     public void begin() {
         machines.forEach(machine -> machine.configure(null));
         List<SortedSet<Long>> lists = plan.lists();
@@ -306,7 +306,7 @@ public final class Operator {
 
     // ---- time ----
 
-    /** Takes the next step after this number of ticks. */
+    /** Runs the next step after the given number of ticks. */
     private void goOn(int ticks) {
         context.events().after(ticks * tickNanos, () -> {
             Runnable next = steps.poll();
@@ -316,7 +316,7 @@ public final class Operator {
         });
     }
 
-    /** Takes the next step when the condition holds, or after this number of ticks. */
+    /** Runs the next step once the condition holds, or at the latest after the given number of ticks. */
     private void await(BooleanSupplier condition, int ticksMax) {
         long until = ticksMax == Integer.MAX_VALUE ? Long.MAX_VALUE : context.now() + ticksMax * tickNanos;
         awaitThen(() -> condition.getAsBoolean() || context.now() >= until, () -> goOn(0));

@@ -1,7 +1,7 @@
 /**
- * The operator of the ensemble, who changes its members while clients write and faults occur. A
- * {@link dev.baton.simulation.operator.MemberPlan} contains the lists of members, and
- * {@link dev.baton.simulation.operator.Operator} carries it out as the documentation describes it.
+ * The simulated operator, who changes the ensemble's membership while clients write and faults occur. A
+ * {@link dev.baton.simulation.operator.MemberPlan} holds the sequence of memberships, and
+ * {@link dev.baton.simulation.operator.Operator} carries it out by following the documented procedures.
  */
 @NullMarked
 package dev.baton.simulation.operator;

@@ -20,7 +20,7 @@ final class CheckedPeers implements PeerConnections {
     private final @Nullable PeerConnections transport;
     private boolean truncated;
 
-    /** The zxid in the DIFF that the last command has sent, or null. */
+    /** The zxid of the DIFF that the previous command sent, or null if it sent none. */
     private @Nullable Long diffUpTo;
 
     private long snapshotBytesAtLeaderInfo;
@@ -113,7 +113,7 @@ final class CheckedPeers implements PeerConnections {
                 server.largeDiffsAllowed()
                         || bytes <= Math.max(snapshotBytes, server.window().smallDiffBytes()),
                 "C1",
-                "%s sends a DIFF of %s bytes, although a snapshot has at most %s",
+                "%s sent a DIFF of %s bytes, although a snapshot would take at most %s bytes",
                 server,
                 bytes,
                 snapshotBytes);
@@ -147,7 +147,7 @@ final class CheckedPeers implements PeerConnections {
                 }
             }
             default -> {
-                // These messages are not counted.
+                // Other messages have no coverage point.
             }
         }
     }
@@ -183,12 +183,12 @@ final class CheckedPeers implements PeerConnections {
                         "its promise",
                         message);
             default -> {
-                // These messages promise nothing.
+                // Other messages promise nothing that must be durable.
             }
         }
     }
 
     private void holds(boolean durable, String rule, String what, PeerMessage message) {
-        ViolationError.unless(durable, rule, "%s sends %s before %s is durable", server, message, what);
+        ViolationError.unless(durable, rule, "%s sent %s before %s was durable", server, message, what);
     }
 }

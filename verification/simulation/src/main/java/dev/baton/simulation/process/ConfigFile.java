@@ -7,8 +7,8 @@ import dev.baton.server.zab.ZabConfig;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration file of a member. The operator writes it while the process is stopped. The process stores the lists
- * of a reconfiguration in it.
+ * A member's configuration file. The operator writes it while the process is stopped, and the process updates the
+ * member lists in it during a reconfiguration.
  */
 final class ConfigFile {
     private @Nullable ServerConfig written;
@@ -42,7 +42,7 @@ final class ConfigFile {
         return config.withEnsemble(proposed == null ? listed : listed.changedByTransactions(proposed));
     }
 
-    /** Stores the lists of a reconfiguration. A removed member keeps the last list that contains it. */
+    /** Stores the member lists of a reconfiguration. A removed member keeps the last list that includes it. */
     void store(EnsembleConfigChange change, long self) {
         if (change.byFiles()) {
             return;

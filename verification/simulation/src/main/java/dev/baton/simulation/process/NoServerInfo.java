@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A stub, since no simulated client asks for the information that operators see. */
+/** A stub, since simulated clients never request server status information. */
 enum NoServerInfo implements ServerInfo {
     INSTANCE;
 

@@ -34,7 +34,7 @@ final class ProcessClock implements ServerClock {
         return left <= 0 ? sinceWorld : sinceWorld + (left * PER_THOUSAND + rate - 1) / rate;
     }
 
-    /** Sets the speed of the monotonic clock, in thousandths of the virtual time. */
+    /** Sets the speed of the monotonic clock relative to virtual time, where 1000 is normal speed. */
     void runAt(int perThousand) {
         sinceLocal = nanoTime();
         sinceWorld = context.now();

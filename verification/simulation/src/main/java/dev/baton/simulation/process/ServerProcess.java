@@ -47,7 +47,7 @@ final class ServerProcess {
     final ServerDriver driver;
     private final ClientAcceptor clients;
 
-    /** Null for a standalone server. */
+    /** The connections to the other members, or null for a standalone server. */
     private final @Nullable PeerNetwork peers;
 
     private final int observerMasterPort;

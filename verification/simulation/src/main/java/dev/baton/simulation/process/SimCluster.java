@@ -15,7 +15,7 @@ public interface SimCluster {
 
     HistoryChecker historyChecker();
 
-    /** Returns the member with this number, from 1. */
+    /** Returns the member with the given id. Ids start at 1. */
     SimServer member(long id);
 
     /** Returns the host that members reach at this address, or null if there is none. */
@@ -41,6 +41,6 @@ public interface SimCluster {
         return true;
     }
 
-    /** Reports that a member closes the connection of a client. */
+    /** Called when a member closes a client's connection. */
     default void clientClosed(Host client, CloseReason reason) {}
 }

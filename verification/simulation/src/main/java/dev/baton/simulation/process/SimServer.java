@@ -197,7 +197,7 @@ public final class SimServer implements SocketOwner {
         return role.role() == PeerState.OBSERVING && ensemble != null && ensemble.observerMasterPort() != 0;
     }
 
-    /** Returns why the member halted the last time, or null if it never did. */
+    /** Returns the reason for the member's most recent halt, or null if it never halted. */
     public @Nullable String halted() {
         return halted;
     }
@@ -380,12 +380,12 @@ public final class SimServer implements SocketOwner {
         running().storage.purge();
     }
 
-    /** Pauses the process, while the simulation goes on. */
+    /** Pauses the process while the simulation continues. */
     public void pause(long nanos) {
         pausedInput.sleep(nanos);
     }
 
-    /** Ends a pause early. */
+    /** Resumes a paused process early. */
     public void wake() {
         pausedInput.wake();
     }
@@ -413,7 +413,7 @@ public final class SimServer implements SocketOwner {
         afterHalt = action;
     }
 
-    /** Sets the speed of the monotonic clock, in thousandths of the virtual time. */
+    /** Sets the speed of the monotonic clock relative to virtual time, where 1000 is normal speed. */
     public void runClockAt(int perThousand) {
         clock.runAt(perThousand);
     }
@@ -553,14 +553,14 @@ public final class SimServer implements SocketOwner {
         cluster.historyChecker().onCommitted(number, leads, stats.committedZxid(), stored);
     }
 
-    /** Stores a changed list of members in the configuration file. */
+    /** Stores a changed member list in the configuration file. */
     void store(EnsembleConfigChange change) {
         if (up) {
             configFile.store(change, number);
         }
     }
 
-    /** Ends the part of a turn in which commands for other members go out. */
+    /** Called after a turn's commands for other members have been sent. */
     void afterMessages() {
         publishing = false;
     }
@@ -593,7 +593,7 @@ public final class SimServer implements SocketOwner {
 
     /** Tells another member which history the next snapshot represents. The bytes of a snapshot do not say this. */
     void announceSnapshot(long peer, long zxid) {
-        // A hostile learner can claim a number that no member has.
+        // A hostile learner can claim an id that no member has.
         if (cluster.hostAt((int) peer) instanceof SimServer receiver) {
             receiver.announced.put(zxid, stored.ordered().chainAt(zxid));
         }
@@ -669,14 +669,15 @@ public final class SimServer implements SocketOwner {
             ViolationError.unless(
                     cluster.hasHostileMember() || divergenceExpected,
                     "I8",
-                    "member %s finds another digest at %x",
+                    "member %s detected a digest mismatch at zxid %x",
                     number,
                     zxid);
         }
 
         @Override
         public void requestFailed(long sessionId, RuntimeException cause) {
-            throw new ViolationError("ERROR", "member " + number + " refuses a request by a defect: " + cause);
+            throw new ViolationError(
+                    "ERROR", "member " + number + " failed a request with an internal error: " + cause);
         }
 
         @Override
@@ -699,7 +700,7 @@ public final class SimServer implements SocketOwner {
         ViolationError.unless(
                 reason != TransitionReason.PROTOCOL_VIOLATION || cluster.hasHostileMember(),
                 "ERROR",
-                "member %s blames member %s",
+                "member %s accused member %s of a protocol violation",
                 number,
                 peer);
     }
@@ -738,7 +739,11 @@ public final class SimServer implements SocketOwner {
             case ZXID_AHEAD -> context.reached(CoveragePoint.ZXID_AHEAD);
             case WRITE_SKIPPED, PROTOCOL_VIOLATION, TOO_MANY_WATCHES, TOO_MANY_SESSIONS, UNIMPLEMENTED, AUTH_FAILED ->
                 ViolationError.unless(
-                        cluster.hasHostileMember(), "G2", "member %s ends a client's connection: %s", number, reason);
+                        cluster.hasHostileMember(),
+                        "G2",
+                        "member %s unexpectedly closed a client connection: %s",
+                        number,
+                        reason);
             default -> {
                 // Any other reason for closing a client connection can occur in a correct run.
             }

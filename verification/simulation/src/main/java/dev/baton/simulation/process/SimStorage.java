@@ -46,7 +46,7 @@ final class SimStorage implements Storage {
     /** The workers by name. */
     private final Map<String, SimWorker> workers = new TreeMap<>();
 
-    /** The reports that are on their way to the event loop. */
+    /** The storage reports that have yet to be delivered to the event loop. */
     private final ArrayDeque<Runnable> reports = new ArrayDeque<>();
 
     /** The log thread can end a batch after any operation. Later operations wait here until the disk has reported. */
@@ -110,7 +110,7 @@ final class SimStorage implements Storage {
             checker.onRecovered(state, files);
             return state;
         } catch (StorageException e) {
-            throw new ViolationError("S2", "member " + server.address() + " does not start: " + e.getMessage());
+            throw new ViolationError("S2", "member " + server.address() + " failed to start: " + e.getMessage());
         }
     }
 
@@ -142,7 +142,7 @@ final class SimStorage implements Storage {
             ViolationError.unless(
                     recovered >= server.stored().durableZxid(),
                     "S2",
-                    "member %s starts at %x without its log directory",
+                    "member %s started at zxid %x although its log directory was lost",
                     server.address(),
                     recovered);
         } catch (StorageException refused) {
@@ -162,7 +162,7 @@ final class SimStorage implements Storage {
         return empty.contents();
     }
 
-    /** Returns a storage that only recovers. */
+    /** Returns a storage instance that is used only for recovery. */
     private FileStorage otherStorageOn(SimFiles files) {
         return new FileStorage(options, new Reports(), files, (name, onError) -> new SimWorker(), () -> 0);
     }
@@ -253,7 +253,10 @@ final class SimStorage implements Storage {
         }
     }
 
-    /** Replaces a thread. Its tasks take effect in the middle of the disk's latency, and their reports at the end. */
+    /**
+     * Stands in for a storage thread. Each task takes effect halfway through the disk's latency, and is reported at the
+     * end of it.
+     */
     private final class SimWorker implements Worker {
         private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
         private boolean busy;
@@ -357,7 +360,7 @@ final class SimStorage implements Storage {
 
         @Override
         public void failed(Throwable cause) {
-            requireFault("has a storage that fails: " + cause);
+            requireFault("reported a storage failure: " + cause);
             reports.add(() -> completions.failed(cause));
         }
 
@@ -388,7 +391,7 @@ final class SimStorage implements Storage {
 
         @Override
         public void slowSync(String directory, long millis, long count) {
-            // No virtual time passes within a task.
+            // Never reported, since no virtual time passes within a task.
         }
 
         @Override

@@ -1,7 +1,7 @@
 /**
- * Server processes. Each has the production state machine, and a simulated driver instead of threads, sockets and
- * files. A process can die after any output, can pause, and has separate clocks. Before a message goes out, the
- * simulation checks on the disk that the member can keep what the message promises.
+ * Server processes. Each runs the production state machine with a simulated driver in place of threads, sockets and
+ * files. A process has its own clocks, can be paused, and can crash after any output. Before a message is sent, the
+ * simulation checks that whatever the message promises is on the member's disk.
  */
 @NullMarked
 package dev.baton.simulation.process;

@@ -41,7 +41,7 @@ final class AttemptChecker implements RecipeChecker {
         }
     }
 
-    /** One znode of the queue. A requeued dead letter is a new one. */
+    /** One item znode in the queue. A requeued dead letter counts as a new item. */
     private record Item(String name, long czxid, List<Claim> claims) {}
 
     final int maxAttempts;
@@ -132,9 +132,10 @@ final class AttemptChecker implements RecipeChecker {
         ViolationError.unless(
                 failures >= maxAttempts || (alone > 0 && failures + crashes >= maxAttempts),
                 "RECIPE",
-                "%s is a dead letter after %s, but has %s attempts",
+                "%s became a dead letter after %s, but is allowed %s attempts",
                 name,
-                failures + " failures, " + alone + " crashes alone and " + (crashes - alone) + " beside other items",
+                failures + " failures, " + alone + " crashes on its own and " + (crashes - alone)
+                        + " alongside other items",
                 maxAttempts);
         recipeWorkloads.reached(
                 failures >= maxAttempts ? CoveragePoint.RECIPE_WORK_DEAD : CoveragePoint.RECIPE_WORK_DEAD_BY_CRASH);
@@ -143,7 +144,7 @@ final class AttemptChecker implements RecipeChecker {
     private Claim claim(long token) {
         Claim claim = claims.get(token);
         if (claim == null) {
-            throw new ViolationError("RECIPE", "an item is given out without a claim");
+            throw new ViolationError("RECIPE", "an item was delivered without a claim");
         }
         return claim;
     }
@@ -172,16 +173,21 @@ final class AttemptChecker implements RecipeChecker {
         ViolationError.unless(
                 attempt > certain && attempt <= possible + 1,
                 "RECIPE",
-                "%s is given out as attempt %s after %s attempts",
+                "%s was delivered as attempt %s after %s earlier attempts",
                 name,
                 attempt,
                 certain + " to " + possible);
         ViolationError.unless(
-                attempt <= maxAttempts + crashes, "RECIPE", "%s gets attempt %s of %s", name, attempt, maxAttempts);
+                attempt <= maxAttempts + crashes,
+                "RECIPE",
+                "%s was delivered as attempt %s, but the maximum is %s",
+                name,
+                attempt,
+                maxAttempts);
         ViolationError.unless(
                 earlier.stream().allMatch(c -> !c.failConfirmed || c.retryNotBeforeMillis <= nowMillis),
                 "RECIPE",
-                "%s is given out during its backoff",
+                "%s was delivered during its backoff",
                 name);
         if (attempt > maxAttempts) {
             recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_CRASH_FORGIVEN);
@@ -194,7 +200,7 @@ final class AttemptChecker implements RecipeChecker {
                         <= maxAttempts
                                 + earlier.stream().filter(c -> c.failRequested).count(),
                 "RECIPE",
-                "%s is given out after %s crashes, but has %s attempts",
+                "%s was delivered after %s crashes, but is allowed only %s attempts",
                 name,
                 crashes,
                 maxAttempts);

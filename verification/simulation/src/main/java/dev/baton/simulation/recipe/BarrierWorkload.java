@@ -63,7 +63,8 @@ final class BarrierWorkload extends RecipeProgram {
         boolean wasAway = !wasThere
                 || paths.between(path(), asked, recipeWorkloads.historyChecker.lastZxid()).stream()
                         .anyMatch(version -> !version.exists());
-        ViolationError.unless(wasAway, "RECIPE", "%s gets past a barrier that has stood since %x", this, asked);
+        ViolationError.unless(
+                wasAway, "RECIPE", "%s passed a barrier that has been set continuously since zxid %x", this, asked);
     }
 
     @Override

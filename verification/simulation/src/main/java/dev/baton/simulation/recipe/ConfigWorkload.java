@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * configuration for all participants.
  */
 final class ConfigWorkload extends RecipeProgram {
-    /** The configuration of each version number. */
+    /** The configuration published under each version number. */
     static final class Numbers implements RecipeChecker {
         private final RecipeWorkloads recipeWorkloads;
         private final Map<Long, ConfigVersion> known = new TreeMap<>();
@@ -33,7 +33,12 @@ final class ConfigWorkload extends RecipeProgram {
 
         private void learn(ConfigVersion version) {
             ConfigVersion before = known.putIfAbsent(version.number(), version);
-            ViolationError.unless(before == null || before.equals(version), "RECIPE", "%s is also %s", version, before);
+            ViolationError.unless(
+                    before == null || before.equals(version),
+                    "RECIPE",
+                    "%s has the same version number as %s",
+                    version,
+                    before);
         }
 
         /** Returns whether all participants see the same version. */
@@ -130,7 +135,7 @@ final class ConfigWorkload extends RecipeProgram {
     private void published(ConfigVersion version) {
         numbers.learn(version);
         Long before = numbers.acknowledged.put(version.id(), version.number());
-        ViolationError.unless(before == null, "RECIPE", "%s was published as %s before", version, before);
+        ViolationError.unless(before == null, "RECIPE", "%s was already published as version %s", version, before);
     }
 
     @Override

@@ -20,8 +20,8 @@ final class CountDownLatchWorkload extends RecipeProgram {
     private static final int COUNT = 5;
 
     /**
-     * After this many actions the others begin a new round, since the participant that should set the count may be
-     * dead.
+     * The number of actions after which the others start a new round, since the participant that should set the count
+     * may have died.
      */
     private static final int ARMING_DEEDS_MAX = 20;
 
@@ -109,7 +109,7 @@ final class CountDownLatchWorkload extends RecipeProgram {
             ViolationError.unless(
                     counts.begun.get(round) >= COUNT,
                     "RECIPE",
-                    "%s gets past a latch of %s that was counted down %s times",
+                    "%s passed a latch with a count of %s after only %s count-downs",
                     this,
                     COUNT,
                     counts.begun.get(round));

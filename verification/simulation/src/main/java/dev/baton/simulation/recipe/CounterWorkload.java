@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * exactly once.
  */
 final class CounterWorkload extends RecipeProgram {
-    /** The sum of the calls. */
+    /** Tracks the increments, to check the counter's final value. */
     static final class Sum implements RecipeChecker {
         private final RecipeWorkloads recipeWorkloads;
         private final Set<Long> results = new HashSet<>();
@@ -38,7 +38,7 @@ final class CounterWorkload extends RecipeProgram {
             ViolationError.unless(
                     sum >= results.size() && sum <= begun - refused,
                     "RECIPE",
-                    "the counter is %s, but %s were added for sure, and %s at most",
+                    "the counter is %s, but must be between %s (confirmed increments) and %s (possible increments)",
                     sum,
                     results.size(),
                     begun - refused);
@@ -75,7 +75,12 @@ final class CounterWorkload extends RecipeProgram {
             track(
                     now.getAsync(),
                     value -> ViolationError.unless(
-                            value >= atLeast && value >= seen, "RECIPE", "%s reads %s after %s", this, value, atLeast));
+                            value >= atLeast && value >= seen,
+                            "RECIPE",
+                            "%s read %s after it had already seen %s",
+                            this,
+                            value,
+                            atLeast));
             return;
         }
         sum.begun++;
@@ -85,7 +90,11 @@ final class CounterWorkload extends RecipeProgram {
                     recipeWorkloads.reached(CoveragePoint.RECIPE_COUNTED);
                     seen = Math.max(seen, number);
                     ViolationError.unless(
-                            sum.results.add(number), "RECIPE", "%s gets %s, as another call did", this, number);
+                            sum.results.add(number),
+                            "RECIPE",
+                            "%s got the value %s, which another increment also returned",
+                            this,
+                            number);
                 },
                 error -> {
                     if (error instanceof BatonException known && known.applied() == Applied.NO) {

@@ -31,7 +31,7 @@ final class CyclicBarrierWorkload extends RecipeProgram {
             ViolationError.unless(
                     arrivals >= ended * parties,
                     "RECIPE",
-                    "%s phases of %s have ended, but only %s came",
+                    "%s phases with %s parties each have completed, but there were only %s arrivals",
                     ended,
                     parties,
                     arrivals);
@@ -56,7 +56,11 @@ final class CyclicBarrierWorkload extends RecipeProgram {
                     recipeWorkloads.reached(CoveragePoint.RECIPE_RENDEZVOUS_ENDED);
                     int times = phases.told.merge(phase, 1, Integer::sum);
                     ViolationError.unless(
-                            times <= recipeWorkloads.size(), "RECIPE", "phase %s has ended for %s", phase, times);
+                            times <= recipeWorkloads.size(),
+                            "RECIPE",
+                            "phase %s released %s participants, more than the barrier has parties",
+                            phase,
+                            times);
                     phases.check(recipeWorkloads.size());
                 },
                 error -> {

@@ -162,7 +162,7 @@ final class DoubleBarrierWorkload extends RecipeProgram {
             ViolationError.unless(
                     rounds.most(round, asked) >= rounds.members(),
                     "RECIPE",
-                    "%s is let in by %s since %x, not by %s",
+                    "%s entered the barrier with at most %s participants present since zxid %x, but %s are required",
                     this,
                     rounds.most(round, asked),
                     asked,

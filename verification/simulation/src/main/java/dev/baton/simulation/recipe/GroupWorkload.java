@@ -47,7 +47,7 @@ final class GroupWorkload extends RecipeProgram implements MembershipChecker.Vie
         ViolationError.unless(
                 before == null || member.fencingToken() >= before,
                 "RECIPE",
-                "%s sees %s after %s",
+                "%s saw %s after it had already seen %s",
                 this,
                 member,
                 before);

@@ -26,7 +26,7 @@ final class HolderChecker implements RecipeChecker {
      */
     private static final long LONG_WAIT_NANOS = SimContext.SECOND;
 
-    /** One holder. */
+    /** One holder of the resource. */
     static final class Hold {
         private final RecipeProgram program;
         private final String node;
@@ -81,7 +81,7 @@ final class HolderChecker implements RecipeChecker {
             return deleted - LONG_WAIT_NANOS <= sinceNanos;
         }
 
-        /** Ends the hold, which was released or lost. */
+        /** Marks the hold as released or lost. */
         void end() {
             ended = true;
         }
@@ -126,7 +126,7 @@ final class HolderChecker implements RecipeChecker {
             ViolationError.unless(
                     !hold.there.getAsBoolean() || hold.token >= before,
                     "G16",
-                    "%s is let in to %s after token %x",
+                    "%s acquired %s after the higher fencing token %x was granted",
                     hold,
                     what,
                     before);
@@ -140,8 +140,8 @@ final class HolderChecker implements RecipeChecker {
     }
 
     /**
-     * Checks the order of holders. A participant may be admitted although its znode is deleted, but not if this
-     * happened before its turn. Znodes that were deleted by hand before the participant watched them are an exception.
+     * Checks the order of holders. A participant may be admitted although its znode has been deleted, but not if the
+     * deletion preceded its turn. The exception is a znode that was deleted manually before the participant watched it.
      */
     private void checkTurn(String what, Hold hold) {
         noteVacated(what);
@@ -154,7 +154,13 @@ final class HolderChecker implements RecipeChecker {
                 .max()
                 .orElse(0);
         ViolationError.unless(
-                gone > turn, "G16", "%s is let in to %s at %x, but was gone at %x", hold, what, turn, gone);
+                gone > turn,
+                "G16",
+                "%s acquired %s, whose turn came at zxid %x, but its znode was already deleted at zxid %x",
+                hold,
+                what,
+                turn,
+                gone);
     }
 
     private void noteVacated(String what) {
@@ -195,7 +201,8 @@ final class HolderChecker implements RecipeChecker {
     @Override
     public void check() {
         holds.keySet().forEach(this::checkOne);
-        holds.values().removeIf(List::isEmpty); // this runs after every action, and most short-lived names never return
+        // Drop empty lists, since this runs after every action and most short-lived names are never used again.
+        holds.values().removeIf(List::isEmpty);
     }
 
     private void checkOne(String what) {
@@ -215,10 +222,21 @@ final class HolderChecker implements RecipeChecker {
                 parties++;
             }
         }
-        ViolationError.unless(there <= capacity, "G16", "%s: more are in than fit into %s: %s", what, capacity, all);
+        ViolationError.unless(
+                there <= capacity,
+                "G16",
+                "%s: the holders whose znodes exist exceed the capacity of %s: %s",
+                what,
+                capacity,
+                all);
         if (!recipeWorkloads.vandals) {
             ViolationError.unless(
-                    proven <= capacity, "G16", "%s: more prove it than fit into %s: %s", what, capacity, all);
+                    proven <= capacity,
+                    "G16",
+                    "%s: the holders with a valid lease exceed the capacity of %s: %s",
+                    what,
+                    capacity,
+                    all);
         }
         if (parties > 1) {
             recipeWorkloads.reached(CoveragePoint.RECIPE_HELD_TOGETHER);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class IdWorkload extends RecipeProgram {
     private static final int BLOCK = 4;
 
-    /** All ids that were given out. */
+    /** All ids that have been issued. */
     static final class Ids implements RecipeChecker {
         private final Set<Long> given = new HashSet<>();
     }
@@ -44,10 +44,17 @@ final class IdWorkload extends RecipeProgram {
             long call = ++calls;
             track(now.nextAsync(), id -> {
                 recipeWorkloads.reached(CoveragePoint.RECIPE_ID_GIVEN);
-                ViolationError.unless(ids.given.add(id), "RECIPE", "%s gets %s, which another client has", this, id);
+                ViolationError.unless(ids.given.add(id), "RECIPE", "%s got id %s, which was already issued", this, id);
                 boolean inOrder = byCall.headMap(call).values().stream().allMatch(earlier -> earlier < id)
                         && byCall.tailMap(call).values().stream().allMatch(later -> later > id);
-                ViolationError.unless(inOrder, "RECIPE", "%s gets %s for call %s of %s", this, id, call, byCall);
+                ViolationError.unless(
+                        inOrder,
+                        "RECIPE",
+                        "%s got id %s for call %s, which is out of order with its other calls: %s",
+                        this,
+                        id,
+                        call,
+                        byCall);
                 byCall.put(call, id);
             });
         }

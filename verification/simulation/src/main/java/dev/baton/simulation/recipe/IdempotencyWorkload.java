@@ -50,7 +50,7 @@ final class IdempotencyWorkload extends RecipeProgram {
             ViolationError.unless(
                     before == null || before.equals(text),
                     "RECIPE",
-                    "%s gets %s for %s, but another client got %s",
+                    "%s got result %s for key %s, but another client got %s",
                     this,
                     text,
                     key,

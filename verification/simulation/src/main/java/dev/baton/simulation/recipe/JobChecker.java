@@ -52,7 +52,7 @@ final class JobChecker implements RecipeChecker {
     /** What had been committed when a call began. */
     record Call(int manualStarts, int pauses, boolean paused) {}
 
-    /** A task that has begun and not returned. The session is 0 if its lock was already gone. */
+    /** A task that is still running. The session id is 0 if its lock was already gone when it started. */
     private record Task(JobWorkload program, JobContext run, long sessionId) {}
 
     private final RecipeWorkloads recipeWorkloads;
@@ -63,7 +63,7 @@ final class JobChecker implements RecipeChecker {
     private final Set<Long> tokensThatRan = new TreeSet<>();
     private final Set<Long> timesThatRan = new TreeSet<>();
 
-    // from the committed history
+    // State derived from the committed history.
     private final Map<Long, String> scheduleByStartedToken = new TreeMap<>();
     private long stateZxid;
     private long cursor;
@@ -78,7 +78,7 @@ final class JobChecker implements RecipeChecker {
     private int manualStarts;
     private int pauses;
 
-    // from the calls
+    // State derived from the operators' calls.
     private int requestsAccepted;
 
     /** The number of requests that may have been accepted: all except those that returned false. */
@@ -159,18 +159,18 @@ final class JobChecker implements RecipeChecker {
             ViolationError.unless(
                     runRequested && manualStarts <= requestsPossible,
                     "RECIPE",
-                    "manual run %s starts after %s requests",
+                    "manual run %s started after only %s requests",
                     manualStarts,
                     requestsPossible);
             return;
         }
-        ViolationError.unless(!isPaused(), "RECIPE", "the run for %s starts during a pause", due);
+        ViolationError.unless(!isPaused(), "RECIPE", "the run scheduled for %s started while the job was paused", due);
         // A run for a time before the schedule changed is allowed if the old schedule included that time too.
         boolean owed = schedules.stream().anyMatch(old -> old.text().equals(scheduleBefore) && old.has(due));
         ViolationError.unless(
                 due > notBeforeMillis || owed,
                 "RECIPE",
-                "the run for %s starts although the schedule began at %s",
+                "the run scheduled for %s started, although the schedule only took effect at %s",
                 due,
                 notBeforeMillis);
     }
@@ -178,7 +178,7 @@ final class JobChecker implements RecipeChecker {
     private void changed(String newMode, String newSchedule) {
         if (isPaused() && !newMode.equals(mode)) {
             recipeWorkloads.reached(CoveragePoint.RECIPE_JOB_RESUMED);
-            ViolationError.unless(resumesOpen > 0, "RECIPE", "the pause ends without a resume");
+            ViolationError.unless(resumesOpen > 0, "RECIPE", "the job is no longer paused, although nobody resumed it");
         }
         boolean begins = newMode.equals("ACTIVE") && !newMode.equals(mode);
         if (begins || !newSchedule.equals(schedule)) {
@@ -197,7 +197,7 @@ final class JobChecker implements RecipeChecker {
 
     private static String field(Pattern pattern, String json) {
         Matcher matcher = pattern.matcher(json);
-        ViolationError.unless(matcher.find(), "RECIPE", "the state of the job has no %s: %s", pattern, json);
+        ViolationError.unless(matcher.find(), "RECIPE", "the job's state has no %s: %s", pattern, json);
         return matcher.group(1);
     }
 
@@ -209,7 +209,7 @@ final class JobChecker implements RecipeChecker {
         ViolationError.unless(
                 scheduleByStartedToken.containsKey(token) && tokensThatRan.add(token),
                 "RECIPE",
-                "%s runs with token %x without a recorded start of its own",
+                "%s ran with fencing token %x, which has no recorded start or was already used",
                 program,
                 token);
         if (run.isManual()) {
@@ -221,7 +221,7 @@ final class JobChecker implements RecipeChecker {
         ViolationError.unless(
                 task.sessionId() == 0 || tokensThatRan.stream().noneMatch(other -> other > token),
                 "RECIPE",
-                "%s runs with token %x after a larger one",
+                "%s ran with fencing token %x after a run with a higher token",
                 program,
                 token);
         tasks.values().removeIf(other -> !other.program().isAlive());
@@ -234,11 +234,11 @@ final class JobChecker implements RecipeChecker {
     private void beganOnSchedule(JobWorkload program, Schedule own, long due, String inForce) {
         recipeWorkloads.reached(
                 timesThatRan.isEmpty() ? CoveragePoint.RECIPE_JOB_RAN : CoveragePoint.RECIPE_JOB_WENT_ON);
-        ViolationError.unless(timesThatRan.add(due), "RECIPE", "%s runs the time %s again", program, due);
+        ViolationError.unless(timesThatRan.add(due), "RECIPE", "%s repeated the run scheduled for %s", program, due);
         ViolationError.unless(
                 own.text().equals(inForce) && own.has(due),
                 "RECIPE",
-                "%s runs the time %s of '%s' while '%s' is in force",
+                "%s started the run for %s of schedule '%s' while schedule '%s' was active",
                 program,
                 due,
                 own.text(),
@@ -249,7 +249,7 @@ final class JobChecker implements RecipeChecker {
         ViolationError.unless(
                 !isProven(first) || !isProven(second),
                 "RECIPE",
-                "%s and %s both run the job and can prove that they hold its lock",
+                "%s and %s are both running the job with a valid lease on its lock",
                 first.program(),
                 second.program());
     }
@@ -264,7 +264,7 @@ final class JobChecker implements RecipeChecker {
         ViolationError.unless(
                 !keepsSession || ownerOfLock(token) != 0,
                 "RECIPE",
-                "%s has released the lock while it still runs the job",
+                "%s released the lock while still running the job",
                 task.program());
     }
 
@@ -309,7 +309,7 @@ final class JobChecker implements RecipeChecker {
     void paused(Call call) {
         recipeWorkloads.reached(CoveragePoint.RECIPE_JOB_PAUSED);
         ViolationError.unless(
-                call.paused() || pauses > call.pauses(), "RECIPE", "a pause is acknowledged, but was never committed");
+                call.paused() || pauses > call.pauses(), "RECIPE", "a pause was acknowledged but never committed");
     }
 
     void resuming() {

@@ -37,7 +37,7 @@ final class JobWorkload extends RecipeProgram {
                         schedule.spec().withInitialDelay(Duration.ofSeconds(random.oneIn(5) ? 3 : 0)),
                         run -> work(this, run));
 
-        /** When the shutdown may interrupt a run. */
+        /** The time from which the shutdown may interrupt a run. */
         long deadlineNanos = Long.MAX_VALUE;
 
         boolean closed;
@@ -64,7 +64,7 @@ final class JobWorkload extends RecipeProgram {
 
     private void work(Deployment from, JobContext run) throws InterruptedException {
         recipeWorkloads.guarded(() -> {
-            ViolationError.unless(!from.closed, "RECIPE", "%s starts a run after its job was closed", this);
+            ViolationError.unless(!from.closed, "RECIPE", "%s started a run after its job was closed", this);
             checker.began(this, from.schedule, run);
         });
         boolean stubborn = random.oneIn(4);
@@ -95,9 +95,9 @@ final class JobWorkload extends RecipeProgram {
         ViolationError.unless(
                 !run.isHeld() || System.nanoTime() >= from.deadlineNanos,
                 "RECIPE",
-                "%s is interrupted although it holds the lock and has time to finish",
+                "%s was interrupted although it holds the lock and has time to finish",
                 this);
-        ViolationError.unless(run.isCancelled(), "RECIPE", "%s is interrupted, but its run is not cancelled", this);
+        ViolationError.unless(run.isCancelled(), "RECIPE", "%s was interrupted, but its run was not cancelled", this);
     }
 
     @Override

@@ -84,19 +84,19 @@ abstract class KeyedProgram extends RecipeProgram {
         });
     }
 
-    /** Records an admission. */
+    /** Records that the lock with this name was acquired. */
     final void admitted(String name) {
         if (!name.equals(FIXED_NAME)) {
             recipeWorkloads.reached(CoveragePoint.RECIPE_KEY_HELD);
         }
     }
 
-    /** Checks that an acquisition has not failed because of a removal. */
+    /** Checks that an acquisition did not fail because its parent znode was removed. */
     final void checkFailure(Throwable error) {
         ViolationError.unless(
                 !(error instanceof NoNodeException),
                 "RECIPE",
-                "%s gives up because a parent is missing: %s",
+                "%s failed because a parent znode is missing: %s",
                 this,
                 error);
     }

@@ -75,12 +75,16 @@ final class LeaderWorkload extends RecipeProgram {
         recipeWorkloads.guarded(() -> {
             recipeWorkloads.reached(CoveragePoint.RECIPE_SELECTOR_WORKED);
             ViolationError.unless(
-                    !leadership.ended().isDone(), "G16", "%s works in %s, which is over", this, leadership);
+                    !leadership.ended().isDone(),
+                    "G16",
+                    "%s ran its task under %s, which has already ended",
+                    this,
+                    leadership);
             ViolationError.unless(
                     !recipeWorkloads.exists(leadership.path(), leadership.fencingToken())
                             || leadership.fencingToken() > election.newestWork,
                     "G16",
-                    "%s works with term %x after %x",
+                    "%s ran its task in term %x after a task of term %x",
                     this,
                     leadership.fencingToken(),
                     election.newestWork);
@@ -107,7 +111,7 @@ final class LeaderWorkload extends RecipeProgram {
 
     private void elected(Leadership leadership) {
         recipeWorkloads.reached(CoveragePoint.RECIPE_LEADER_ELECTED);
-        ViolationError.unless(leading == null, "G16", "%s is elected twice", this);
+        ViolationError.unless(leading == null, "G16", "%s was elected while it was already the leader", this);
         Hold hold = new Hold(
                         this,
                         leadership.path(),

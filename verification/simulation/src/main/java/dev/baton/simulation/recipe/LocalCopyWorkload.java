@@ -209,7 +209,8 @@ public final class LocalCopyWorkload implements RestoreWorkload {
         private void counted(long number) {
             if (!successors.contains(number) && violation == null) {
                 violation = new ViolationError(
-                        "FRESH", process + " counted to " + number + ", but the counter was not at its predecessor");
+                        "FRESH",
+                        process + " counted to " + number + ", but no committed increment produced that value");
             }
         }
 

@@ -23,8 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes locks of different kinds, holds them for a while, and releases them. Sometimes it asks another holder to
- * release.
+ * Acquires locks of different kinds, holds them for a while, and releases them. Sometimes it asks another holder to
+ * release its lock.
  */
 final class LockWorkload extends KeyedProgram {
     /** The weight of an exclusive holder. It fills the whole capacity of a lock. */
@@ -168,7 +168,7 @@ final class LockWorkload extends KeyedProgram {
         recipeWorkloads.guarded(() -> ViolationError.unless(
                 handle.fencingToken() != cohortToken || handle.isHeld(),
                 "G16",
-                "%s: the cohort passes on a lock that its client cannot prove: %s",
+                "%s: the cohort handed over a lock without a valid lease: %s",
                 id(),
                 handle));
         cohortToken = handle.fencingToken();

@@ -15,11 +15,14 @@ record MembershipChecker(RecipeWorkloads recipeWorkloads) implements RecipeCheck
 
     /** A participant that is a member and watches the others. */
     interface Viewer {
-        /** Returns the path of the participant's znode, relative to the recipe's root, or null if it wants none now. */
+        /**
+         * Returns the path of the participant's znode, relative to the recipe's root, or null if it should currently
+         * have none.
+         */
         @Nullable
         String wanted();
 
-        /** Returns the name of the participant's sequential znode, or null if it wants none. */
+        /** Returns the name of the participant's sequential znode, or null if it should have none. */
         default @Nullable String keeps() {
             return null;
         }
@@ -28,7 +31,7 @@ record MembershipChecker(RecipeWorkloads recipeWorkloads) implements RecipeCheck
         boolean sees(List<String> ids);
     }
 
-    /** Returns whether all wanted members exist and all participants see them. */
+    /** Returns whether all expected members exist and all participants see them. */
     @Override
     public boolean isCalm() {
         TreeSet<String> there = childrenOf(NAMED);

@@ -12,7 +12,7 @@ final class MonotonicChecker {
     }
 
     void see(long next) {
-        ViolationError.unless(next >= last, "RECIPE", "%s sees %s after %s", program, next, last);
+        ViolationError.unless(next >= last, "RECIPE", "%s saw %s after it had already seen %s", program, next, last);
         last = next;
     }
 

@@ -76,7 +76,7 @@ final class PartitionWorkload extends RecipeProgram {
                 partition::isHeld,
                 () -> recipeWorkloads.existsBelow(claims, partition.fencingToken()));
         Hold before = mine.put(partition.name(), hold);
-        ViolationError.unless(before == null, "RECIPE", "%s is given %s twice", this, partition);
+        ViolationError.unless(before == null, "RECIPE", "%s was assigned %s twice", this, partition);
         holderChecker.admitted(partition.name(), hold);
     }
 

@@ -79,8 +79,12 @@ final class QueueChecker implements RecipeChecker {
 
     /** Records that an item was taken and removed. */
     void taken(long item) {
-        ViolationError.unless(begun.contains(item) && !refused.contains(item), "RECIPE", "item %s was never put", item);
-        ViolationError.unless(gone.add(item), "RECIPE", "item %s comes out twice", item);
+        ViolationError.unless(
+                begun.contains(item) && !refused.contains(item),
+                "RECIPE",
+                "item %s was delivered but never added",
+                item);
+        ViolationError.unless(gone.add(item), "RECIPE", "item %s was delivered twice", item);
     }
 
     /** Records that a request with an unknown outcome may have removed an item. */
@@ -90,12 +94,16 @@ final class QueueChecker implements RecipeChecker {
 
     /** Records that a participant begins to work on an item, which stays in the queue until the work is done. */
     void claimed(long item, long token) {
-        ViolationError.unless(begun.contains(item) && !refused.contains(item), "RECIPE", "item %s was never put", item);
+        ViolationError.unless(
+                begun.contains(item) && !refused.contains(item),
+                "RECIPE",
+                "item %s was delivered but never added",
+                item);
         long before = newestToken.getOrDefault(item, 0L);
         ViolationError.unless(
                 !gone.contains(item) || token < before,
                 "RECIPE",
-                "item %s is given out with token %x after it was acknowledged with %x",
+                "item %s was delivered with fencing token %x after it was acknowledged with token %x",
                 item,
                 token,
                 before);
@@ -110,7 +118,7 @@ final class QueueChecker implements RecipeChecker {
 
     /** Records that the work on an item is done. */
     void acknowledged(long item) {
-        ViolationError.unless(gone.add(item), "RECIPE", "item %s is acknowledged twice", item);
+        ViolationError.unless(gone.add(item), "RECIPE", "item %s was acknowledged twice", item);
         acknowledged.add(item);
     }
 
@@ -127,20 +135,23 @@ final class QueueChecker implements RecipeChecker {
         finish(List.of(path));
     }
 
-    /** Checks the result, given the znodes whose children are the items that are left. */
+    /** Checks the final result, given the parent znodes of the remaining items. */
     void finish(List<String> parents) {
         Map<Long, Integer> left = new HashMap<>();
         parents.forEach(parent -> itemsIn(parent).forEach(item -> left.merge(item, 1, Integer::sum)));
-        left.forEach((item, times) -> ViolationError.unless(times == 1, "RECIPE", "item %s is there twice", item));
+        left.forEach((item, times) -> ViolationError.unless(times == 1, "RECIPE", "item %s is stored twice", item));
         acknowledged.forEach(item -> ViolationError.unless(
-                !left.containsKey(item), "RECIPE", "item %s is acknowledged, but queued or dead", item));
+                !left.containsKey(item),
+                "RECIPE",
+                "item %s was acknowledged, but is still queued or is a dead letter",
+                item));
         List<Long> lost = put.stream()
                 .filter(item -> !gone.contains(item) && !uncertain.contains(item) && !left.containsKey(item))
                 .toList();
         ViolationError.unless(
                 lost.size() <= takesUnresolved,
                 "RECIPE",
-                "items are lost: %s, but only %s takings ended without a word",
+                "items %s were lost, but only %s takes had an unknown outcome",
                 lost,
                 takesUnresolved);
     }
@@ -167,6 +178,6 @@ final class QueueChecker implements RecipeChecker {
                 return number;
             }
         }
-        throw new ViolationError("RECIPE", "a node of the queue is no item");
+        throw new ViolationError("RECIPE", "a znode in the queue contains no known item");
     }
 }

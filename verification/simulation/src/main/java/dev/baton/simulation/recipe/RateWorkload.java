@@ -77,7 +77,7 @@ final class RateWorkload extends RecipeProgram {
             ViolationError.unless(
                     refusal.retryAfter().toNanos() <= plausible,
                     "RECIPE",
-                    "no client may have a permit for %s, after %s jumps",
+                    "the suggested wait of %s for a permit is too long after %s clock jumps",
                     refusal.retryAfter(),
                     jumps);
         }
@@ -95,7 +95,7 @@ final class RateWorkload extends RecipeProgram {
             ViolationError.unless(
                     given <= allowed,
                     "RECIPE",
-                    "%s permits were given, %s are allowed after %s jumps",
+                    "%s permits were granted, but at most %s are allowed after %s clock jumps",
                     given,
                     allowed,
                     jumps);

@@ -24,6 +24,6 @@ interface RecipeChecker {
 
     /** Checks the result after all requests have completed. */
     default void finish() {
-        // There is nothing more to check.
+        // By default, there is nothing to check at the end.
     }
 }

@@ -41,7 +41,7 @@ abstract class RecipeProgram implements Program {
     private int pending;
     private boolean over;
 
-    @SuppressWarnings("NullAway") // the client is created when the process begins
+    @SuppressWarnings("NullAway") // the client field is set when the process starts
     RecipeProgram(RecipeWorkloads recipeWorkloads, SimClient process, SeededRandom random) {
         this.recipeWorkloads = recipeWorkloads;
         this.process = process;

@@ -153,7 +153,7 @@ public final class RecipeWorkloads implements RecipeWorkload {
                 checker = numbers;
                 maker = (client, own) -> new ConfigWorkload(this, client, own, numbers);
             }
-            default -> throw new IllegalArgumentException("no program for " + recipe);
+            default -> throw new IllegalArgumentException("no program for recipe " + recipe);
         }
     }
 
@@ -189,7 +189,7 @@ public final class RecipeWorkloads implements RecipeWorkload {
         return made;
     }
 
-    /** Sets the number of processes that take part. */
+    /** Sets the number of participating processes. */
     @Override
     public void expect(int processes) {
         size = processes;
@@ -237,7 +237,7 @@ public final class RecipeWorkloads implements RecipeWorkload {
 
     @Override
     public String toString() {
-        return recipe + (vandals ? " with vandals " : " ") + programs;
+        return recipe + (vandals ? " with manual deletions " : " ") + programs;
     }
 
     // ---- for programs ----
@@ -275,7 +275,7 @@ public final class RecipeWorkloads implements RecipeWorkload {
         if (error instanceof BatonException || error instanceof CancellationException) {
             return error;
         }
-        ViolationError violation = new ViolationError("HALT", "a recipe has failed with " + error);
+        ViolationError violation = new ViolationError("HALT", "a recipe failed unexpectedly with " + error);
         violation.initCause(error);
         throw violation;
     }

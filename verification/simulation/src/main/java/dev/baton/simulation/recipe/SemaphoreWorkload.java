@@ -107,7 +107,7 @@ final class SemaphoreWorkload extends KeyedProgram {
         ViolationError.unless(
                 paths.size() == permits.fence(client().transaction()).size(),
                 "RECIPE",
-                "%s does not name each permit",
+                "%s does not list the znode of every permit",
                 permits);
         return paths;
     }

@@ -52,7 +52,7 @@ final class SharedLimitHistory {
         ViolationError.unless(
                 ahead[0] < most,
                 "G16",
-                "%s is granted behind %s others, though the limit was never above %s after %x",
+                "%s was granted with %s permits ahead of it, but the limit has not exceeded %s since zxid %x",
                 permit,
                 ahead[0],
                 most,

@@ -23,7 +23,7 @@ final class ShortLivedNames {
         this.enabled = random.oneIn(2);
     }
 
-    /** Returns a new name, or sometimes the last one again. Some names have an ancestor of their own. */
+    /** Returns a new name, or sometimes repeats the last one. Some names are nested below a parent of their own. */
     String next(SeededRandom random) {
         if (names.isEmpty() || !random.oneIn(3)) {
             names.add("k" + names.size() + (random.oneIn(4) ? "/nested" : ""));
@@ -60,7 +60,7 @@ final class ShortLivedNames {
             ViolationError.unless(
                     recipeWorkloads.historyChecker.tree().find(path) != null,
                     "RECIPE",
-                    "a client has deleted %s, which an operator had created",
+                    "a client deleted %s, which an operator had created",
                     path);
         }
     }

@@ -13,8 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts with a {@link NodeValue}: each change writes the next number. If a change is lost, or two clients replace the
- * same version, then two changes write the same number.
+ * Increments a number in a {@link NodeValue}. If an update is lost, or two clients replace the same version, then two
+ * updates write the same number.
  */
 final class ValueWorkload extends RecipeProgram {
     private static final DataCodec<Long> NUMBER = DataCodec.of(
@@ -60,7 +60,12 @@ final class ValueWorkload extends RecipeProgram {
                 track(now.getVersionedAsync(), read -> {
                     known = read;
                     ViolationError.unless(
-                            read.value().orElse(0L) >= atLeast, "RECIPE", "%s reads %s after %s", this, read, atLeast);
+                            read.value().orElse(0L) >= atLeast,
+                            "RECIPE",
+                            "%s read %s after it had already seen %s",
+                            this,
+                            read,
+                            atLeast);
                 });
             }
             case 1 -> {
@@ -85,7 +90,11 @@ final class ValueWorkload extends RecipeProgram {
 
     private void written(long number) {
         ViolationError.unless(
-                versions.written.add(number), "RECIPE", "%s has written %s, which another change wrote", this, number);
+                versions.written.add(number),
+                "RECIPE",
+                "%s wrote %s, which another update had already written",
+                this,
+                number);
         versions.newest = Math.max(versions.newest, number);
     }
 }

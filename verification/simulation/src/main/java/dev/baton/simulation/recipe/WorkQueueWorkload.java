@@ -22,9 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds work to a queue, and does it, one participant at a time. Some attempts fail, and some items kill the process that
- * gets them. After all faults are healed, the programs drain the queue: each item ends up acknowledged or as a dead
- * letter, unless it is delayed beyond the end of the run.
+ * Adds items to a work queue and processes them, each item by one participant at a time. Some attempts fail, and some
+ * items kill the process that receives them. After all faults are healed, the programs drain the queue: each item ends
+ * up acknowledged or as a dead letter, unless it is delayed beyond the end of the run.
  */
 final class WorkQueueWorkload extends RecipeProgram {
     private static final String CLAIMS = "-claims";
@@ -192,7 +192,7 @@ final class WorkQueueWorkload extends RecipeProgram {
         ViolationError.unless(
                 queueChecker.isDue(item, Instant.ofEpochMilli(System.currentTimeMillis())),
                 "RECIPE",
-                "%s is given out before its time",
+                "%s was delivered before it was due",
                 work);
         recipeWorkloads.reached(
                 queueChecker.wasClaimed(item, work.fencingToken())
@@ -231,7 +231,7 @@ final class WorkQueueWorkload extends RecipeProgram {
         queueChecker.uncertain(item);
         track(work.ackAsync(), done -> {
             recipeWorkloads.reached(CoveragePoint.RECIPE_WORK_DONE);
-            ViolationError.unless(there, "RECIPE", "%s has acknowledged %s without a claim", this, work);
+            ViolationError.unless(there, "RECIPE", "%s acknowledged %s without holding a claim", this, work);
             queueChecker.acknowledged(item);
             if (random.oneIn(2)) {
                 tidy();

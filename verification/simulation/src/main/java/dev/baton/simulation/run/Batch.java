@@ -55,7 +55,7 @@ public final class Batch {
                     failed);
         }
 
-        /** Returns a summary in one line. */
+        /** Returns a one-line summary. */
         public String summary() {
             return String.format(
                     "%d seeds, %d runs, %.1f simulated hours, %d steps, %d decided, %d epochs, %.1f s, %.0f x real"
@@ -135,7 +135,7 @@ public final class Batch {
                             result.steps(),
                             result.nanos(),
                             faults,
-                            new IllegalStateException("not the same twice: " + result + " and " + again));
+                            new IllegalStateException("two runs of the same seed differ: " + result + " and " + again));
                 }
             }
             add(result, twice);

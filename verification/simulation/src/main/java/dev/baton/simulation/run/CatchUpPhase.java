@@ -69,7 +69,7 @@ final class CatchUpPhase {
     private final List<SimServer> members;
     private final SeededRandom random;
 
-    /** Sends requests one after the other, whatever their results. */
+    /** Sends requests sequentially, regardless of their results. */
     private static final class Writer implements Program {
         private final SimClient client;
         private final Iterator<OpRequest> requests;
@@ -92,7 +92,7 @@ final class CatchUpPhase {
         public void onState(ConnectionStateChange change) {}
     }
 
-    /** @param members the members in service. They all serve the same state, and no client is left */
+    /** @param members the members in service, which must all serve the same state and have no clients left */
     CatchUpPhase(SimOptions options, SimCluster cluster, List<SimServer> members) {
         this.options = options;
         this.cluster = cluster;
@@ -182,7 +182,7 @@ final class CatchUpPhase {
         ViolationError.unless(
                 history.hasDigest(state.lastZxid(), state.tree().digest()),
                 "C3",
-                "member %s starts with a wrong tree at %x after %s was cut or removed",
+                "member %s started with an incorrect tree at zxid %x after %s was truncated or removed",
                 member.address(),
                 state.lastZxid(),
                 damaged);
@@ -203,7 +203,7 @@ final class CatchUpPhase {
         victim.crash();
         boolean large = random.oneIn(LARGE_ONE_IN);
         SimClient writer = write(victim, large ? largeWrites() : smallWrites());
-        await("the end of the writes", "I15", Simulation.LEADER_TICKS_MAX * 4, writer::isClosed);
+        await("the completion of the writes", "I15", Simulation.LEADER_TICKS_MAX * 4, writer::isClosed);
         await("equal members", "I15", Simulation.LEADER_TICKS_MAX, this::runningMembersAreRight);
 
         int bytesPerTick = large ? 2 * LARGE_BYTES / SLOW_TRANSFER_TICKS : SLOW_BYTES_PER_TICK_MIN;
@@ -305,7 +305,7 @@ final class CatchUpPhase {
         restarted.forEach(SimServer::start);
         if (alone) {
             SimClient writer = write(victim, smallWrites());
-            await("the end of the writes", "I15", Simulation.LEADER_TICKS_MAX * 4, writer::isClosed);
+            await("the completion of the writes", "I15", Simulation.LEADER_TICKS_MAX * 4, writer::isClosed);
         }
         if (decidable) {
             await("the repair of a member", "C4", 2 * Simulation.LEADER_TICKS_MAX, this::runningMembersAreRight);
@@ -316,10 +316,10 @@ final class CatchUpPhase {
                 context.reached(
                         led[0] ? CoveragePoint.DIVERGED_LEADER_REPAIRED : CoveragePoint.DIVERGED_FOLLOWER_REPAIRED);
                 purge(victim);
-                ViolationError.unless(hasDivergedFiles(victim), "C4", "%s has not kept its old files", victim);
+                ViolationError.unless(hasDivergedFiles(victim), "C4", "%s did not keep its old files", victim);
             }
         } else {
-            await("a leader whom all follow", "C5", Simulation.LEADER_TICKS_MAX, this::allServe);
+            await("a leader that all members follow", "C5", Simulation.LEADER_TICKS_MAX, this::allServe);
             runTicks(COMPARISON_TICKS);
             context.reached(CoveragePoint.DIVERGENCE_UNDECIDED);
             ViolationError.unless(
@@ -327,14 +327,14 @@ final class CatchUpPhase {
                             && members.stream()
                                     .anyMatch(m -> m.isLeader() && m.view().dataProblem() != null),
                     "C5",
-                    "a difference without a quorum is not reported, or has stopped a member: %s",
+                    "a digest mismatch without a quorum was not reported, or stopped a member: %s",
                     members);
         }
         for (SimServer member : members) {
             ViolationError.unless(
                     decidable && member == victim || !hasDivergedFiles(member),
                     decidable ? "C4" : "C5",
-                    "the data of %s was replaced, although no quorum differs from it",
+                    "the data of %s was replaced, although no quorum disagreed with it",
                     member);
         }
     }
@@ -347,7 +347,7 @@ final class CatchUpPhase {
     private void purge(SimServer member) {
         for (int i = 0; i <= StorageOp.Purge.SNAPSHOTS_KEPT_MIN; i++) {
             SimClient writer = write(member, List.of(create(PATH, 0, CreateMode.EPHEMERAL)));
-            await("the end of a write", "I15", Simulation.LEADER_TICKS_MAX, writer::isClosed);
+            await("the completion of a write", "I15", Simulation.LEADER_TICKS_MAX, writer::isClosed);
             member.step(Server::takeSnapshot);
             runTicks(1);
         }
@@ -374,7 +374,7 @@ final class CatchUpPhase {
 
     private void await(String what, String rule, int ticks, BooleanSupplier condition) {
         for (int tick = 0; !condition.getAsBoolean(); tick++) {
-            ViolationError.unless(tick < ticks, rule, "%s did not come about: %s", what, members);
+            ViolationError.unless(tick < ticks, rule, "timed out waiting for '%s': %s", what, members);
             runTicks(1);
         }
     }

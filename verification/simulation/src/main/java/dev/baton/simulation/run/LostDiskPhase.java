@@ -159,7 +159,8 @@ final class LostDiskPhase implements SimCluster {
             ViolationError.unless(
                     history.survives(server.address(), images.get(server.address() - 1)),
                     "LOSS",
-                    "after ten seconds, not all members have stored that member %s has more than its image",
+                    "after ten seconds, some members have not recorded that member %s has advanced beyond "
+                            + "its disk image",
                     server.address());
         }
         if (random.oneIn(2)) {
@@ -185,7 +186,7 @@ final class LostDiskPhase implements SimCluster {
         ViolationError.unless(
                 warned || !mayBeKnown || writesRemain && has(leader().stored().ordered(), acknowledged, chain),
                 "LOSS",
-                "the writes up to %x are lost without a warning: %s",
+                "the writes up to zxid %x were lost without a warning: %s",
                 acknowledged,
                 servers);
         surviveEachLoss();
@@ -336,7 +337,10 @@ final class LostDiskPhase implements SimCluster {
         boolean written = false;
         while (!those(SimServer::isUp).equals(servers) || !runningMembersServe() || !forced.isEmpty()) {
             ViolationError.unless(
-                    context.now() < until, "I15", "the members neither serve nor say what they need: %s", servers);
+                    context.now() < until,
+                    "I15",
+                    "the members neither serve nor tell the operator what to do: %s",
+                    servers);
             runFor(random.between(1, 2 * HEARD_TICKS) * options.tickNanos());
             if (!runningMembersServe()) {
                 for (SimServer server : those(SimServer::isUp)) {
@@ -454,7 +458,7 @@ final class LostDiskPhase implements SimCluster {
                 ViolationError.unless(
                         has(server.stored().ordered(), required.lastZxid(), required.lastChain()),
                         "LOSS",
-                        "member %s leads without the latest history that remains, up to %x",
+                        "member %s leads without the latest surviving history, which ends at zxid %x",
                         server.address(),
                         required.lastZxid());
             }
@@ -480,7 +484,7 @@ final class LostDiskPhase implements SimCluster {
 
     // ---- the ensemble ----
 
-    /** Restarts all members this many times, and writes. */
+    /** Restarts all members the given number of times, and then writes. */
     private void writeInNewEpochs(int restarts) {
         for (int i = 0; i < restarts; i++) {
             write();
@@ -492,7 +496,7 @@ final class LostDiskPhase implements SimCluster {
 
     /** Writes through a new session, and returns when the ensemble is quiet again. */
     private void write() {
-        await("I15", "a leader whom all follow", this::runningMembersServe);
+        await("I15", "a leader that all members follow", this::runningMembersServe);
         List<Integer> addresses = numbers(those(SimServer::isUp));
         WriteProbe[] probe = new WriteProbe[1];
         SimClient client = new SimClient(
@@ -562,7 +566,7 @@ final class LostDiskPhase implements SimCluster {
     private void await(String rule, String what, long extraNanos, BooleanSupplier condition) {
         long until = context.now() + extraNanos + Simulation.LEADER_TICKS_MAX * options.tickNanos();
         while (!condition.getAsBoolean()) {
-            ViolationError.unless(context.now() < until, rule, "%s did not come about: %s", what, servers);
+            ViolationError.unless(context.now() < until, rule, "timed out waiting for '%s': %s", what, servers);
             runFor(options.tickNanos() / 4);
         }
     }

@@ -2,7 +2,10 @@ package dev.baton.simulation.run;
 
 import java.util.Locale;
 
-/** Whose guarantees the simulated servers give. Clients, workloads and faults are the same in both modes. */
+/**
+ * Selects whether the simulated servers give Baton's or Apache ZooKeeper's guarantees. Clients, workloads and faults
+ * are the same in both modes.
+ */
 public enum Mode {
     /** The servers behave as in production. */
     BATON,

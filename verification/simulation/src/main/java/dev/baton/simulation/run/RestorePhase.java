@@ -171,7 +171,7 @@ final class RestorePhase implements SimCluster {
         ViolationError.unless(
                 zxid > history.lastZxid(),
                 "RESTORE",
-                "zxids continue at %x, but %x was already committed",
+                "zxids continue at %x after the restore, but %x was already committed",
                 zxid,
                 history.lastZxid());
         saved.tree().sessions().forEach((id, timeoutMillis) -> oldSessions.add(id));
@@ -194,7 +194,7 @@ final class RestorePhase implements SimCluster {
                 server.view().sessions().stream()
                         .flatMap(bucket -> bucket.sessionIds().stream())
                         .forEach(id -> ViolationError.unless(
-                                !oldSessions.contains(id), "RESTORE", "session %x has survived a restore", id));
+                                !oldSessions.contains(id), "RESTORE", "session %x survived a restore", id));
             }
         }
     }

@@ -31,10 +31,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ensemble and its clients, drawn from the seed: the size, the form of the quorum, and the observers. Some members
- * know only the plain protocol. Some runs have small windows, so that every way of synchronisation occurs. Others have
- * short epochs, which run out. Times are multiples of the tick. The tick is at most two seconds, the default of Apache
- * ZooKeeper. So the same number of ticks can be a long or a short run.
+ * The settings of a run, drawn from its seed: the ensemble's size, quorum type and observers, and its clients. Some
+ * members support none of Baton's protocol extensions. Some runs have small windows, so that every kind of learner
+ * synchronization occurs, and others have short epochs that run out of zxids. Times are multiples of the tick, which is
+ * at most two seconds (Apache ZooKeeper's default), so runs with the same number of ticks differ in length.
  *
  * @param ensembleConfig the members of the ensemble
  * @param nodes the settings of each member
@@ -66,7 +66,7 @@ public record SimOptions(
         long paceNanos,
         boolean fastClocks,
         @Nullable MemberPlan changes) {
-    /** Number of the first client. */
+    /** The network address of the first client. */
     public static final int CLIENT_BASE = 100;
 
     /** An ensemble survives a replaced disk only if all members exchange the ensemble id and history reports. */
@@ -93,16 +93,16 @@ public record SimOptions(
     /** In one out of this many of the remaining runs, some members lack all of Baton's protocol extensions. */
     private static final int PLAIN_MEMBERS_ONE_IN = 8;
 
-    /** Sessions begin as local sessions in one of this many runs. */
+    /** Sessions start as local sessions in one out of this many runs. */
     private static final int LOCAL_SESSIONS_ONE_IN = 6;
 
-    /** In one of this many runs, two observers learn from followers. */
+    /** In one out of this many runs, two observers use followers as observer masters. */
     private static final int OBSERVER_MASTERS_ONE_IN = 8;
 
-    /** The same in Apache mode. */
+    /** Replaces {@link #OBSERVER_MASTERS_ONE_IN} in Apache mode. */
     private static final int APACHE_OBSERVER_MASTERS_ONE_IN = 4;
 
-    /** In one of this many runs in Apache mode, about half of the members are Baton's. */
+    /** In one out of this many runs in Apache mode, about half of the members behave like Baton. */
     private static final int MIXED_ONE_IN = 4;
 
     /** Returns the options for this seed in {@link Mode#BATON}. */
@@ -229,7 +229,7 @@ public record SimOptions(
         return List.of(all.get(first), all.get(second));
     }
 
-    /** Returns the configuration of the ensemble. Some with five voters have groups and weights. */
+    /** Returns the ensemble's configuration. Some ensembles with five voters use groups and weights. */
     private static EnsembleConfig ensembleConfig(SeededRandom random, int voters, int observers) {
         EnsembleConfig majority = MemberPlan.ensembleConfig(voters, observers);
         if (voters == 5 && random.oneIn(3)) {
@@ -240,7 +240,10 @@ public record SimOptions(
         return majority;
     }
 
-    /** Returns a policy with a snapshot after about {@code every} transactions, by their number or by their cost. */
+    /**
+     * Returns a policy that takes a snapshot after about {@code every} transactions, triggered by either their count or
+     * their cost.
+     */
     private static SnapshotPolicy snapshots(int every, long purgeMillis) {
         int txnCount = every % 2 == 0 ? every : 0;
         return new SnapshotPolicy(txnCount, 0, 3, purgeMillis, 20L * every, 1200L * every);

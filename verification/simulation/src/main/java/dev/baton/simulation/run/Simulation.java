@@ -50,7 +50,7 @@ public final class Simulation implements SimCluster {
      * @param nanos simulated time
      */
     public record Result(long traceHash, long steps, long nanos, int decided, int epochs, Coverage coverage) {
-        /** Returns whether the other run was the same. */
+        /** Returns whether the other run was identical to this one. */
         public boolean isSameAs(Result other) {
             return traceHash == other.traceHash && steps == other.steps && nanos == other.nanos;
         }
@@ -102,7 +102,10 @@ public final class Simulation implements SimCluster {
     private final HistoryChecker historyChecker;
     private final List<SimServer> servers = new ArrayList<>();
 
-    /** In some runs, a member that is missing from the others' lists. They must reject it without being disturbed. */
+    /**
+     * A member that is missing from the others' member lists, present only in some runs. They must reject it without
+     * being disturbed.
+     */
     private final @Nullable SimServer unlisted;
 
     private final List<SimClient> clients = new ArrayList<>();
@@ -173,12 +176,12 @@ public final class Simulation implements SimCluster {
                         program -> client(options.clients() + 1, program));
     }
 
-    /** Returns the schedule of faults that belongs to a seed in {@link Mode#BATON}. */
+    /** Returns the fault schedule for a seed in {@link Mode#BATON}. */
     public static List<Fault> faultsOf(long seed) {
         return faultsOf(seed, Mode.BATON);
     }
 
-    /** Returns the schedule of faults that belongs to a seed. */
+    /** Returns the fault schedule for a seed. */
     public static List<Fault> faultsOf(long seed, Mode mode) {
         SimOptions options = SimOptions.draw(seed, mode);
         FaultPlan plan = new FaultPlan(
@@ -362,12 +365,12 @@ public final class Simulation implements SimCluster {
     }
 
     /**
-     * Checks I15: a leader exists within the time limit, each client is served, all requests have replies, and all
-     * members are equal.
+     * Checks I15: a leader is elected in time, every client is served, all requests get replies, and all members
+     * converge.
      */
     private void live() {
         if (operator != null) {
-            await("the end of the operator's changes", OPERATOR_TICKS_MAX, operator::isDone);
+            await("the completion of the membership changes", OPERATOR_TICKS_MAX, operator::isDone);
         }
         long rollovers = context.coverage().count(CoveragePoint.EPOCH_EXHAUSTED);
         boolean calm = false;
@@ -378,7 +381,7 @@ public final class Simulation implements SimCluster {
             if (calm) {
                 calmDown();
             }
-            await("a leader whom all follow", calm ? LEADER_TICKS_MAX : 0, this::allServe);
+            await("a leader that all members follow", calm ? LEADER_TICKS_MAX : 0, this::allServe);
         }
         await(
                 "a session for every client",
@@ -386,7 +389,7 @@ public final class Simulation implements SimCluster {
                 () -> clients.stream().allMatch(client -> client.isConnected() || client.isClosed()));
         new WritesDuringFault(options, this, members(), injector).run();
         injector.healAll();
-        await("a leader whom all follow, again", LEADER_TICKS_MAX, this::allServe);
+        await("a leader that all members follow after the fault", LEADER_TICKS_MAX, this::allServe);
         runFor(CALM_TICKS);
         if (!calm) {
             calmDown();
@@ -394,13 +397,16 @@ public final class Simulation implements SimCluster {
         awaitProgressOfRecipes();
         int turns = ticksForTurns();
         workload.close();
-        await("an end of all that recipes do", turns, () -> clients.stream().allMatch(SimClient::isSettled));
         await(
-                "answers to all calls",
+                "the completion of all recipe calls",
+                turns,
+                () -> clients.stream().allMatch(SimClient::isSettled));
+        await(
+                "replies to all requests",
                 LEADER_TICKS_MAX,
                 () -> clients.stream().allMatch(client -> client.outstanding() == 0));
         // Wait for the recipes' ephemeral znodes to be deleted, since each holder releases at its own pace.
-        await("nodes of recipes to go", turns, this::nothingIsKept);
+        await("the deletion of the recipes' znodes", turns, this::nothingIsKept);
         workloads.forEach(RecipeWorkload::finish);
         await("equal members", LEADER_TICKS_MAX, this::allEqual);
     }
@@ -417,7 +423,7 @@ public final class Simulation implements SimCluster {
         double rate = (double) (historyChecker.decidedCount() - decidedBefore) / (context.now() - startNanos);
         long slowness = options.slowness(rate);
         workload.slowDown(slowness);
-        await("the progress that recipes promise to waiters", slowness > 1 ? ticksForTurns() : 0, progress);
+        await("the progress that recipes guarantee to waiters", slowness > 1 ? ticksForTurns() : 0, progress);
     }
 
     private int ticksForTurns() {
@@ -478,7 +484,10 @@ public final class Simulation implements SimCluster {
         runFor(2 + (int) (options.sessionMillis() / options.tickMillis()));
         for (long id : sessions) {
             ViolationError.unless(
-                    historyChecker.tree().sessions().contains(id), "G8", "session %x ends while its client pings", id);
+                    historyChecker.tree().sessions().contains(id),
+                    "G8",
+                    "session %x was lost although its client kept pinging",
+                    id);
         }
     }
 
@@ -490,12 +499,14 @@ public final class Simulation implements SimCluster {
         clients.forEach(SimClient::leave);
         int ticks = CLOSE_TICKS + 3 * (int) (options.sessionMillis() / options.tickMillis());
         await(
-                "the end of all sessions",
+                "the close or expiry of all sessions",
                 ticks,
                 () -> historyChecker.tree().sessions().size() == 0);
         await("rest", ticks, () -> allEqual() && members().stream().allMatch(Simulation::isAtRest));
         ViolationError.unless(
-                historyChecker.tree().ephemeralCount() == 0, "I9", "ephemerals remain without any session");
+                historyChecker.tree().ephemeralCount() == 0,
+                "I9",
+                "ephemeral znodes remain although no session is left");
     }
 
     private static boolean isAtRest(SimServer server) {
@@ -511,7 +522,8 @@ public final class Simulation implements SimCluster {
         if (!holdsWithin(ticks, condition)) {
             throw new ViolationError(
                     "I15",
-                    what + " did not come about: " + servers + " " + clients + " " + workloads + ", kept " + kept());
+                    what + " did not happen in time: " + servers + " " + clients + " " + workloads + ", kept "
+                            + kept());
         }
     }
 

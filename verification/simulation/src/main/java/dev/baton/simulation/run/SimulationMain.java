@@ -45,7 +45,7 @@ public final class SimulationMain {
 
     private SimulationMain() {}
 
-    /** Runs the simulator; see the class for the arguments. */
+    /** Runs the command. See the class documentation for the arguments. */
     @SuppressWarnings("SystemOut")
     public static void main(String[] arguments) throws InterruptedException {
         Map<String, String> options = parse(arguments);

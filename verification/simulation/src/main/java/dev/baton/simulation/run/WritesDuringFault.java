@@ -21,7 +21,7 @@ import java.util.List;
  */
 final class WritesDuringFault {
     /**
-     * The fault of one member.
+     * A fault that affects one member.
      *
      * @param ticks how long the fault lasts
      * @param gapTicksMax the longest allowed time without a successful write
@@ -172,7 +172,7 @@ final class WritesDuringFault {
             ViolationError.unless(
                     gap <= allowedTicks * options.tickNanos(),
                     "I17",
-                    "no write for %s ms although a majority is healthy: %s",
+                    "no write succeeded for %s ms although a majority is healthy: %s",
                     gap / SimContext.MILLI,
                     members);
         }

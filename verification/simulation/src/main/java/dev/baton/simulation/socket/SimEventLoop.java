@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
  */
 public final class SimEventLoop extends AbstractScheduledEventExecutor
         implements EventLoop, ServerEventLoop.InternalErrorListener {
-    /** The result of {@link #nextDeadlineNanos()} if no task waits. */
+    /** The value of {@link #nextDeadlineNanos()} when no task is scheduled. */
     public static final long NEVER = Long.MAX_VALUE;
 
     private final Queue<Runnable> tasks = new ArrayDeque<>();
@@ -49,7 +49,7 @@ public final class SimEventLoop extends AbstractScheduledEventExecutor
 
             @Override
             public void sleep(long delay, TimeUnit unit) {
-                throw new UnsupportedOperationException("an event loop never sleeps");
+                throw new UnsupportedOperationException("the simulated event loop never sleeps");
             }
         };
     }

@@ -52,7 +52,7 @@ final class SimSocket extends AbstractChannel implements SocketChannel, Receiver
         this.connection = accepted;
     }
 
-    /** The options of a socket. Those of the operating system have no effect. */
+    /** The socket's options. Operating system options have no effect. */
     private static final class Config extends DefaultSocketChannelConfig {
         /** A placeholder that Netty requires. It is never opened. */
         private static final Socket UNUSED = new Socket();
@@ -123,7 +123,7 @@ final class SimSocket extends AbstractChannel implements SocketChannel, Receiver
         }
     }
 
-    /** Passes the next bytes or the end of the connection to the handlers, if they want to read. */
+    /** Passes the next bytes, or the end of the stream, to the handlers if they are reading. */
     private void readNext() {
         if (!reads || !open) {
             return;
@@ -204,7 +204,7 @@ final class SimSocket extends AbstractChannel implements SocketChannel, Receiver
 
     @Override
     protected void doBind(SocketAddress address) {
-        throw new UnsupportedOperationException("only listening sockets have a local address");
+        throw new UnsupportedOperationException("only listening sockets can be bound");
     }
 
     // ---- state ----

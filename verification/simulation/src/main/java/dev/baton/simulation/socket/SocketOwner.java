@@ -19,6 +19,6 @@ public interface SocketOwner extends Host {
      */
     boolean onSend(int port, int byteCount);
 
-    /** Returns the additional time for the transmission of the bytes that the process sends now. */
+    /** Returns the additional transmission time for the bytes that the process is about to send. */
     long transmissionNanos();
 }

@@ -26,7 +26,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** One recipe call that is aborted in one way at one moment. An entry of {@link RecipeCalls} describes the call. */
+/**
+ * A single recipe call that is aborted in one particular way at one particular point. {@link RecipeCalls} describes the
+ * calls.
+ */
 public final class AbortedCall implements RequestListener {
     private static final Duration SESSION = Duration.ofSeconds(6);
     private static final Duration SHORT = Duration.ofMillis(200);
@@ -73,7 +76,7 @@ public final class AbortedCall implements RequestListener {
         void prepare(AbortedCall call) throws Exception;
     }
 
-    /** Aborts one call in one way at every moment. */
+    /** Aborts one call in one way, at each possible point in turn. */
     public static final class Sweep implements Callable<Void> {
         private final String name;
         private final Abort abort;
@@ -153,7 +156,7 @@ public final class AbortedCall implements RequestListener {
         client = session.withTimeout(timeout);
     }
 
-    /** Sets the two forms of the call. One of them can be null. */
+    /** Sets the blocking and the asynchronous form of the call. Either may be null. */
     AbortedCall is(Callable<?> blockingCall, Supplier<CompletableFuture<?>> asyncCall) {
         blocking = blockingCall;
         async = asyncCall;
@@ -208,7 +211,7 @@ public final class AbortedCall implements RequestListener {
         try {
             new CompletableFuture<Void>().get(time.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            // The virtual time has passed.
+            // Expected: the future never completes, so this only lets virtual time pass.
         }
     }
 
@@ -225,7 +228,7 @@ public final class AbortedCall implements RequestListener {
 
     @Override
     public void onEnd(String operation, String node, long elapsedNanos, BatonException failure) {
-        // Only the start of a request matters.
+        // Only the start of a request matters to this listener.
     }
 
     private void run(Setup setup) throws Exception {
@@ -260,7 +263,7 @@ public final class AbortedCall implements RequestListener {
         }
         // A future that only reports a state, such as ready(), has no timeout.
         assertThat(call.isDone() || (abort == Abort.TIMEOUT_ASYNC && call.cancel(false) && untimed))
-                .as("the call has ended")
+                .as("the call has completed")
                 .isTrue();
         takeOutcome(call);
         if (abort.is("INTERRUPT") && (wasOpen || abort == Abort.INTERRUPT_FIRST)) {
@@ -352,7 +355,7 @@ public final class AbortedCall implements RequestListener {
         pass(SETTLE.plus(NodeCleaner.IDLE.multipliedBy(2)));
         requests = 0;
         pass(SETTLE.multipliedBy(2));
-        assertThat(requests).as("requests after the end").isZero();
+        assertThat(requests).as("requests after the call was aborted").isZero();
         assertThat(session.sessionId()).as("session").isEqualTo(sessionId);
         assertThat(session.getEphemerals("/")).as("ephemeral znodes").isEmpty();
         assertThat(TestHost.watchedPaths(sessionId)).as("watches").isEmpty();

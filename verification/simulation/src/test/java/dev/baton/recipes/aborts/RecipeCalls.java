@@ -854,7 +854,7 @@ public final class RecipeCalls {
             var unused = node.addListener(new PersistentNodeListener() {
                 @Override
                 public void onPresent(String path, long fencingToken) {
-                    // Only the end matters.
+                    // The test checks only why the znode becomes absent.
                 }
 
                 @Override
@@ -897,7 +897,7 @@ public final class RecipeCalls {
                     c.client, c.path, List.of("p"), PartitionAssignerOptions.of("a"), new PartitionListener() {
                         @Override
                         public void onAssigned(Partition partition) {
-                            // There is no work.
+                            // The task has nothing to do.
                         }
 
                         @Override

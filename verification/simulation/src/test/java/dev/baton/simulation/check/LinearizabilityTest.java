@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the checker rejects each history that is not linearizable, and no other. */
+/** Tests that the checker rejects exactly those histories that are not linearizable. */
 class LinearizabilityTest {
     private static final long NEVER = Long.MAX_VALUE;
 

@@ -32,8 +32,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * Crashes the storage alone at random steps of appends, truncations and installations, and checks each recovery. An
- * ensemble needs thousands of runs for as many crashes within a truncation.
+ * Crashes the storage in isolation at random steps of appends, truncations and snapshot installations, and checks each
+ * recovery. A whole ensemble would need thousands of runs to crash as often within a truncation.
  */
 class StorageCrashTest {
     private static final int SEEDS = Integer.getInteger("baton.storage.seeds", 300);
@@ -41,7 +41,7 @@ class StorageCrashTest {
     private static final int SECTOR = 512;
     private static final int LOG_HEADER_BYTES = 16;
 
-    /** The length of a record of this test without data. */
+    /** The length of a log record with an empty payload. */
     private static final int RECORD_BYTES_MIN = 97;
 
     @Test
@@ -92,7 +92,7 @@ class StorageCrashTest {
         }
     }
 
-    /** One disk with its processes. All workers of a process share one queue. */
+    /** One disk and the successive processes that use it. All workers of a process share one queue. */
     static final class Member implements Worker, StorageListener {
         private final SeededRandom random;
         private final SimFiles disk;
@@ -231,7 +231,7 @@ class StorageCrashTest {
         @Override
         public void failed(Throwable cause) {
             if (!dying) {
-                throw new AssertionError("the storage fails without a fault", cause);
+                throw new AssertionError("the storage failed although no fault was injected", cause);
             }
         }
 

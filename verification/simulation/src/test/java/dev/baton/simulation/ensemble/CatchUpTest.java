@@ -23,13 +23,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that a member catches up, however much it has missed and however slow its link is. */
 class CatchUpTest {
-    /** A DIFF of up to 1 KB is small, and a learner buffers 8 KB. */
+    /** Treats a DIFF of up to 1 KB as small, and lets a learner buffer 8 KB. */
     private static final ZabConfig.WindowLimits SMALL_WINDOW = new ZabConfig.WindowLimits(1_000, 64_000, 10_000);
 
     private static final long INIT_LIMIT = 10 * Ensemble.TICK;
     private static final long SYNC_LIMIT = 5 * Ensemble.TICK;
 
-    /** Carries 1 KB in a tick, so 10 KB within initLimit. */
+    /** A link that carries 1 KB per tick, or 10 KB within initLimit. */
     private static final Network.Bandwidth THIN = new Network.Bandwidth(250, Ensemble.TICK / 4);
 
     enum Learner {
@@ -102,7 +102,10 @@ class CatchUpTest {
         assertThat(catchesUpBySnapshot()).isTrue();
     }
 
-    /** The snapshot would take 200 ticks at the limited bandwidth. */
+    /**
+     * A transfer must speed up once the bandwidth limit is lifted. The snapshot would take 200 ticks at the limited
+     * bandwidth.
+     */
     @Test
     void aTransferSpeedsUpWhenTheLinkHeals() {
         start(Learner.FOLLOWER);
@@ -194,7 +197,9 @@ class CatchUpTest {
         }
     }
 
-    /** Returns when the learner has acknowledged a snapshot, behind which a long backlog is on its way. */
+    /**
+     * Returns once the learner has acknowledged a snapshot and a long backlog of transactions is still in flight to it.
+     */
     private void beginBacklog(Learner kind) {
         start(kind);
         stopLearner();

@@ -44,7 +44,7 @@ class DivergedDataTest {
         return member;
     }
 
-    /** Restarts these members together. The one with the highest number becomes the leader. */
+    /** Restarts these members together. The one with the highest id becomes the leader. */
     private void restartOnly(int damaged, int... healthy) {
         ensemble.servers().forEach(SimServer::crash);
         restartDamaged(damaged);

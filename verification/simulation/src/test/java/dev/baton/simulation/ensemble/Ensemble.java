@@ -50,7 +50,7 @@ final class Ensemble implements SimCluster {
     private final List<SimServer> servers = new ArrayList<>();
     private final List<ScriptedClient> clients = new ArrayList<>();
 
-    /** The first configuration of each member. */
+    /** The initial configuration of each member. */
     private final List<ServerConfig> configs = new ArrayList<>();
 
     /** The events that each member has reported, as text. */
@@ -78,14 +78,14 @@ final class Ensemble implements SimCluster {
         firstMembers.forEach(member -> add(firstMembers));
     }
 
-    /** Returns the entry of a member in the configuration. */
+    /** Returns a member's entry in the ensemble configuration. */
     static EnsembleMember entry(long id, boolean voter) {
         EnsembleMember.Address address =
                 new EnsembleMember.Address("host" + id, Network.QUORUM_PORT, Network.ELECTION_PORT);
         return new EnsembleMember(id, List.of(address), voter, "", 2181);
     }
 
-    /** Adds the member with the next number. Its configuration lists these members. */
+    /** Adds a member with the next free id, whose configuration lists the given members. */
     private SimServer add(List<EnsembleMember> listed) {
         int id = servers.size() + 1;
         ZabConfig zab = ZabConfig.of(id, EnsembleConfig.of(listed), TICK, 10, 5)
@@ -118,7 +118,7 @@ final class Ensemble implements SimCluster {
         return started(seed, voters, observers, config -> config);
     }
 
-    /** Does the same with changed settings. */
+    /** Starts an ensemble with customized settings, and waits until all members serve. */
     static Ensemble started(long seed, int voters, int observers, UnaryOperator<ServerConfig> change) {
         Ensemble ensemble = new Ensemble(seed, voters, observers, change);
         ensemble.servers.forEach(SimServer::start);
@@ -126,7 +126,7 @@ final class Ensemble implements SimCluster {
         return ensemble;
     }
 
-    /** Starts an ensemble whose members every client may change. */
+    /** Starts an ensemble that any client may reconfigure. */
     static Ensemble reconfigurable(long seed, int voters, int observers) {
         return started(seed, voters, observers, Ensemble::withReconfig);
     }
@@ -136,7 +136,7 @@ final class Ensemble implements SimCluster {
                 .withAuth(config.auth().withSkipAcl(true));
     }
 
-    /** Starts one more member. Its configuration lists the first members and itself. */
+    /** Starts an additional member, whose configuration lists the initial members and itself. */
     SimServer join(boolean asVoter) {
         List<EnsembleMember> listed = new ArrayList<>(firstMembers);
         listed.add(entry(servers.size() + 1, asVoter));
@@ -145,7 +145,7 @@ final class Ensemble implements SimCluster {
         return joiner;
     }
 
-    /** Gives a stopped member its first configuration file again. */
+    /** Restores the initial configuration file of a stopped member. */
     void resetConfigFile(SimServer server) {
         server.configure(configs.get(server.address() - 1));
     }
@@ -155,7 +155,7 @@ final class Ensemble implements SimCluster {
         server.configure(configs.get(server.address() - 1).withSeed(seed));
     }
 
-    /** Ends the process of a member. From now on, an attacker uses its address and its number. */
+    /** Kills a member's process, and lets an attacker take over its address and id. */
     HostileMember takeOver(SimServer server, Consumer<PeerMessage> listener) {
         server.crash();
         HostileMember attacker = new HostileMember(network, server.address(), listener);
@@ -225,7 +225,7 @@ final class Ensemble implements SimCluster {
         return servers.stream()
                 .filter(SimServer::isLeader)
                 .max(Comparator.comparingLong(server -> server.stats().epoch()))
-                .orElseThrow(() -> new AssertionError("no member leads: " + servers));
+                .orElseThrow(() -> new AssertionError("no member is the leader: " + servers));
     }
 
     /** Returns a serving member that is not the leader. */
@@ -252,13 +252,13 @@ final class Ensemble implements SimCluster {
     void await(String what, BooleanSupplier condition) {
         long until = now() + 60 * SECOND;
         while (!condition.getAsBoolean()) {
-            that(now() < until && context.events().step(until), "%s did not come about: %s", what, servers);
+            that(now() < until && context.events().step(until), "timed out waiting for '%s': %s", what, servers);
         }
     }
 
     void awaitAllServing() {
         await(
-                "a leader whom all follow",
+                "a leader that all members follow",
                 () -> servers.stream().allMatch(m -> !m.isUp() || m.isServing())
                         && servers.stream().filter(SimServer::isLeader).count() == 1
                         && servers.stream()
@@ -269,7 +269,7 @@ final class Ensemble implements SimCluster {
                                 == 1);
     }
 
-    /** Waits until all running members show the same state as the leader, and no message is on its way. */
+    /** Waits until all running members have the same state as the leader and no message is in flight. */
     void awaitEqual() {
         awaitAllServing();
         await("equal states", () -> {
@@ -299,7 +299,7 @@ final class Ensemble implements SimCluster {
                         earlier.session.password(),
                         false),
                 earlier.lastXid());
-        await("an answer to a resumption", () -> client.session != null || client.closed);
+        await("a reply to the session resumption", () -> client.session != null || client.closed);
         return client;
     }
 

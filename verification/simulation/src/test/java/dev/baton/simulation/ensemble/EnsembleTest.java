@@ -30,11 +30,11 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the promises of an ensemble to its clients, on each kind of member. */
+/** Tests the ensemble's guarantees to its clients, on each kind of member. */
 class EnsembleTest {
     private static final int EPHEMERAL = 1;
 
-    /** Keeps 10 entries in memory, and this number of entries on disk for learners. */
+    /** Keeps 10 entries in memory, and the given number of entries on disk, for synchronizing learners. */
     private static ServerConfig withWindow(ServerConfig config, int logCount) {
         ZabConfig zab = Objects.requireNonNull(config.ensemble());
         return config.withEnsemble(zab.withWindow(new ZabConfig.WindowLimits(10, 1 << 20, logCount)));
@@ -131,7 +131,7 @@ class EnsembleTest {
         ensemble.ok(before, ScriptedClient.create("/mine", EPHEMERAL));
         SimServer old = ensemble.leader();
         old.crash();
-        ensemble.await("the connection to end", () -> before.closed);
+        ensemble.await("the connection to close", () -> before.closed);
         assertThat(before.closeReason).isEqualTo(CloseReason.NOT_SERVING);
         ensemble.awaitAllServing();
         ScriptedClient after = ensemble.resume(before, ensemble.follower());
@@ -145,7 +145,10 @@ class EnsembleTest {
         ensemble.ok(there, new Exists.Request("/more", false));
     }
 
-    /** Two followers could not elect a leader for minutes, because each vote went into a connection that led nowhere. */
+    /**
+     * Regression: two followers could not elect a leader for minutes, because each sent its votes into a dead
+     * connection.
+     */
     @Test
     void membersReplaceAForgottenElectionConnectionWithinFourTicks() {
         Ensemble ensemble = Ensemble.started(5, 3, 0);
@@ -159,7 +162,10 @@ class EnsembleTest {
         assertThat(ensemble.now() - since).isLessThan(4 * Ensemble.TICK);
     }
 
-    /** The session stays alive, since its client uses it on another member. */
+    /**
+     * A member must close a client's abandoned connection. The session stays alive, since its client uses it on another
+     * member.
+     */
     @Test
     void aMemberClosesTheForgottenConnectionOfAClientThatHasMoved() {
         Ensemble ensemble = Ensemble.started(6, 3, 0);
@@ -186,13 +192,13 @@ class EnsembleTest {
         client.pinging = false;
         long silentSince = ensemble.now();
         ensemble.await(
-                "the end of the session",
+                "the session to end",
                 () -> ensemble.call(other, new Exists.Request("/e", false)).error() == ErrorCode.NO_NODE);
         long lived = ensemble.now() - silentSince;
         // The last ping may be a third of the timeout old when pinging stops.
         assertThat(lived).isGreaterThan(Ensemble.TIMEOUT_MILLIS * Ensemble.MILLI * 2 / 3);
         assertThat(lived).isLessThan(3 * Ensemble.TIMEOUT_MILLIS * Ensemble.MILLI);
-        ensemble.await("the end of its connection", () -> client.closed);
+        ensemble.await("its connection to close", () -> client.closed);
         for (SimServer server : ensemble.servers()) {
             ScriptedClient again = ensemble.resume(client, server);
             assertThat(again.isConnected()).isFalse();
@@ -251,7 +257,7 @@ class EnsembleTest {
         ScriptedClient there = ensemble.resume(here, ensemble.follower(1));
         assertThat(there.isConnected()).isTrue();
         ScriptedClient.Call late = here.send(ScriptedClient.create("/late", 0));
-        ensemble.await("the end of the former connection", () -> late.done);
+        ensemble.await("the previous connection to close", () -> late.done);
         assertThat(late.lost).isTrue();
         assertThat(here.closeReason).isEqualTo(CloseReason.SESSION_MOVED);
         ensemble.ok(there, ScriptedClient.create("/s/there", 0));
@@ -323,7 +329,7 @@ class EnsembleTest {
         ScriptedClient.Call sync = client.send(new Sync.Request("/"));
         ScriptedClient.Call write = client.send(ScriptedClient.create("/unanswered", 0));
         ensemble.await("the old leader to give up", () -> !old.isServing());
-        ensemble.await("the end of the calls", () -> sync.done && write.done);
+        ensemble.await("the calls to complete", () -> sync.done && write.done);
         assertThat(sync.lost).isTrue();
         assertThat(write.lost).isTrue();
         ensemble.await(
@@ -345,7 +351,7 @@ class EnsembleTest {
         ScriptedClient after = ensemble.resume(before, old);
         assertThat(after.isConnected()).isTrue();
         ScriptedClient.Call read = after.send(new Exists.Request("/", false));
-        ensemble.await("the end of the read", () -> read.done);
+        ensemble.await("the read to complete", () -> read.done);
         assertThat(read.lost).isTrue();
     }
 
@@ -392,13 +398,13 @@ class EnsembleTest {
         ConnectRequest again =
                 new ConnectRequest(0, client.lastZxid, 1_000, client.id(), client.session.password(), true);
         ScriptedClient known = ensemble.begin(lonely, again, client.lastXid());
-        ensemble.await("the session that is known here", known::isConnected);
+        ensemble.await("the locally known session to resume", known::isConnected);
         assertThat(ensemble.call(known, new CloseSession.Request()).error()).isEqualTo(ErrorCode.NOT_READ_ONLY);
 
         ScriptedClient elsewhere = ensemble.open(ensemble.leader());
         ConnectRequest unknown = new ConnectRequest(0, 0, 1_000, elsewhere.id(), elsewhere.session.password(), true);
         ScriptedClient stranger = ensemble.begin(lonely, unknown, 0);
-        ensemble.await("the end of it", () -> stranger.closed);
+        ensemble.await("the unknown session's connection to close", () -> stranger.closed);
         assertThat(stranger.session).isNull();
 
         ScriptedClient shortLived = ensemble.begin(lonely, new ConnectRequest(0, 0, 1_000, 0, new byte[16], true), 0);
@@ -483,8 +489,8 @@ class EnsembleTest {
         ensemble.ok(client, ScriptedClient.create("/o/minority", 0));
         ensemble.follower(0).crash();
         ScriptedClient.Call call = client.send(ScriptedClient.create("/o/none", 0));
-        ensemble.await("the end of service", () -> !observer.isServing());
-        ensemble.await("the end of the call", () -> call.done);
+        ensemble.await("the member to stop serving", () -> !observer.isServing());
+        ensemble.await("the call to complete", () -> call.done);
         assertThat(call.lost).isTrue();
     }
 
@@ -514,7 +520,10 @@ class EnsembleTest {
         }
     }
 
-    /** Otherwise the client would conclude that its create was lost, and leave a znode that blocks a lock. */
+    /**
+     * After a reconnection, a sync must wait for a write that the leader has held back. Otherwise the client would
+     * conclude that its create was lost, and leave a znode that blocks a lock.
+     */
     @Test
     void aSyncAfterAReconnectionWaitsForTheWriteThatTheLeaderHasHeldBack() {
         Ensemble ensemble = Ensemble.started(
@@ -546,7 +555,7 @@ class EnsembleTest {
         ScriptedClient client = ensemble.open(follower);
         ScriptedClient other = ensemble.open(ensemble.follower(1));
         ensemble.servers().forEach(server -> server.disk().slow(100 * Ensemble.MILLI));
-        // This learner does not respect the limit for writes that wait for their transactions.
+        // This learner ignores the limit on forwarded writes that are waiting for their transactions.
         WireWriter body = new WireWriter();
         new SetData.Request("/", new byte[bytesMax / 10], -1).writeTo(body);
         for (int i = 0; i < 40; i++) {
@@ -554,11 +563,13 @@ class EnsembleTest {
                     follower.address(),
                     new PeerMessage.Request(client.id(), -1, OpCode.SET_DATA.code(), body.toByteArray(), List.of())));
         }
-        ensemble.await("the end of the learner's service", () -> !follower.isServing());
+        ensemble.await("the learner to stop serving", () -> !follower.isServing());
         ensemble.ok(other, ScriptedClient.create("/served", 0));
         ensemble.awaitEqual();
         GetData.Response root = ensemble.ok(other, new GetData.Request("/", false));
-        assertThat(root.stat().version()).as("writes that did not wait").isEqualTo(2);
+        assertThat(root.stat().version())
+                .as("writes that were applied without waiting")
+                .isEqualTo(2);
     }
 
     @Test

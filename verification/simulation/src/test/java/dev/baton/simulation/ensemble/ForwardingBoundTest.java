@@ -61,7 +61,7 @@ class ForwardingBoundTest {
         }
         ensemble.run(200 * Ensemble.MILLI);
         assertThat(follower.view().serverStats().counters().writeCount() - before)
-                .as("writes sent of " + calls.size())
+                .as("forwarded writes out of " + calls.size())
                 .isBetween(40L, 50L);
         ensemble.heal();
         ensemble.await("all answers", () -> calls.stream().allMatch(call -> call.done));

@@ -43,7 +43,7 @@ class HeldBackTest {
         ensemble.await("all answers", () -> calls.stream().allMatch(call -> call.done));
         assertThat(calls).allMatch(ScriptedClient.Call::ok);
         long answered = ensemble.now();
-        ensemble.await("its end, when it says nothing though it may", () -> client.closed);
+        ensemble.await("the session to expire once the client could be heard but stays silent", () -> client.closed);
         assertThat(client.closeReason).isEqualTo(CloseReason.SESSION_EXPIRED);
         assertThat(ensemble.now() - answered)
                 .as("the timeout starts after the replies")

@@ -57,7 +57,7 @@ final class HostileMember implements Host {
         if (message instanceof PeerMessage.Snap) {
             TreeSnapshotter snapshot = new DataTree().beginSnapshot();
             while (snapshot.emitSlice(100, out)) {
-                // The condition writes the body.
+                // Each call in the loop condition writes one slice of the snapshot.
             }
             out.writeString(SNAPSHOT_SIGNATURE);
         }
@@ -198,7 +198,7 @@ final class HostileMember implements Host {
 
         private void take(WireReader in) {
             if (awaitsHello) {
-                // A member with a smaller number only asks for a connection.
+                // A member with a lower id only connects to ask for a connection in the other direction.
                 awaitsHello = false;
                 if (port.host() < address) {
                     connect(connection.dialler(), Network.ELECTION_PORT);

@@ -63,7 +63,7 @@ class HostileMemberTest {
         ensemble.awaitEqual();
     }
 
-    /** A hostile leader can do more harm: its followers leave it, but none of them stops. */
+    /** A hostile leader can make its followers leave it, but must not be able to stop any of them. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void noMessageOfALeaderStopsAFollower(long seed) {
@@ -83,7 +83,10 @@ class HostileMemberTest {
         assertThat(follower.isUp()).isTrue();
     }
 
-    /** The honest member leads and follows, and it can start again with the data that the others have given to it. */
+    /**
+     * The honest member acts as both leader and follower, and must be able to restart with the data it got from the
+     * others.
+     */
     @Test
     void noMessagesOfAllOthersStopAMember() {
         long first = Long.getLong("baton.seed", 1);

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * All other members of an ensemble, as an attacker controls them. Most of the time they follow the protocol, so that
- * the honest member reaches every phase. In between, they send wrong messages, and right ones in wrong phases.
+ * The other members of an ensemble, all controlled by an attacker. They mostly follow the protocol, so that the honest
+ * member reaches every phase, but also send invalid messages, and valid ones in the wrong phase.
  */
 final class HostilePeers {
     private static final int PROTOCOL = PeerMessage.LearnerInfo.PROTOCOL_VERSION;
@@ -32,7 +32,7 @@ final class HostilePeers {
     private final Random random;
     private final HostileRecords records;
 
-    /** A hostile member, and its next right messages. */
+    /** A hostile member, and the messages that the protocol expects from it next. */
     private record Peer(HostileMember member, ArrayDeque<PeerMessage> due) {}
 
     private final List<Peer> peers = new ArrayList<>();
@@ -58,7 +58,7 @@ final class HostilePeers {
         }
     }
 
-    /** Has one of the members send something. */
+    /** Makes one of the hostile members send a message. */
     void act() {
         Peer peer = peers.get(random.nextInt(peers.size()));
         HostileMember member = peer.member();
@@ -82,7 +82,7 @@ final class HostilePeers {
         }
     }
 
-    /** Has a client send a request to the honest member, if it is serving. */
+    /** Makes a client send a request to the honest member, if it is serving. */
     private void useService() {
         if (client == null || client.closed) {
             client = target.isServing()
@@ -120,7 +120,7 @@ final class HostilePeers {
         member.send(target, HostileMember.portOf(message), random.nextInt(20) == 0 ? records.corrupted(bytes) : bytes);
     }
 
-    /** Adds the right answers to a message of the honest member. */
+    /** Queues the correct responses to a message from the honest member. */
     private void answer(ArrayDeque<PeerMessage> due, PeerMessage heard) {
         switch (heard.kind()) {
             case ELECTION -> vote(due, ((PeerMessage.Election) heard).notification());
@@ -149,7 +149,7 @@ final class HostilePeers {
                 propose(due);
             }
             default -> {
-                // No answer is necessary.
+                // Other messages need no response.
             }
         }
     }

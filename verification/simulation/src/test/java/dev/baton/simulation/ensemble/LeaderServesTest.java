@@ -20,7 +20,7 @@ class LeaderServesTest {
         Ensemble ensemble = Ensemble.started(1, 3, 0, LeaderServesTest::withoutClientsAtLeader);
         ScriptedClient fresh = ensemble.begin(
                 ensemble.leader(), new ConnectRequest(0, 0, Ensemble.TIMEOUT_MILLIS, 0, new byte[16], false), 0);
-        ensemble.await("the end of the connection", () -> fresh.closed);
+        ensemble.await("the connection to close", () -> fresh.closed);
         assertThat(fresh.session).isNull();
         assertThat(fresh.closeReason).isEqualTo(CloseReason.LEADER_REFUSES_CLIENTS);
 

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests sessions that only one member knows, in virtual time, with production servers. Each test runs with a learner
- * and with the leader.
+ * Tests local sessions, which only one member knows, with production servers in virtual time. Each test runs against
+ * both a learner and the leader.
  */
 class LocalSessionsTest {
     private static final int EPHEMERAL = 1;
@@ -79,7 +79,7 @@ class LocalSessionsTest {
             ScriptedClient client = ensemble.open(member);
             assertThat(localCount(member)).isEqualTo(local == NONE ? 0 : 1);
             assertThat(ensemble.call(client, new CloseSession.Request()).ok()).isTrue();
-            ensemble.await("the end of the connection", () -> client.closed);
+            ensemble.await("the connection to close", () -> client.closed);
             assertThat(client.closeReason).isEqualTo(CloseReason.SESSION_CLOSED);
             assertThat(localCount(member)).isZero();
             assertThat(endsOf(ensemble, client, member, false)).hasSize(1);
@@ -209,7 +209,7 @@ class LocalSessionsTest {
         ScriptedClient client = ensemble.open(home);
         ensemble.expire(client, elsewhere(ensemble, home));
         ensemble.run(Ensemble.SECOND);
-        assertThat(client.closed).as("only home knows it").isFalse();
+        assertThat(client.closed).as("only the session's own member knows it").isFalse();
         ensemble.expire(client, home);
         ensemble.await("its end", () -> client.closed);
         assertThat(client.closeReason).isEqualTo(CloseReason.SESSION_EXPIRED);
@@ -226,7 +226,7 @@ class LocalSessionsTest {
             ensemble.ok(other, ScriptedClient.create("/e", EPHEMERAL));
         }
         ensemble.leader().crash();
-        ensemble.await("the end of both connections", () -> local1.closed && other.closed);
+        ensemble.await("both connections to close", () -> local1.closed && other.closed);
         ensemble.awaitAllServing();
         assertThat(isKnown(ensemble, local1, follower)).isFalse();
         assertThat(isKnown(ensemble, other, follower)).isEqualTo(local == UPGRADED);
@@ -248,17 +248,21 @@ class LocalSessionsTest {
         ensemble.network().cut(leader, follower);
         ensemble.expire(client, leader);
         ensemble.await(
-                "the end at the leader", () -> leader.view().serverStats().ephemeralCount() == 0);
+                "the leader to close the session",
+                () -> leader.view().serverStats().ephemeralCount() == 0);
         ScriptedClient.Call late = client.send(ScriptedClient.create("/late", 0));
         ensemble.run(100 * Ensemble.MILLI);
-        assertThat(late.done).as("the follower missed the end").isFalse();
+        assertThat(late.done).as("the follower has not seen the session close").isFalse();
         ensemble.heal();
         ensemble.awaitEqual();
         assertThat(late.ok()).isFalse();
         assertThat(exists(ensemble, "/late")).isFalse();
     }
 
-    /** Pings overtake the proposals that a learner cannot receive yet, so the learner may lag for an unlimited time. */
+    /**
+     * A closed session must not be able to write through a lagging member. Pings overtake the proposals that a learner
+     * cannot receive yet, so the learner may lag for an unlimited time.
+     */
     @ParameterizedTest
     @EnumSource(names = {"NONE", "UPGRADED"})
     void norWhatItAsksForThroughAMemberThatLagsForLong(SessionPolicy.Local local) {
@@ -278,7 +282,7 @@ class LocalSessionsTest {
         ScriptedClient.Call late = client.send(ScriptedClient.create("/late", 0));
         ensemble.run(Ensemble.SECOND);
         assertThat(late.done || client.closed)
-                .as("the observer has not received the end of the session")
+                .as("the observer has not seen the session close")
                 .isFalse();
         ensemble.congest(observer, false);
         ensemble.awaitEqual();

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests members that return with an empty disk or an old image, and what they tell the operator while they wait. */
 class LostDisksTest {
-    /** The time after which every member has stored how far the others have come. */
+    /** The time after which every member has stored how far the others' histories have advanced. */
     private static final long MARKS_STORED = 10 * SECOND;
 
     private static void create(Ensemble ensemble, String path) {
@@ -64,7 +64,10 @@ class LostDisksTest {
                 .withElection(zab.election()));
     }
 
-    /** The machines vanish without closing their connections, and are back before the leader has noticed it. */
+    /**
+     * Two members restored from old images must not outvote the running leader. The machines vanish without closing
+     * their connections, and are back before the leader has noticed it.
+     */
     @Test
     void twoOldImagesDoNotOutvoteTheRunningLeader() {
         Ensemble ensemble = Ensemble.started(1, 3, 0, config -> withLimits(config, 50, 50));
@@ -105,7 +108,10 @@ class LostDisksTest {
         assertEveryMemberHas(ensemble, "/acknowledged");
     }
 
-    /** Each new member meets only the one that is replaced next, so no leader is elected in between. */
+    /**
+     * The data must survive a rolling update without persistent volumes. Each new member meets only the one that is
+     * replaced next, so no leader is elected in between.
+     */
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
     void theDataSurvivesARollingUpdateWithoutVolumes(int members) {
@@ -124,7 +130,10 @@ class LostDisksTest {
         assertEveryMemberHas(ensemble, "/kept");
     }
 
-    /** The copy reaches the member's mark, but lacks a write that its former disk acknowledged. */
+    /**
+     * The copy reaches the position that the others recorded for the member, but lacks a write that the member
+     * acknowledged with its old disk.
+     */
     @Test
     void aMemberWithACopyStillCountsAsHavingLostData() {
         Ensemble ensemble = Ensemble.started(10, 3, 0);
@@ -150,7 +159,10 @@ class LostDisksTest {
         assertEveryMemberHas(ensemble, "/acknowledged");
     }
 
-    /** With the damaged copy, the source would be part of a quorum of equal digests. */
+    /**
+     * A copy of a damaged tree must not count as a second vote, or its source would be part of a quorum of equal
+     * digests.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aCopyOfDamagedDataDoesNotOutvoteTheCorrectMember(boolean restarted) {
@@ -175,7 +187,10 @@ class LostDisksTest {
         assertThat(ensemble.leader().view().digest()).isEqualTo(correct);
     }
 
-    /** The last old member is replaced after it has met the first new one, but before that one has a copy. */
+    /**
+     * Three empty members must elect a leader and warn about the lost data. The last old member is replaced after it
+     * has met the first new one, but before that one has a copy.
+     */
     @Test
     void threeEmptyMembersElectALeaderAndWarn() {
         Ensemble ensemble = Ensemble.started(3, 3, 0);
@@ -300,7 +315,9 @@ class LostDisksTest {
         assertThat(observer.stored().durableZxid()).isEqualTo(last);
     }
 
-    /** The two others cannot know that they have lost data. The member that knows must not give it up. */
+    /**
+     * The other two members cannot know that they have lost data, so the member that still has it must not discard it.
+     */
     @Test
     void aRestartedMemberKeepsCommittedWritesThatTheLeaderLacks() {
         Ensemble ensemble = Ensemble.started(5, 3, 0);
@@ -337,7 +354,9 @@ class LostDisksTest {
                 .anyMatch(text -> text.contains("for member 3") && text.contains("at most 30 s"));
     }
 
-    /** The machine vanishes at each step between its election and its service, without closing its connections. */
+    /**
+     * The leader's machine vanishes, without closing its connections, at each step between being elected and serving.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aFollowerDoesNotWaitForInitLimitIfItsNewLeaderHasRestarted(boolean diskLost) {
@@ -362,7 +381,7 @@ class LostDisksTest {
         }
     }
 
-    /** The new disk hears only the leader at first, so it cannot follow yet. */
+    /** At first the member with the new disk hears only from the leader, so it cannot follow yet. */
     @Test
     void anOrdinaryDiskReplacementAsksNothingOfTheOperator() {
         Ensemble ensemble = Ensemble.started(7, 3, 0);

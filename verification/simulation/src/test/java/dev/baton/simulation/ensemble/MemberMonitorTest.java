@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class MemberMonitorTest {
     private static final long TICK = 2 * Ensemble.SECOND;
 
-    /** An operator must see a fault after this time. */
+    /** The maximum time until a fault is visible to an operator. */
     private static final long REPORT_NANOS_MAX = 2 * Ensemble.SECOND + 100 * Ensemble.MILLI;
 
     private final Ensemble ensemble = Ensemble.started(7, 3, 0, MemberMonitorTest::withDefaultTick);

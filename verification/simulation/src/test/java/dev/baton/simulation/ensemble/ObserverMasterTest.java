@@ -142,7 +142,7 @@ class ObserverMasterTest {
         assertThat(ensemble.resume(client, observer).closeReason).isEqualTo(CloseReason.RESUME_REFUSED);
     }
 
-    /** The leader cannot see these moves, because one follower stands for all three members. */
+    /** The leader cannot see these session moves, because all three members reach it through the same follower. */
     @Test
     void aFormerConnectionWritesNothingAfterItsSessionHasMoved() {
         start(2, 2, config -> config);
@@ -311,7 +311,7 @@ class ObserverMasterTest {
         ensemble.awaitEqual();
     }
 
-    /** Together the observers send more than the leader keeps for one learner. */
+    /** Together, the observers forward more writes than the leader buffers for one learner. */
     @Test
     void theWritesOfManyObserversDoNotCostTheFollowerItsLeader() {
         ServerLimits limits = new ServerLimits(1_000, 4 << 20, 16 << 20, 2, 100_000, 8, 100);
@@ -343,7 +343,7 @@ class ObserverMasterTest {
         int port = Network.OBSERVER_PORT;
         for (int i = 0; i < 1_000; i++) {
             if (!hostile.isConnected(follower, port)) {
-                // It also claims the numbers of the leader and of the follower.
+                // The attacker also claims the ids of the leader and the follower.
                 long claimed = random.nextInt(4) == 0 ? 1 + random.nextInt(2) : 3;
                 hostile.connect(follower, port);
                 List<PeerMessage> handshake = List.of(

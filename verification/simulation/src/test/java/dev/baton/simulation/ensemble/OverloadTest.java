@@ -26,7 +26,10 @@ class OverloadTest {
         return Ensemble.started(7, 3, 0, config -> config.withLimits(narrow));
     }
 
-    /** Keeps the leader's room for proposals full for much longer than a session timeout. Returns the last write. */
+    /**
+     * Keeps the leader at its limit of proposals in flight for much longer than a session timeout. Returns the last
+     * write.
+     */
     private static ScriptedClient.Call flood(Ensemble ensemble, SimServer member) {
         List<ScriptedClient> writers = List.of(ensemble.open(member), ensemble.open(member));
         ensemble.servers().forEach(server -> server.disk().slow(SYNC_NANOS));

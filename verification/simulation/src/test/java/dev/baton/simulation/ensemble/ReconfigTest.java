@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests changes of an ensemble's members in virtual time, with production servers. {@code -Dbaton.seeds=n} runs more
- * seeds of the random tests.
+ * Tests reconfiguration with production servers in virtual time. Set {@code -Dbaton.seeds=n} to run the randomized
+ * tests with more seeds.
  */
 class ReconfigTest {
     private static final String CONFIG = "/zookeeper/config";
@@ -81,7 +81,7 @@ class ReconfigTest {
         }
     }
 
-    /** With this seed, the client receives the reply before the removed leader leaves. */
+    /** Replaces all members. With this seed, the client receives the reply before the removed leader leaves. */
     @Test
     void newMembersReplaceAllOldOnes() {
         Ensemble ensemble = Ensemble.reconfigurable(112, 3, 0);
@@ -209,8 +209,8 @@ class ReconfigTest {
     }
 
     /**
-     * Five members take part in turns, three or four at a time, while they crash, restart and lose connections. The
-     * ensemble loses no acknowledged write, and all trees are equal. In the end, the ensemble serves with its last
+     * Five members take turns in the ensemble, three or four at a time, while they crash, restart and lose connections.
+     * No acknowledged write may be lost, all trees must converge, and the ensemble must end up serving with its last
      * configuration.
      */
     @ParameterizedTest
@@ -274,7 +274,7 @@ class ReconfigTest {
     void aMemberWithoutAVoteTakesTheRoundOfTheVoters() {
         Ensemble ensemble = Ensemble.reconfigurable(32, 3, 0);
         SimServer fourth = ensemble.join(true);
-        // Each election increases the round of the member. The voters begin with round 1 after their restart.
+        // Each election increases the member's round, while the voters start from round 1 after their restart.
         for (int i = 0; i < 20; i++) {
             ensemble.awaitAllServing();
             ensemble.network().resetAll(fourth);
@@ -384,7 +384,7 @@ class ReconfigTest {
         return new Reconfig.Request(null, null, all.isEmpty() ? joiners(1, 2, 3) : all, -1);
     }
 
-    /** A server writes its configuration file last, so a crash may lose the changes of the file. */
+    /** A server writes its configuration file last, so a crash may lose the latest changes to it. */
     private static void restart(Ensemble ensemble, SimServer member, Random random) {
         if (random.nextBoolean()) {
             ensemble.resetConfigFile(member);
@@ -413,7 +413,7 @@ class ReconfigTest {
                 }
             }
             default -> {
-                // Nothing happens in this round.
+                // No fault is injected in this round.
             }
         }
     }

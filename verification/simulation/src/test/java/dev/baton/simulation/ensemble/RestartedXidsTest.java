@@ -13,7 +13,7 @@ import dev.baton.wire.session.ConnectRequest;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** Tests clients that begin with xid 1 again on each connection of their session, as kazoo does. */
+/** Tests clients that restart their xids from 1 on each connection of a session, as kazoo does. */
 class RestartedXidsTest {
     private static final int PROPOSALS = 2;
     private static final ServerLimits LIMITS =
@@ -34,7 +34,9 @@ class RestartedXidsTest {
         reconnect(3, Ensemble::leader);
     }
 
-    /** An observer does not know the write yet, since the leader sends it only committed transactions. */
+    /**
+     * The observer has not seen the client's earlier write yet, since the leader sends it only committed transactions.
+     */
     @Test
     void aClientThatMovesToAnObserverGetsNoReplyToItsOlderWrite() {
         Ensemble ensemble = Ensemble.started(5, 3, 1);
@@ -59,7 +61,7 @@ class RestartedXidsTest {
         ScriptedClient.Call old = sendWhileTheLeaderIsFull(ensemble, first, new CloseSession.Request());
         ScriptedClient second = resumeWithXidOne(ensemble, first, ensemble.follower());
         assertThat(second.isConnected()).isTrue();
-        ensemble.await("the end of the session", () -> second.closed);
+        ensemble.await("the session to end", () -> second.closed);
         assertThat(second.closeReason).isEqualTo(CloseReason.SESSION_EXPIRED);
         assertThat(old.lost).isTrue();
     }
@@ -74,7 +76,7 @@ class RestartedXidsTest {
         ScriptedClient.Call call = ensemble.call(second, ScriptedClient.create("/leader", 0));
         assertThat(call.xid).isEqualTo(old.xid);
         assertThat(call.error()).isEqualTo(ErrorCode.NODE_EXISTS);
-        ensemble.await("the end of the older write", () -> old.done);
+        ensemble.await("the older write to complete", () -> old.done);
         assertThat(old.lost).isTrue();
         ensemble.ok(second, new Exists.Request("/leader", false));
         ensemble.awaitEqual();

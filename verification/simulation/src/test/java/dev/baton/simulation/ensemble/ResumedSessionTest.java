@@ -61,7 +61,7 @@ class ResumedSessionTest {
         assertThat(ensemble.call(again, EXISTS).ok()).isTrue();
     }
 
-    /** Returns a disconnected client whose last write waits at the leader for room. */
+    /** Returns a disconnected client whose last write is queued at the leader, waiting to be proposed. */
     private static ScriptedClient writeThatWaitsForRoom(Ensemble ensemble) {
         ScriptedClient client = ensemble.open(ensemble.follower());
         ScriptedClient other = ensemble.open(ensemble.follower());

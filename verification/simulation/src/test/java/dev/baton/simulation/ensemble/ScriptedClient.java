@@ -103,7 +103,7 @@ final class ScriptedClient implements Host, Receiver {
 
     @Override
     public Receiver accept(Connection strange) {
-        throw new IllegalStateException("a process connects to a client");
+        throw new IllegalStateException("a client does not accept connections");
     }
 
     void open(ConnectRequest request) {
@@ -208,14 +208,24 @@ final class ScriptedClient implements Host, Receiver {
             return;
         }
         if (header.zxid() > 0) {
-            ViolationError.unless(header.zxid() >= lastZxid, "G3", "session sees %x after %x", header.zxid(), lastZxid);
+            ViolationError.unless(
+                    header.zxid() >= lastZxid,
+                    "G3",
+                    "the session saw zxid %x after it had already seen %x",
+                    header.zxid(),
+                    lastZxid);
             lastZxid = header.zxid();
         }
         if (header.xid() == ReservedXids.PING) {
             return;
         }
         Call call = inFlight.remove();
-        ViolationError.unless(call.xid == header.xid(), "G2", "answers %s to %s", header.xid(), call.xid);
+        ViolationError.unless(
+                call.xid == header.xid(),
+                "G2",
+                "received a reply with xid %s, expected xid %s",
+                header.xid(),
+                call.xid);
         call.header = header;
         call.body = header.err() == 0 ? call.request.op().decodeResponse(frame) : null;
         call.done = true;

@@ -13,7 +13,9 @@ class SlowLeaderDiskTest {
     private static final int WRITES = 200;
     private static final int SNAPSHOT_EVERY = 20;
 
-    /** The leader must publish no snapshot that is newer than its log. The simulator rejects such a snapshot. */
+    /**
+     * A leader must not publish a snapshot that is ahead of its log. The simulator would report that as a violation.
+     */
     @Test
     void writesDoNotWaitForTheLeadersDiskButItsSnapshotsDo() {
         Ensemble ensemble =
@@ -28,7 +30,7 @@ class SlowLeaderDiskTest {
             ensemble.ok(client, new Create.Request("/n" + i, new byte[10], Acl.OPEN, 0));
             aheadOfDisk += leader.view().digest().zxid() > leader.stored().durableZxid() ? 1 : 0;
         }
-        assertThat(ensemble.now() - begun).as("200 writes, one after the other").isLessThan(4 * Ensemble.SECOND);
+        assertThat(ensemble.now() - begun).as("200 sequential writes").isLessThan(4 * Ensemble.SECOND);
         assertThat(aheadOfDisk).isGreaterThan(WRITES / 2);
         assertThat(leader.isLeader()).isTrue();
         ensemble.run(Ensemble.SECOND);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests how members exchange their samples and their changes of state. */
+/** Tests how members exchange metric samples and state changes. */
 class TrendsTest {
     private static Trends.Member seen(SimServer by, SimServer member) {
         return by.view().trends().view().stream()
@@ -92,7 +92,7 @@ class TrendsTest {
         assertThat(states(follower, old)).containsSubsequence(State.LOST, State.FOLLOWING);
     }
 
-    /** A member without the feature closes any connection on which such a message arrives. */
+    /** Samples must not be sent to a member that lacks the feature, since it would close the connection. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void aMemberWithoutTheFeatureReceivesNothing(int plain) {

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that every member gives the same, true account of its ensemble, in virtual time with the default tick. */
+/**
+ * Checks that all members give the same, accurate assessment of the ensemble's health, in virtual time with the default
+ * tick.
+ */
 class VerdictTest {
     private static final long TICK = 2 * Ensemble.SECOND;
     private static final long REPORT_NANOS = 4 * Ensemble.SECOND;
@@ -52,7 +55,7 @@ class VerdictTest {
                 .orElseThrow();
     }
 
-    /** No connection closes, as when a process hangs or a machine loses power. */
+    /** A voter falls silent without closing its connections, as when a process hangs or a machine loses power. */
     @ParameterizedTest(name = "leader: {0}")
     @ValueSource(booleans = {true, false})
     void allOthersMissASilentVoter(boolean leader) {

@@ -1,2 +1,2 @@
-/** Tests of whole ensembles of production servers. Each test controls step by step what happens. */
+/** Tests of whole ensembles of production servers, in which each test scripts the events step by step. */
 package dev.baton.simulation.ensemble;

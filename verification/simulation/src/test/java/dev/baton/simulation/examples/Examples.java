@@ -15,7 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** Tests that are written like any other test: with threads, clocks and waiting. */
+/** Example tests written the ordinary way, with threads, clocks and blocking calls. */
 public final class Examples {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -25,7 +25,7 @@ public final class Examples {
         return BatonClient.connect(ClientOptions.of(TestHost.connectString()).withSessionTimeout(LIMIT));
     }
 
-    /** Returns the holders of a lock, one after the other. They share a list that is not thread-safe. */
+    /** Returns the successive holders of a lock, which record themselves in a list that is not thread-safe. */
     public static List<Integer> threadsTakeTurns() throws Exception {
         List<Integer> turns = new ArrayList<>();
         ExecutorService threads = Executors.newFixedThreadPool(3);
@@ -53,7 +53,7 @@ public final class Examples {
     public static Duration anHourPasses() throws Exception {
         long begun = System.nanoTime();
         if (new CountDownLatch(1).await(55, TimeUnit.MINUTES)) {
-            throw new AssertionError("no test opens it");
+            throw new AssertionError("the latch opened although nobody counted it down");
         }
         return Duration.ofNanos(System.nanoTime() - begun);
     }
@@ -72,7 +72,7 @@ public final class Examples {
         });
         waiting.start();
         if (never.await(1, TimeUnit.SECONDS)) {
-            return "it opened by itself";
+            return "the latch opened by itself";
         }
         waiting.interrupt();
         waiting.join();

@@ -1,2 +1,2 @@
-/** Examples of tests, which {@link dev.baton.simulation.hosted.TestHostTest} runs in a simulated ensemble. */
+/** Example tests that {@link dev.baton.simulation.hosted.TestHostTest} runs in a simulated ensemble. */
 package dev.baton.simulation.examples;

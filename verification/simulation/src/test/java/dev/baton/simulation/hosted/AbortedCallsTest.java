@@ -29,16 +29,16 @@ class AbortedCallsTest {
 
     /** Methods that start no work of their own, so there is nothing to abort. */
     private static final Set<String> WITHOUT_WORK = Set.of(
-            // implemented by the application
+            // Implemented by the application.
             "Task.run",
             "LockedTask.run",
             "LeaderTask.lead",
             "JobTask.run",
             "ItemHandler.handle",
-            // run the application's code, on its thread or with its future
+            // These only run application code, on the caller's thread or with its future.
             "LockHandle.run",
             "LoadBalancer.call",
-            // notifications
+            // These only deliver notifications.
             "LockHandle.lost",
             "LockHandle.revocationRequested",
             "Leadership.ended");

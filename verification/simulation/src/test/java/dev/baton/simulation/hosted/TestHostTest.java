@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Tests the promises to a test that runs in a simulated ensemble. */
+/** Tests the guarantees that a test gets when it runs in a simulated ensemble. */
 class TestHostTest {
     private static final ClassLoader PLAYERS =
             Replacements.loader(TestHostTest.class.getClassLoader(), "dev.baton.simulation.examples.");

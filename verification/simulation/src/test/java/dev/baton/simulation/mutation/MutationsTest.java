@@ -10,9 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that each deliberate bug still fits its source file, and that the page about the mutations lists all of them.
- */
+/** Tests that each mutation still applies to its source file, and that the documentation lists all of them. */
 @Tag("extended")
 class MutationsTest {
     private static final int LEAST = 25;

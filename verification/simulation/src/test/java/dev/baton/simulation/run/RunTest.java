@@ -57,8 +57,8 @@ class RunTest {
     }
 
     /**
-     * Two phases completed before the participant could ask for the result. It found no trace of its phase, and arrived
-     * again.
+     * Regression: two phases completed before the participant could check the result. It found no trace of its phase,
+     * and arrived a second time.
      */
     @Test
     void anArrivalWhoseAnswerWasLostIsNotCountedTwice() {
@@ -66,7 +66,7 @@ class RunTest {
         assertThat(new Simulation(1_495, faults, false).run().decided()).isPositive();
     }
 
-    /** The participant withdrew its arrival, and the reply was lost. Then the others met without it. */
+    /** The participant withdrew its arrival, but the reply was lost. The others then completed the phase without it. */
     @Test
     void aParticipantThatWithdrewIsNotCountedAsPresent() {
         List<Fault> faults =
@@ -110,7 +110,7 @@ class RunTest {
         assertThat(smallest.faults()).contains(faults.get(7), faults.get(41)).hasSizeGreaterThan(2);
     }
 
-    /** Fails like a bug that needs two faults. */
+    /** Simulates a bug that only the combination of two faults triggers. */
     private static @Nullable SimulationFailedError failsWithBoth(List<Fault> faults) {
         boolean both = faults.stream().anyMatch(fault -> fault.atMillis() == 7)
                 && faults.stream().anyMatch(fault -> fault.atMillis() == 41);

@@ -23,23 +23,24 @@ class SimulationTest {
 
     private static final int SEEDS_TWICE = Boolean.getBoolean("baton.full") ? 4 : 1;
 
-    /** This number of seeds reaches all points in {@link #OFTEN}. */
+    /** The number of seeds needed to reach all coverage points in {@link #OFTEN}. */
     private static final int SEEDS_THAT_REACH_OFTEN = 16;
 
-    /** The test runs this many seeds even if its time is up. */
+    /** The minimum number of seeds to run, even if the time is up. */
     private static final int SEEDS_MIN = Boolean.getBoolean("baton.extended") ? SEEDS_THAT_REACH_OFTEN : 4;
 
-    /** This number of seeds reaches all points except the rare ones. */
+    /** The number of seeds needed to reach all coverage points except the rare ones. */
     private static final int SEEDS_THAT_REACH = 60;
 
     /**
-     * This number of seeds reaches the points of all recipes. It is larger, since a run uses only two of the recipes.
+     * The number of seeds needed to reach the coverage points of all recipes. It is larger because each run uses only
+     * two recipes.
      */
     private static final int SEEDS_THAT_REACH_RECIPES = 500;
 
     private static final int SHRINK_RUNS_MAX = 200;
 
-    /** The points that more than half of all seeds reach. */
+    /** The coverage points that more than half of all seeds reach. */
     private static final Set<CoveragePoint> OFTEN = EnumSet.of(
             CoveragePoint.FAULT_CRASH,
             CoveragePoint.FAULT_CRASH_LEADER,
@@ -78,7 +79,7 @@ class SimulationTest {
             CoveragePoint.RECIPE_PROCESS_REPLACED,
             CoveragePoint.RECIPE_CLIENT_CLOSED);
 
-    /** The points that need hundreds of seeds. The long run fails if it misses one. */
+    /** The coverage points that take hundreds of seeds to reach. The long run fails if it misses one. */
     private static final Set<CoveragePoint> RARE = EnumSet.of(
             CoveragePoint.FAULT_SLOW_CATCH_UP,
             CoveragePoint.FAULT_LARGE_WRITES,
@@ -151,7 +152,7 @@ class SimulationTest {
                 .isEmpty();
     }
 
-    /** Returns the points that this number of seeds must reach, from any first seed. */
+    /** Returns the coverage points that this many consecutive seeds must reach, wherever they start. */
     private static Set<CoveragePoint> reachedBy(long seeds) {
         if (seeds < SEEDS_THAT_REACH_OFTEN) {
             return EnumSet.noneOf(CoveragePoint.class);

@@ -11,7 +11,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the promises of recipes when nothing breaks, but the network and the disks are slow. */
+/** Tests the recipes' guarantees when nothing fails, but the network and the disks are slow. */
 class SlownessTest {
     private static final long WHOLE_RUN_MILLIS = 10_000_000;
     private static final List<Fault> SLOW = List.of(
@@ -27,8 +27,8 @@ class SlownessTest {
     }
 
     /**
-     * A take once timed out while the client deleted its item. The caller learned that the queue was empty, and the
-     * item was lost.
+     * Regression: a take timed out while the client was deleting its item. The caller was told that the queue was
+     * empty, and the item was lost.
      */
     @Test
     @Tag("extended")
