@@ -20,7 +20,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Requests whose result is the only way to undo them: the name of a protected znode, and the handle of a watch. */
+/**
+ * Tests abandoning requests that can only be undone with their result, such as the name of a protected znode or the
+ * handle of a watch.
+ */
 class AbandonedRequestsIT extends RecipeSuite {
     private static final CreateOptions PROTECTED =
             CreateOptions.of(CreateMode.EPHEMERAL_SEQUENTIAL).withProtection();
@@ -78,7 +81,7 @@ class AbandonedRequestsIT extends RecipeSuite {
 
         client.addWatchAsync(path + "/cancelled", AddWatchMode.PERSISTENT, event -> {})
                 .cancel(false);
-        // The round trip of another client gives the request time to be sent.
+        // A round trip on another client gives the request time to be sent.
         interrupt(
                 () -> client.addWatch(path + "/interrupted", AddWatchMode.PERSISTENT, event -> {}),
                 () -> childCount(on, path) == 0);

@@ -120,7 +120,7 @@ class BackgroundFailuresIT extends RecipeSuite {
         PartitionListener idle = new PartitionListener() {
             @Override
             public void onAssigned(Partition partition) {
-                // the test looks at held()
+                // Nothing to do, since the test checks held().
             }
 
             @Override
@@ -215,7 +215,7 @@ class BackgroundFailuresIT extends RecipeSuite {
         assertThat(queue.take(LIMIT).value()).isEqualTo("item");
     }
 
-    /** A reply has more overhead than the request that wrote the data, which once hid large members from views. */
+    /** A reply has more overhead than the request that wrote the data, which used to hide large members from views. */
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void whateverAClientCanWriteItCanReadBack(BackEnd kind) throws Exception {

@@ -82,7 +82,10 @@ class BlockedCallbacksIT extends RecipeSuite {
         });
     }
 
-    /** The simulated client runs replies and events in one order, so there a call waits for the callback. */
+    /**
+     * Not run in the simulator, whose client delivers replies and events through one queue, so that a call would wait
+     * for the blocked callback.
+     */
     @ParameterizedTest
     @OnBackEnds(slow = true, simulated = false)
     void delayNoBlockingCall(BackEnd kind) throws Exception {
@@ -104,7 +107,10 @@ class BlockedCallbacksIT extends RecipeSuite {
         assertThat(client.state()).isEqualTo(ConnectionState.CONNECTED);
     }
 
-    /** Otherwise the task would keep running concurrently with the next holder. */
+    /**
+     * A blocked callback must not delay cancelling a task whose lock is lost, or the task would keep running
+     * concurrently with the next holder.
+     */
     @ParameterizedTest
     @OnBackEnds(slow = true, calm = true)
     void delayNoCancellationOfATaskWhoseLockIsLost(BackEnd kind) throws Exception {
@@ -133,7 +139,7 @@ class BlockedCallbacksIT extends RecipeSuite {
         await("the end of the task").atMost(PROMPT).until(stopped::isDone);
     }
 
-    /** Counts the time from the call, since the function of the caller never returns. */
+    /** The timeout must count from the start of the call, since the caller's update function never returns. */
     @ParameterizedTest
     @OnBackEnds(slow = true, calm = true)
     void endNoUpdateLaterThanItsTimeout(BackEnd kind) throws Exception {

@@ -55,7 +55,7 @@ class CallbackSoakIT extends RecipeSuite {
     private final AtomicInteger perhapsAdded = new AtomicInteger();
     private final List<Thread> threads = new ArrayList<>();
 
-    /** A time in which a participant could prove that it alone holds a lock or leads. */
+    /** An interval during which a participant had a valid lease as the only lock holder or leader. */
     private record Step(long token, long from, long to) {}
 
     private interface Work {
@@ -99,7 +99,7 @@ class CallbackSoakIT extends RecipeSuite {
                 .isBetween((long) added.get(), (long) added.get() + perhapsAdded.get());
     }
 
-    /** Keeps a link down until its session has expired, and for a moment of the test in any case. */
+    /** Waits briefly, and then keeps a link down long enough for its session to expire. */
     private static void expireOneSession(FaultProxy link) {
         pass(Duration.ofMillis(500));
         link.refuse();
@@ -143,7 +143,7 @@ class CallbackSoakIT extends RecipeSuite {
         });
     }
 
-    /** Calls a blocking method until the end of the test, and checks that it returns at its timeout. */
+    /** Calls a blocking method repeatedly until the test ends, and checks that it never overruns its timeout. */
     private void repeat(String name, Duration timeout, Work work) {
         Thread thread = new Thread(
                 () -> {
@@ -188,7 +188,7 @@ class CallbackSoakIT extends RecipeSuite {
             });
             added.incrementAndGet();
         } catch (IllegalStateException | AssertionError e) {
-            // thrown by the function: no change
+            // Thrown by the update function, so the value is unchanged.
         } catch (BatonException e) {
             perhapsAdded.addAndGet(e.applied() == Applied.NO ? 0 : 1);
             throw e;

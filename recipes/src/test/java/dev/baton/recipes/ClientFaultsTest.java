@@ -20,7 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Checks the faults of a single client: a pause of its process, and a lost reply. */
+/** Tests faults that affect a single client: a process pause and a lost reply. */
 @BatonTest(sessionTimeoutMillis = 1_000)
 @Timeout(120)
 class ClientFaultsTest {

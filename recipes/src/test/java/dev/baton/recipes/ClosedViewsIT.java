@@ -55,7 +55,7 @@ class ClosedViewsIT extends RecipeSuite {
         });
 
         get(drained);
-        client.close(); // waits for the callbacks
+        client.close(); // waits for pending callbacks to finish
         assertThat(calls).isEmpty();
     }
 }

@@ -88,7 +88,7 @@ final class ClosingProxy implements AutoCloseable {
             try {
                 work.run();
             } catch (IOException closed) {
-                // This is how every thread of the proxy stops.
+                // Expected: closing the sockets is how the proxy's threads are stopped.
             }
         });
         thread.setDaemon(true);

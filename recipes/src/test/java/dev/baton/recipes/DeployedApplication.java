@@ -71,7 +71,8 @@ public final class DeployedApplication implements Callable<BatonClient> {
         return client;
     }
 
-    @SuppressWarnings({"CheckReturnValue", "MustBeClosedChecker"}) // closing the client must be enough
+    // the recipes are left open on purpose: closing the client must be enough
+    @SuppressWarnings({"CheckReturnValue", "MustBeClosedChecker"})
     private void use(BatonClient client) throws Exception {
         switch (feature) {
             case HOST_PROVIDER, REQUEST_LISTENER -> {}
@@ -102,7 +103,8 @@ public final class DeployedApplication implements Callable<BatonClient> {
                 WorkQueue<String> queue = WorkQueue.on(client, path, DataCodec.utf8());
                 queue.put("later", DAY);
                 queue.put("now");
-                // It is the creator of the client that counts, not the thread that starts the consumer.
+                // The consumer must use the class loader of the thread that created the client, not that of the thread
+                // that starts it.
                 Thread.currentThread().setContextClassLoader(null);
                 queue.consume(2, item -> probe.run());
             }

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.TestFactory;
  * reads and syncs, while its successor expires the sessions of its clients and accepts writes that it never sees.
  *
  * <p>All cases share one ensemble and one fault. Each has its own session, because a write that the old leader cannot
- * commit blocks all later requests of that session, and would hide the defects of other cases.
+ * commit blocks all later requests of that session, and would hide failures in other cases.
  */
 @Tag("extended")
 class DeposedLeaderIT extends RecipeSuite {
@@ -81,7 +81,8 @@ class DeposedLeaderIT extends RecipeSuite {
                         .allMatch(held -> held.isActive().getAsBoolean()));
 
         ensemble.deposeLeader();
-        // Otherwise each client would wait for the old leader to confirm that its session is closed.
+        // Kill the old leader before the clients close, or each would wait for it to confirm that its session is
+        // closed.
         closing(oldLeader::kill);
 
         awaitAnswer(current);
@@ -116,7 +117,7 @@ class DeposedLeaderIT extends RecipeSuite {
     private Map<String, Function<BatonClient, CompletableFuture<Boolean>>> wrongDecisions(
             CompletableFuture<ConsistencyToken> token) {
         Map<String, Function<BatonClient, CompletableFuture<Boolean>>> calls = new LinkedHashMap<>();
-        // These two wait for longer than a request does, so they must not skip the proof when they retry.
+        // These two calls outlast the request timeout, so they must still check for a quorum when they retry.
         calls.put(
                 "caller passes a closed barrier",
                 client -> DistributedBarrier.on(client, path + "/barrier").awaitAsync(BRIEF.multipliedBy(3)));

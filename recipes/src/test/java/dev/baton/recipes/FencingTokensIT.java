@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Tests that tokens grow where a holder's znodes are younger than those of the participants behind it. */
+/**
+ * Tests that fencing tokens increase even if a holder's znodes are newer than those of the participants queued behind
+ * it.
+ */
 class FencingTokensIT extends RecipeSuite {
     @ParameterizedTest
     @OnBackEnds

@@ -27,9 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests for recipe bugs that were reported against other libraries and that no other suite covers. */
 class FieldReportsIT extends RecipeSuite {
-    /**
-     * KAZOO-732 and KAZOO-760: an attempt without waiting left its znode when the connection broke during the cleanup.
-     */
+    /** KAZOO-732 and KAZOO-760: a non-blocking attempt left its znode behind if the connection broke during cleanup. */
     @ParameterizedTest
     @OnBackEnds
     void anAttemptThatDoesNotWaitLeavesNothingWhenTheConnectionBreaks(BackEnd kind) throws Exception {
@@ -45,7 +43,7 @@ class FieldReportsIT extends RecipeSuite {
         assertHeld(held);
     }
 
-    /** KAZOO-430 and KAZOO-650: attempts without waiting blocked each other, even readers and writers. */
+    /** KAZOO-430 and KAZOO-650: non-blocking attempts blocked each other, even between readers and writers. */
     @ParameterizedTest
     @OnBackEnds
     void attemptsThatDoNotWaitNeverBlockEachOther(BackEnd kind) throws Exception {

@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Every way in which an application holds something that no other client may hold at the same time. */
+/** The ways in which an application can hold a resource exclusively. */
 enum Holder {
     MUTEX,
     READ_LOCK,
@@ -49,10 +49,10 @@ enum Holder {
     private static final Duration FOREVER = Duration.ofHours(1);
 
     /**
-     * What the application of a holder believes.
+     * The holder's state as its application sees it.
      *
-     * @param isActive whether the recipe says that it holds, or its task still runs
-     * @param isNotified whether the application's listeners have finished with the loss; true if there are none
+     * @param isActive whether the recipe reports the resource as held, or its task is still running
+     * @param isNotified whether the application's listeners have finished handling the loss; true if there are none
      */
     record Held(BooleanSupplier isActive, BooleanSupplier isNotified) {}
 
@@ -71,7 +71,10 @@ enum Holder {
         return this != QUEUE_HANDLER && this != IDEMPOTENT_TASK;
     }
 
-    /** Starts to compete. The future completes when the competitor holds, and it never lets go by itself. */
+    /**
+     * Starts competing for the resource. The future completes once the competitor holds it; it never releases it
+     * voluntarily.
+     */
     CompletableFuture<Held> compete(Competitor self) throws InterruptedException {
         BatonClient client = self.client();
         String path = self.path();
@@ -90,7 +93,7 @@ enum Holder {
             case COHORT_LOCK -> lock(CohortLock.of(Mutex.on(client, path), 3).acquireAsync(FOREVER), held);
             case SEMAPHORE -> lock(DistributedSemaphore.on(client, path, 1).acquireAsync(FOREVER), held);
             case LOCKED_TASK, MULTI_LOCKED_TASK -> {
-                // The second competitor wants the part that is the last to learn of a loss.
+                // The second competitor waits for the part of the multi-lock that is the last to learn of a loss.
                 FencedLock lock = this == MULTI_LOCKED_TASK && self.first()
                         ? MultiLock.of(List.of(Mutex.on(client, path + "/a"), Mutex.on(client, path + "/b")))
                         : Mutex.on(client, path + "/b");

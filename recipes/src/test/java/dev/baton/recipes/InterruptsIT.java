@@ -221,7 +221,10 @@ class InterruptsIT extends RecipeSuite {
         assertWaitsDespiteInterrupt(() -> job.close(LIMIT), finish);
     }
 
-    /** Checks that closing blocks until the running work may finish, and that it keeps the interrupt flag. */
+    /**
+     * Checks that closing blocks until the running task is allowed to finish, and that it preserves the interrupt
+     * status.
+     */
     private void assertWaitsDespiteInterrupt(Runnable close, CompletableFuture<Void> finish) throws Exception {
         CompletableFuture<String> outcome = new CompletableFuture<>();
         Thread closer = new Thread(() -> {
@@ -303,7 +306,7 @@ class InterruptsIT extends RecipeSuite {
         await().atMost(LIMIT).until(() -> flags.size() == 1);
 
         store.publish(update);
-        store.current(); // its reply follows the subscriber's read of the new version
+        store.current(); // This call's reply arrives after the subscriber has read the new version.
         store.current();
         secondIsQueued.complete(null);
 

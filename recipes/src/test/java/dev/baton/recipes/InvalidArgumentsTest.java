@@ -104,11 +104,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class InvalidArgumentsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** Numbers that may be negative. The version of a znode wraps around. */
+    /** Numeric parameters that may be negative. Znode versions wrap around. */
     private static final Set<String> SIGNED =
             Set.of("version", "newVersion", "newFromVersion", "delta", "value", "expected");
 
-    /** Texts that may be empty. */
+    /** String parameters that may be empty. */
     private static final Set<String> FREE_TEXT = Set.of(
             "password",
             "value",
@@ -330,7 +330,8 @@ class InvalidArgumentsTest {
     private void checkMethods(Class<?> type, @Nullable Object receiver) throws IllegalAccessException {
         for (Method method : type.getMethods()) {
             boolean callable = receiver != null || Modifier.isStatic(method.getModifiers());
-            // A blocking method calls its twin, and callbacks such as onNext are not called by applications.
+            // Skip blocking methods that delegate to an asynchronous variant, and callbacks such as onNext, which
+            // applications do not call.
             boolean skipped = method.getName().matches("equals|compareTo|on(Next|Error|Subscribe)")
                     || Arrays.stream(type.getMethods())
                             .anyMatch(other -> other.getName().equals(method.getName() + "Async"));

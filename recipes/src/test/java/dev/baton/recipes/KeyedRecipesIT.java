@@ -95,7 +95,7 @@ class KeyedRecipesIT extends RecipeSuite {
 
         private final int roundTrips;
 
-        @SuppressWarnings("ImmutableEnumChecker") // a function without state
+        @SuppressWarnings("ImmutableEnumChecker") // the function field is stateless
         private final Acquire acquire;
 
         Kind(int roundTrips, Acquire acquire) {
@@ -218,7 +218,7 @@ class KeyedRecipesIT extends RecipeSuite {
 
         operator.create(path + "/fixed", null);
         for (String name : List.of(path + "/new", path + "/fixed")) {
-            // A stall of the machine can make the previous use too old to count.
+            // If the machine stalls, the previous use can be too old to count, so retry.
             await().atMost(LIMIT).pollDelay(Duration.ZERO).untilAsserted(() -> {
                 useOnce(client, name);
                 requests.take();
@@ -232,7 +232,7 @@ class KeyedRecipesIT extends RecipeSuite {
     @MethodSource(SERVERS)
     void aClientThatIsNewToASemaphoreNeitherOvertakesNorBlocksTheQueue(ServerProduct product) throws Exception {
         BatonClient operator = operator(product);
-        // Stands for an earlier caller that has not created its permit yet.
+        // Simulates an earlier caller that has not created its permit yet.
         LockHandle head = Mutex.on(operator, path + "/locks").acquire(LIMIT);
 
         CompletableFuture<LockHandle> newcomer =
@@ -338,7 +338,7 @@ class KeyedRecipesIT extends RecipeSuite {
             kind.acquire.at(client, "/" + kind).release();
             kind.acquire.at(client.namespace("/namespace"), "/" + kind).release();
         }
-        for (int i = 0; i < 150; i++) { // more than one batch
+        for (int i = 0; i < 150; i++) { // enough names for more than one cleanup batch
             Mutex.on(client, "/orders/" + i).acquire(LIMIT).release();
         }
         try (LeaderLatch latch = LeaderLatch.on(client, "/election").start()) {
@@ -411,7 +411,7 @@ class KeyedRecipesIT extends RecipeSuite {
         link.loseReply(1);
         assertThatThrownBy(() -> useOnce(unlucky, "/reply-lost")).isInstanceOf(IllegalArgumentException.class);
 
-        // The client deletes in order, so it has decided about all the others when this one is gone.
+        // The client deletes parents in order, so once this one is gone it has dealt with all the others.
         useOnce(client, path + "/last");
         awaitLeft(
                 operator,
@@ -455,7 +455,7 @@ class KeyedRecipesIT extends RecipeSuite {
                     .isNotEmpty();
         }
 
-        // Neither a znode of the recipe nor one whose ACL allows no children gets such a child.
+        // The counter creates no marker child below a znode that it created itself, or whose ACL forbids children.
         client.create(path + "/given", null, CreateOptions.DEFAULT.withAcl(anyoneMay(Perms.READ | Perms.WRITE)));
         for (String name : List.of("/given", "/own")) {
             DistributedCounter counter = DistributedCounter.on(client, path + name);
@@ -489,7 +489,7 @@ class KeyedRecipesIT extends RecipeSuite {
     @MethodSource(SERVERS)
     void aClosingClientRemovesItsParents(ServerProduct product) {
         BatonClient operator = operator(product);
-        // The client spends only a short time on this, which a stall of the machine can use up.
+        // The client spends only a short time on this cleanup, which a stalled machine can use up, so retry.
         await().atMost(LIMIT).pollDelay(Duration.ZERO).untilAsserted(() -> {
             String name = path + "/" + UUID.randomUUID();
             try (BatonClient client = client(product)) {

@@ -99,7 +99,9 @@ class LeaseRenewalIT extends RecipeSuite {
         assertThat(admin.lastZxid() - zxid).as("writes").isBetween(2L, 2 * thirds);
     }
 
-    /** One write per lock would delay the renewals for so long that the locks are suspended again, without end. */
+    /**
+     * With one write per lock, lease renewals would be delayed so long that the locks would be suspended over and over.
+     */
     @ParameterizedTest
     @OnBackEnds(calm = true)
     void suspendedLocksShareTheWritesThatConfirmThem(BackEnd kind) throws Exception {

@@ -162,7 +162,9 @@ class ListenerErrorsIT extends RecipeSuite {
         assertThat(member.held()).isEmpty();
     }
 
-    /** All recipes create znodes. A failed creation must reach the caller, who can then try again. */
+    /**
+     * Every recipe creates znodes. If the ACL provider throws, the failure must reach the caller, who can then retry.
+     */
     @ParameterizedTest
     @OnBackEnds
     void aProviderOfAclsThatThrowsFailsWhoeverMakesANode(BackEnd kind) throws Exception {

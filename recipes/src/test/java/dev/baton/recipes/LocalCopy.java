@@ -167,7 +167,7 @@ enum LocalCopy {
         }
     }
 
-    /** Opens a copy of each kind. */
+    /** Opens one local copy of each kind. */
     static Map<LocalCopy, Callable<Object>> openAll(BatonClient client, String root) {
         Map<LocalCopy, Callable<Object>> copies = new EnumMap<>(LocalCopy.class);
         for (LocalCopy kind : values()) {

@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Each recipe creates the path of the connect string if it does not exist yet. */
+/** Tests that each recipe creates the connect string's chroot if it does not exist yet. */
 class MissingChrootIT extends RecipeSuite {
     @FunctionalInterface
     private interface Use {

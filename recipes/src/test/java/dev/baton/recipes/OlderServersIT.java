@@ -42,8 +42,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The client on servers that lack features. The tests with a back end matter most when {@code .ci/test-zookeeper} runs
- * them against an old release.
+ * Tests the client against servers that lack features. The tests that take a back end matter most when
+ * {@code .ci/test-zookeeper} runs them against an old release.
  */
 class OlderServersIT extends RecipeSuite {
     /** Unloading a second copy of Netty unregisters the native methods of the first one, which breaks all other tests. */
@@ -181,7 +181,7 @@ class OlderServersIT extends RecipeSuite {
     @Test
     @Tag("extended")
     void withoutMultiReadTheClientStillDeletesTheParentsOfItsLocks() throws Exception {
-        // Without containers, the server cannot remove the parent in the client's place.
+        // Without container support, the server cannot remove the parent, so the client has to.
         var noContainers = closing(new ClosingProxy(RealBackEnd.BATON.oneMember(), OpCode.CREATE_CONTAINER, true));
         BatonClient client = client(closing(new ClosingProxy(noContainers.connectString(), OpCode.MULTI_READ, true)));
 

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The common tools of the recipe suites: clients of both libraries, links that can break, and a separate path for each
- * test. All of them close after the test.
+ * Base class of the recipe suites. Provides Baton and Curator clients, links that can be broken, and a separate path
+ * for each test, and closes all of them after the test.
  */
 @Timeout(180)
 public abstract class RecipeSuite {
@@ -40,8 +40,8 @@ public abstract class RecipeSuite {
     protected static final Duration LONG_SESSION = Duration.ofSeconds(30);
 
     /**
-     * The timeout for a session that a test lets time out. A stall of the machine can expire it early, so such a test
-     * needs {@code @Tag("extended")}. The gate then runs it only in the simulator.
+     * The session timeout for tests that let a session time out. A stalled machine can expire such a session early, so
+     * these tests need {@code @Tag("extended")}. The default build then runs them only in the simulator.
      */
     protected static final Duration SHORT_SESSION = Duration.ofSeconds(4);
 
@@ -81,9 +81,7 @@ public abstract class RecipeSuite {
         assertHeld(lock::state, lock::isHeld);
     }
 
-    /**
-     * Checks that the client can prove that it holds the lock. It waits only if the connection is broken for a moment.
-     */
+    /** Asserts that the client holds the lock with a valid lease, waiting only if the connection is briefly down. */
     private static void assertHeld(Supplier<LockState> state, BooleanSupplier isHeld) {
         if (!isHeld.getAsBoolean()) {
             assertThat(state.get()).isIn(LockState.HELD, LockState.SUSPENDED);
@@ -138,7 +136,7 @@ public abstract class RecipeSuite {
         return link;
     }
 
-    /** Returns a client with a separate connection, which only checks the results. */
+    /** Returns a client with its own connection, for checking results. */
     protected final BatonClient observer(BackEnd on) {
         if (observer == null) {
             observer = client(on);

@@ -46,7 +46,7 @@ class RefusedUpdatesIT extends RecipeSuite {
         assertThat(text(get(observer(kind).getDataAsync(path + "/m")).data())).isEqualTo("two");
     }
 
-    /** The next update starts with the existing data, not with the rejected data. */
+    /** The next update is based on the existing data, not on the rejected data. */
     @ParameterizedTest
     @OnBackEnds
     void anInstanceIsAsBeforeAfterARefusal(BackEnd kind) throws Exception {

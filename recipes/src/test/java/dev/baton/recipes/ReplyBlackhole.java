@@ -7,7 +7,7 @@ import dev.baton.testing.FaultProxy.Direction;
 import dev.baton.wire.op.OpCode;
 import java.util.concurrent.CompletableFuture;
 
-/** Holds back all replies to a client, from the first request of one kind on. */
+/** Holds back all replies to a client, starting with the first request of a given type. */
 public final class ReplyBlackhole implements RequestListener {
     private final FaultProxy link;
     private final OpCode request;
@@ -27,7 +27,7 @@ public final class ReplyBlackhole implements RequestListener {
 
     @Override
     public void onEnd(String operation, String path, long elapsedNanos, BatonException error) {
-        // only the start of a request matters
+        // Only the start of a request matters to this listener.
     }
 
     /** Resumes delivering replies, and stops holding them back. */

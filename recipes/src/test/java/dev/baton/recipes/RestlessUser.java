@@ -19,7 +19,7 @@ final class RestlessUser {
     private final AtomicLong callbacks = new AtomicLong();
     private final Set<String> libraryThreads = Collections.synchronizedSet(new TreeSet<>());
 
-    /** A callback. The client is the one that calls it. */
+    /** Runs one misbehaving callback on behalf of the given client. */
     void callback(BatonClient client) {
         callbacks.incrementAndGet();
         String thread = Thread.currentThread().getName();
@@ -36,17 +36,17 @@ final class RestlessUser {
             }
             case 10, 11 -> callAndWait(client);
             default -> {
-                // a callback as it should be
+                // In the remaining cases the callback behaves well.
             }
         }
     }
 
-    /** The client refuses such a call on its callback thread. Other threads may make it. */
+    /** Makes a blocking call, which the client rejects on its callback thread but allows on other threads. */
     private static void callAndWait(BatonClient client) {
         try {
             client.getData("/");
         } catch (RequestInterruptedException e) {
-            // the test is over, and the flag is still set
+            // The test is over, and the interrupt status is still set.
         }
     }
 
@@ -58,7 +58,7 @@ final class RestlessUser {
         }
     }
 
-    /** Ends all callbacks that block, and lets later ones pass. */
+    /** Releases all blocked callbacks, and keeps later ones from blocking. */
     void rest() {
         over.countDown();
     }

@@ -131,7 +131,8 @@ class RestoredDataIT extends RecipeSuite {
 
         BatonClient client = closing(BatonClient.connect(options));
 
-        // The other server opens a session before it sees the name, so the first request can lose that session.
+        // The wrong ensemble opens a session before it checks the ensemble name, so the first request can fail with an
+        // expired session.
         var firstAnswer = await().atMost(LIMIT)
                 .ignoreException(SessionExpiredException.class)
                 .until(() -> client.exists("/orders"), answer -> true);

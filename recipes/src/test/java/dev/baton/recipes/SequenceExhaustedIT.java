@@ -30,7 +30,7 @@ import org.apache.zookeeper.server.persistence.FileSnap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests recipes below znodes whose sequence counters are at the end of their range. */
+/** Tests recipes below znodes whose sequence counters are about to overflow. */
 class SequenceExhaustedIT extends RecipeSuite {
     private static final int LAST = Integer.MAX_VALUE;
 

@@ -78,7 +78,7 @@ class SharedJarsIT extends RecipeSuite {
 
     private Reference<ClassLoader> deployAndClose(Feature feature) throws Exception {
         Deployment deployment = deploy(feature.name(), feature);
-        // Another application keeps any shared thread running that this one has started.
+        // A second application keeps alive any shared thread that the first one has started.
         closing(Mutex.on(client(RealBackEnd.BATON), path + "/other-" + feature).acquire(LIMIT));
         deployment.client().close();
         return deployment.loader();
@@ -96,7 +96,10 @@ class SharedJarsIT extends RecipeSuite {
         Reference.reachabilityFence(client);
     }
 
-    /** Netty keeps the exception that says why there is no native transport, and with it the classes on its stack. */
+    /**
+     * Netty retains the exception that explains why no native transport is available, and with it the classes in its
+     * stack trace.
+     */
     @Test
     void theApplicationThatInitializesTheSharedJarsCanBeUnloaded() throws Exception {
         List<URL> jars = new ArrayList<>();

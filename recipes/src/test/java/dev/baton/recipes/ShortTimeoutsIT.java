@@ -35,7 +35,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** A timeout limits the wait for other participants, so a tiny one succeeds wherever there is nobody to wait for. */
+/**
+ * A timeout limits only the wait for other participants, so a call with a tiny timeout succeeds if there is nobody to
+ * wait for.
+ */
 class ShortTimeoutsIT extends RecipeSuite {
     private static final Duration TINY = Duration.ofNanos(1);
 
@@ -113,7 +116,7 @@ class ShortTimeoutsIT extends RecipeSuite {
         T at(String path) throws Exception;
     }
 
-    /** Repeats a failed attempt only if it took longer than a call waits for replies, as it can on a busy machine. */
+    /** Retries a failed attempt only if it took longer than the reply timeout, which can happen on a busy machine. */
     private static <T> T unlessStalled(BatonClient client, String path, Predicate<T> succeeded, Attempt<T> attempt)
             throws Exception {
         for (int i = 1; ; i++) {
@@ -164,7 +167,7 @@ class ShortTimeoutsIT extends RecipeSuite {
                         .poll(TINY))
                 .isEmpty();
 
-        if (kind.isSimulated()) { // only virtual time allows an upper bound
+        if (kind.isSimulated()) { // an upper bound is reliable only in virtual time
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(2));
         }
         awaitChildren(kind, path + "/mutex", 1);

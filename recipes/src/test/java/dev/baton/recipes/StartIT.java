@@ -23,7 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests that {@code on} sends no request, and that the first use does the same as {@code start}. */
+/** Tests that {@code on} sends no request, and that a recipe's first use starts it just as {@code start} does. */
 class StartIT extends RecipeSuite {
     @ParameterizedTest
     @EnumSource(value = RealBackEnd.class, names = "BATON")

@@ -54,7 +54,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** What the recipes promise while the event loop or the callback thread is stuck, and about the order of calls. */
+/** Tests the recipes' guarantees while the event loop or the callback thread is stuck, and their ordering of calls. */
 class ThreadingIT extends RecipeSuite {
     private final CountDownLatch unblocked = new CountDownLatch(1);
 
@@ -206,7 +206,7 @@ class ThreadingIT extends RecipeSuite {
 
         link.heal();
         awaitAnswer(client);
-        for (int i = 0; i < 20; i++) { // more round trips than a reservation takes
+        for (int i = 0; i < 20; i++) { // wait for more round trips than a reservation takes
             client.sync("/");
         }
 
@@ -214,7 +214,7 @@ class ThreadingIT extends RecipeSuite {
         limiter.acquire(LIMIT);
     }
 
-    /** An interrupt closes the channel that its thread is using, and waits for that. */
+    /** Interrupting a thread closes the channel that it is using, and blocks until the channel is closed. */
     @ParameterizedTest
     @OnBackEnds(simulated = false, slow = true)
     void tasksAreNotInterruptedOnTheEventLoop(BackEnd on) throws Exception {
@@ -316,7 +316,7 @@ class ThreadingIT extends RecipeSuite {
             calls.add(queue.takeAsync(LIMIT));
             calls.add(limiter.acquireAsync(Duration.ofDays(1)));
         }
-        loopCpuNanos(client); // waits until the calls have started
+        loopCpuNanos(client); // waits until the event loop has started the calls
         calls.forEach(call -> call.cancel(false));
 
         // Work that is quadratic in the number of calls takes half a minute.
@@ -332,7 +332,7 @@ class ThreadingIT extends RecipeSuite {
         DistributedCountDownLatch latch = DistributedCountDownLatch.on(client, path, 1);
         List<CompletableFuture<Boolean>> waits =
                 Stream.generate(() -> latch.awaitAsync(LIMIT)).limit(2_000).toList();
-        for (int i = 0; i < 5; i++) { // until the waits have set their watches
+        for (int i = 0; i < 5; i++) { // give the waiting calls time to set their watches
             client.sync("/");
         }
         long before = loopCpuNanos(client);

@@ -35,7 +35,7 @@ import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** After a write without a reply, a call neither claims that it has changed nothing, nor applies its change twice. */
+/** After a write whose reply was lost, a call must neither claim that nothing changed nor apply its change twice. */
 class UnknownOutcomeIT extends RecipeSuite {
     private BatonClient connected(FaultProxy link) {
         BatonClient client = client(link, LONG_SESSION);
@@ -71,7 +71,7 @@ class UnknownOutcomeIT extends RecipeSuite {
         WorkQueue<String> direct = closing(WorkQueue.on(client(kind), path, DataCodec.utf8()));
         direct.put("a");
         WorkItem<String> item = WorkQueue.on(client, path, DataCodec.utf8()).take(LIMIT);
-        awaitAnswer(client); // so that no other write is in flight
+        awaitAnswer(client); // make sure that no other write is in flight
         CompletableFuture<Void> ack = withLostReply(link, item::ackAsync, () -> get(direct.sizeAsync()) == 0);
         cut(link, client);
         client.close();
@@ -116,7 +116,7 @@ class UnknownOutcomeIT extends RecipeSuite {
         ScheduledJob instance = closing(DistributedScheduler.on(client(kind), path, "instance")
                 .schedule(JobSpec.of("job", "0 3 29 2 *", ZoneOffset.UTC), run -> {}));
         instance.pause();
-        get(instance.closeAsync()); // so that it writes nothing meanwhile
+        get(instance.closeAsync()); // close the instance so that it writes nothing in the meantime
         String job = path + "/job";
         JobInspector operator = JobInspector.on(client(kind));
         FaultProxy link = link(kind);
@@ -132,7 +132,10 @@ class UnknownOutcomeIT extends RecipeSuite {
         assertThat(operator.status(job).paused()).isTrue();
     }
 
-    /** The test drops the delete, and applies it by hand after the client has found the item in its new session. */
+    /**
+     * A delete from an earlier session can arrive late. The test drops it, and applies it manually after the client has
+     * found the item in its new session.
+     */
     @ParameterizedTest
     @OnBackEnds(slow = true, simulated = false)
     @Tag("extended")

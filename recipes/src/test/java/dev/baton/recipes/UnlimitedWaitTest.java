@@ -54,7 +54,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The documented way to wait without a limit works for each wait, although it overflows a {@code long} of nanoseconds. */
+/**
+ * Tests that the documented way to wait indefinitely works for every blocking call, although the duration overflows a
+ * {@code long} of nanoseconds.
+ */
 @BatonTest
 @Timeout(120)
 class UnlimitedWaitTest {
@@ -82,7 +85,7 @@ class UnlimitedWaitTest {
                 .atMost(Duration.ofSeconds(60))
                 .until(() -> waiter.getState() != Thread.State.RUNNABLE);
         for (int i = 0; i < 10; i++) {
-            client.sync("/"); // the wait makes a request of its own in each round trip
+            client.sync("/"); // gives the waiter time for one more request
         }
         assertThat(result).isNotDone();
         release.close();

@@ -92,14 +92,14 @@ class UnreadableDataIT extends RecipeSuite {
         assertThat(get(view.ready()).members()).hasSize(1);
     }
 
-    /** The server sends no events for these znodes, so the copies have no other reason to read again. */
+    /** The server sends no events for these znodes, so only the new credentials can make the copies read them again. */
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void allCopiesFindWhatWasCreatedBeforeTheClientHadCredentials(BackEnd on) throws Exception {
         BatonClient owner = owner(on);
         BatonClient client = client(on);
         var copies = LocalCopy.openAll(client, path);
-        for (int i = 0; i < 3; i++) { // lets the copies set their watches and find nothing
+        for (int i = 0; i < 3; i++) { // give the copies time to set their watches and find nothing
             client.sync(path);
             copies.get(LocalCopy.NEAR_CACHE).call();
         }
@@ -195,7 +195,7 @@ class UnreadableDataIT extends RecipeSuite {
         client.addAuth(AuthInfo.digest("other", "secret")); // makes the semaphore read its limit again
         client.sync(path);
         var permit = semaphore.acquireAsync(LIMIT);
-        for (int i = 0; i < 20; i++) { // more round trips than an acquisition takes
+        for (int i = 0; i < 20; i++) { // wait for more round trips than an acquisition takes
             client.sync(path);
         }
 

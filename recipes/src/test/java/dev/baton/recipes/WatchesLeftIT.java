@@ -75,8 +75,8 @@ class WatchesLeftIT extends RecipeSuite {
     }
 
     /**
-     * A participant that was admitted has received all its events, so the client has no watches to remove and sends no
-     * request.
+     * A participant that acquired the lock has received all its events, so the client has no watches to remove and
+     * sends no request.
      */
     @ParameterizedTest
     @OnBackEnds

@@ -57,7 +57,7 @@ class CounterIT extends RecipeSuite {
         assertThat(reader.addAndGet(10)).isEqualTo(7);
     }
 
-    /** Another client changes the number that this client has cached. */
+    /** A counter must not act on its cached value, which another client may have changed. */
     @ParameterizedTest
     @OnBackEnds
     void aCachedNumberNeverDecidesAChange(BackEnd kind) throws Exception {
@@ -72,7 +72,9 @@ class CounterIT extends RecipeSuite {
         }
     }
 
-    /** Connections break during replies all the time. The reported changes and the number agree. */
+    /**
+     * Connections keep breaking in the middle of replies, yet the counter must equal the sum of the reported changes.
+     */
     @ParameterizedTest
     @OnBackEnds
     void eachReportedChangeWasMadeOnceWhileConnectionsBreak(BackEnd kind) throws Exception {
@@ -134,7 +136,7 @@ class CounterIT extends RecipeSuite {
         DistributedCounter ours = DistributedCounter.on(client(kind), path + "/long");
         assertThat(ours.addAndGet(5)).isEqualTo(5);
         var theirs = new DistributedAtomicLong(curator, path + "/long", new RetryNTimes(1_000, 2));
-        // its server can lag behind ours
+        // Sync first, since Curator's server can lag behind ours.
         curator.sync().forPath(path + "/long");
         assertThat(theirs.get().postValue()).isEqualTo(5);
         List<CompletableFuture<Long>> changes = new ArrayList<>();

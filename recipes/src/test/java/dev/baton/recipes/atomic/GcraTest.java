@@ -11,8 +11,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * Processes share a rate while the leader's time of day jumps. No process starves, and they exceed the rate only a
- * little.
+ * Tests processes that share a rate while the leader's wall clock jumps. No process may starve, and together they may
+ * exceed the rate only slightly.
  */
 class GcraTest {
     private static final long SECOND = 1_000_000;
@@ -21,14 +21,14 @@ class GcraTest {
     private static final DistributedRateLimiter.Rate RATE =
             DistributedRateLimiter.Rate.of(BURST, Duration.ofMillis(100L * BURST));
 
-    /** The leader's time of day is this value plus the offset. */
+    /** The leader's wall clock is this value plus the offset. */
     private long nowMicros = 1_700_000_000 * SECOND;
 
     private long aheadMicros;
     private NodeSnapshot node = NodeSnapshot.MISSING;
     private long given;
 
-    /** A process whose monotonic clock begins at any value. */
+    /** A process whose monotonic clock has an arbitrary origin. */
     private final class Process {
         final LeaderClock clock;
         final Gcra gcra;
@@ -77,7 +77,7 @@ class GcraTest {
         SplittableRandom random = new SplittableRandom(1);
         for (int round = 0; round < 40; round++) {
             aheadMicros = random.nextLong(-HOUR, HOUR);
-            // a new process does not know the earlier times
+            // Replace a process with a new one, which has not seen the earlier clock readings.
             processes.set(round % 3, new Process(random.nextLong(-HOUR, HOUR)));
             long before = given;
             long begun = nowMicros;
@@ -87,7 +87,7 @@ class GcraTest {
         }
     }
 
-    /** The writer used an old time, so the data say that all permits are used up for an hour. */
+    /** The writer used a stale clock reading, so the stored state claims that all permits are used up for an hour. */
     @Test
     void dataOfAWriterWithAnOldTimeAreCorrected() {
         Process old = new Process(0);

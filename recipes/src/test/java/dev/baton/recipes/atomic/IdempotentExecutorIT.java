@@ -82,7 +82,10 @@ class IdempotentExecutorIT extends RecipeSuite {
         assertThat(get(IdempotentExecutor.on(client, path).getResultAsync("k"))).isEmpty();
     }
 
-    /** The first result needs a parent znode, and the call times out before the client knows that it exists. */
+    /**
+     * Storing the first result needs a parent znode, and the call times out before the client learns that the parent
+     * exists.
+     */
     @ParameterizedTest
     @OnBackEnds
     void aResultWithoutAPlaceInTimeIsLate(BackEnd kind) throws Exception {
@@ -130,7 +133,7 @@ class IdempotentExecutorIT extends RecipeSuite {
         assertThat(executor.run("k", LIMIT, task).replayed()).isFalse();
     }
 
-    /** Apache's server disables znodes with a time to live by default. */
+    /** Apache's server disables TTL znodes by default. */
     @ParameterizedTest
     @MethodSource("dev.baton.testing.harness.ServerProduct#tested")
     void resultsStayWhereTheServerCannotForget(ServerProduct kind) throws Exception {

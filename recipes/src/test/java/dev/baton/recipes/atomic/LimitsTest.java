@@ -18,7 +18,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Each call fails at its own timeout, even if others have more time. The server in this test never replies. */
+/**
+ * Tests that each call fails at its own timeout, even if concurrent calls have longer ones. The server in this test
+ * never replies.
+ */
 class LimitsTest {
     private static final Duration LONG = Duration.ofMinutes(10);
     private static final Duration BRIEF = Duration.ofMillis(50);
@@ -50,7 +53,7 @@ class LimitsTest {
         BatchedNodeUpdater updater = new BatchedNodeUpdater(client, "/c");
         CompletableFuture<?> first = change(updater, BRIEF);
         CompletableFuture<?> patient = change(updater, LONG);
-        // this call can share a write with the patient one
+        // This call can share a write with the one that has the long timeout.
         CompletableFuture<?> brief = change(updater, BRIEF.multipliedBy(3));
         assertLate(first);
         assertLate(brief);

@@ -52,7 +52,7 @@ class BarrierIT extends RecipeSuite {
                 inTime(DistributedBarrier.on(client(kind), path).awaitAsync(LIMIT));
         CompletableFuture<Boolean> cancelled = barrier.awaitAsync(LIMIT);
         cancelled.cancel(false);
-        // events that do not open the barrier: a client sets it again, and changes the data (Curator GH-1290)
+        // Neither setting the barrier again nor changing its data may release the waiter (Curator GH-1290).
         for (int i = 0; i < 20; i++) {
             get(observer(kind).setDataAsync(path, bytes("still set " + i)));
         }
@@ -97,10 +97,10 @@ class BarrierIT extends RecipeSuite {
     void anArrivalIsRemovedWhenTheCallerEndsItsFuture(BackEnd kind) throws Exception {
         DistributedCyclicBarrier pair = DistributedCyclicBarrier.on(client(kind), path, 2);
         CompletableFuture<Long> call = pair.awaitAsync(LIMIT);
-        awaitWrites(kind, 1); // a call that is cancelled earlier does not arrive at all
+        awaitWrites(kind, 1); // wait for the arrival, since a call that is cancelled earlier never arrives
         call.orTimeout(1, TimeUnit.MILLISECONDS);
         assertThatThrownBy(() -> get(call)).hasCauseInstanceOf(TimeoutException.class);
-        awaitWrites(kind, 2); // it has arrived and left
+        awaitWrites(kind, 2); // the participant has arrived and withdrawn
         CompletableFuture<Long> ended = pair.awaitAsync(LIMIT);
         awaitWrites(kind, 3);
         ended.complete(7L);
@@ -129,7 +129,7 @@ class BarrierIT extends RecipeSuite {
         await().atMost(LIMIT).until(() -> System.nanoTime() - begun > 2 * SHORT.toNanos());
         link.heal();
         assertThatThrownBy(() -> get(call)).hasCauseInstanceOf(DeadlineExceededException.class);
-        get(observer(kind).syncAsync(path)); // the observer can use another member
+        get(observer(kind).syncAsync(path)); // sync, since the observing client may use another member
         assertThat(text(get(observer(kind).getDataAsync(path)).data())).isEqualTo("0 -");
     }
 
@@ -244,7 +244,7 @@ class BarrierIT extends RecipeSuite {
     }
 
     /**
-     * A latch without a count stays closed when clients count it down: without a znode, and with one that has no data.
+     * Counting down a latch whose count was never set does not open it, whether its znode is missing or has no data.
      */
     @ParameterizedTest
     @OnBackEnds
@@ -295,7 +295,10 @@ class BarrierIT extends RecipeSuite {
         awaitChildren(kind, path, 0);
     }
 
-    /** Some members see all others, the rest wait for the ready znode, and no member stays to create it. */
+    /**
+     * Some members see all the others while the rest wait for the ready znode, and no member stays long enough to
+     * create it.
+     */
     @ParameterizedTest
     @OnBackEnds
     void othersCanEnterAfterAMemberHasLeftAtOnce(BackEnd kind) throws Exception {
@@ -316,7 +319,7 @@ class BarrierIT extends RecipeSuite {
         }
     }
 
-    /** This happens at the end of a try-with-resources block. */
+    /** A try-with-resources block closes the entry in the same way. */
     @ParameterizedTest
     @OnBackEnds
     void closeDuringLeaveLeavesNoZnode(BackEnd kind) throws Exception {
@@ -356,7 +359,7 @@ class BarrierIT extends RecipeSuite {
         assertThat(get(first).fencingToken()).isNotEqualTo(get(second).fencingToken());
     }
 
-    /** A slow member creates the ready znode for earlier members. It does not admit later ones. */
+    /** A slow member creates the ready znode for an earlier group of members, which must not admit later ones. */
     @ParameterizedTest
     @OnBackEnds
     void aLateReadyZnodeAdmitsNoLaterMember(BackEnd kind) throws Exception {
@@ -393,7 +396,8 @@ class BarrierIT extends RecipeSuite {
     }
 
     /**
-     * The last member's announcement takes longer than the request timeout, and no other member can make it instead.
+     * The last member's create of the ready znode takes longer than the request timeout, and no other member can create
+     * it instead.
      */
     @ParameterizedTest
     @OnBackEnds(slow = true)
@@ -423,7 +427,7 @@ class BarrierIT extends RecipeSuite {
 
         @Override
         public void onEnd(String operation, String node, long elapsedNanos, BatonException error) {
-            // onStart returns the completion callback
+            // Unused, since onStart returns the completion callback.
         }
 
         @Override
@@ -454,13 +458,13 @@ class BarrierIT extends RecipeSuite {
      * next round.
      */
     @ParameterizedTest
-    @OnBackEnds(simulated = false) // the listener checks the sent requests
+    @OnBackEnds(simulated = false) // the test inspects the requests on the wire
     void aSlowMemberDoesNotRemoveTheReadyZnodeOfTheNextRound(BackEnd kind) throws Exception {
         TrafficRecorder recorder = new TrafficRecorder();
         FaultProxy slow = closing(FaultProxy.to(kind.oneMember(), recorder));
         FaultProxy deaf = link(kind);
         CreateOptions ephemeral = CreateOptions.of(CreateMode.EPHEMERAL).withParents();
-        // the last name, so another member removes the ready znode
+        // This name sorts last, so another member removes the ready znode.
         get(observer(kind).createAsync(path + "/zzz", bytes(""), ephemeral));
         DoubleBarrierEntry straggler = get(
                 DistributedDoubleBarrier.on(client(slow, LONG_SESSION), path, 2).enterAsync(LIMIT));
@@ -470,7 +474,7 @@ class BarrierIT extends RecipeSuite {
         awaitChildren(kind, path, 2);
         get(observer(kind).deleteAsync(path + "/zzz"));
         await("its look").atMost(LIMIT).pollInterval(Duration.ofMillis(5)).until(() -> looksBehindItsWatch(recorder));
-        // it sees no members, and its removal is late
+        // The slow member sees no other members, and its removal of the ready znode is delayed.
         slow.hold(Direction.TO_SERVER);
 
         BatonClient waiter = client(deaf, LONG_SESSION);
@@ -488,7 +492,7 @@ class BarrierIT extends RecipeSuite {
         get(first);
     }
 
-    /** The connection is broken for longer than the timeout of a request. */
+    /** Leaving must succeed even if the connection is down for longer than the request timeout. */
     @ParameterizedTest
     @OnBackEnds
     void leaveSurvivesRequestsThatTimeOut(BackEnd kind) throws Exception {

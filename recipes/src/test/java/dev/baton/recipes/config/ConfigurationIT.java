@@ -205,7 +205,7 @@ class ConfigurationIT extends RecipeSuite {
         assertThat(get(store.versionNumbersAsync())).containsExactly(1L, 2L);
     }
 
-    /** Another client publishes a version before each attempt. */
+    /** Another client publishes a version before each attempt, so the publication never succeeds and must time out. */
     @ParameterizedTest
     @OnBackEnds
     void aPublicationWithoutASuccessfulAttemptEndsWithItsTimeout(BackEnd kind) throws Exception {
@@ -221,7 +221,7 @@ class ConfigurationIT extends RecipeSuite {
         assertThat(get(faster.currentAsync()).values()).doesNotContainKey("a");
     }
 
-    /** For example, a codec can quote its whole input in the message of an exception. */
+    /** A codec might, for example, quote its whole input in an exception message. */
     @ParameterizedTest
     @OnBackEnds
     void anErrorWithALongMessageIsReported(BackEnd kind) throws Exception {
@@ -236,7 +236,7 @@ class ConfigurationIT extends RecipeSuite {
         assertThat(result.reason()).startsWith("failed instances: 1, first i: java.lang.IllegalArgumentException: xxx");
     }
 
-    /** A typed view keeps its value and reports the failure. */
+    /** After an invalid version, a typed view keeps its previous value and reports the failure. */
     @ParameterizedTest
     @OnBackEnds
     void aTypedViewKeepsTheLastValidValue(BackEnd kind) throws Exception {

@@ -112,7 +112,7 @@ class RolloutIT extends RecipeSuite {
         ConfigVersion first = store.publish(update("one"));
         assertThat(get(store.awaitAppliedAsync(first.number(), 1, LIMIT)).isApplied(1))
                 .isTrue();
-        // a percentage of a few instances is sometimes empty
+        // With so few instances, a percentage sometimes selects none.
         RolloutPlan plan = RolloutPlan.percentages(LIMIT, 30, 60, 100)
                 .withEmptyAudienceAllowed(true)
                 .withSoakTime(Duration.ofMillis(20));
@@ -148,7 +148,7 @@ class RolloutIT extends RecipeSuite {
         assertThat(get(store.currentAsync())).isEqualTo(good.version());
     }
 
-    /** The version kills its first instance. */
+    /** The new version crashes the first instance that applies it. */
     @ParameterizedTest
     @OnBackEnds
     void aVersionThatKillsItsInstancesIsRolledBack(BackEnd kind) throws Exception {
@@ -174,7 +174,7 @@ class RolloutIT extends RecipeSuite {
         assertThat(other.applied()).isEqualTo(first);
     }
 
-    /** The label has a typing error, so no instance sees the version. */
+    /** The label is misspelled, so no instance sees the version. */
     @ParameterizedTest
     @OnBackEnds
     void aStepWithoutInstancesSucceedsOnlyIfThePlanAllowsIt(BackEnd kind) throws Exception {
@@ -193,7 +193,7 @@ class RolloutIT extends RecipeSuite {
         assertThat(passed.lastAcknowledgements().applied()).hasSize(1);
     }
 
-    /** The file has the last version that the instance could apply. */
+    /** The local file holds the last version that the instance applied successfully. */
     @ParameterizedTest
     @OnBackEnds
     void aSubscriberWithoutAConnectionAppliesTheVersionOfItsFile(BackEnd kind) throws Exception {
@@ -255,7 +255,10 @@ class RolloutIT extends RecipeSuite {
         assertThat(get(store.currentAsync())).isEqualTo(first);
     }
 
-    /** The instance never vanishes, because each new process replaces the acknowledgement of the one before. */
+    /**
+     * The version makes an instance restart. The instance never vanishes, because each new process replaces its
+     * predecessor's acknowledgement.
+     */
     @ParameterizedTest
     @OnBackEnds(calm = true, slow = true)
     @Tag("extended")

@@ -17,8 +17,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@link RolloutProgress} and {@link RolloutMachine} together: a roll-out does not continue because instances with the
- * version have vanished.
+ * Tests {@link RolloutProgress} together with {@link RolloutMachine}: a rollout must not advance just because instances
+ * that got the version have vanished.
  */
 class RolloutProgressTest {
     private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
@@ -70,7 +70,9 @@ class RolloutProgressTest {
         assertThat(progress.count(Audience.ALL, acks())).isEqualTo(new RolloutProgress.Count(1, 0, 0, List.of("a")));
     }
 
-    /** The only canary dies of the version. No step follows, however often the others report. */
+    /**
+     * The new version crashes the only canary. The rollout must not advance, however often the other instances report.
+     */
     @Test
     void aVersionThatKillsTheCanaryIsRolledBack() {
         RolloutPlan plan = RolloutPlan.percentages(Duration.ofMinutes(1), 100, 100);
@@ -88,7 +90,7 @@ class RolloutProgressTest {
         assertThat(acts).containsExactly(Act.STAGE, Act.ROLL_BACK);
     }
 
-    /** Instances apply, fail, vanish and return at random. */
+    /** Instances randomly apply the version, fail, vanish and return. */
     @Test
     void aStepNeedsEnoughOfAllInstancesThatWereEverInTheAudience() {
         int promoted = 0;
@@ -136,7 +138,7 @@ class RolloutProgressTest {
                 acts.clear();
                 machine.counted(count.audience(), count.applied(), count.failed());
                 if (acts.contains(Act.STAGE) || acts.contains(Act.PROMOTE)) {
-                    // audiences grow, so all instances that were seen are in this one
+                    // Audiences only grow, so every instance seen so far belongs to the current one.
                     assertThat(seen).as("seed %d", seed).isNotEmpty();
                     assertThat((double) applied)
                             .as("seed %d", seed)

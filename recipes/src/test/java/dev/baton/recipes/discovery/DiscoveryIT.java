@@ -87,7 +87,7 @@ class DiscoveryIT extends RecipeSuite {
         assertThatThrownBy(() -> get(mine.setStateAsync(InstanceState.UP))).isInstanceOf(CancellationException.class);
     }
 
-    /** An update is one write, so a view always has the instance. */
+    /** An update is a single write, so the instance never disappears from a view. */
     @ParameterizedTest
     @OnBackEnds
     void anUpdateLeavesNoGap(BackEnd kind) throws Exception {
@@ -364,7 +364,7 @@ class DiscoveryIT extends RecipeSuite {
         awaitUp(view, "new");
     }
 
-    /** With the defaults, one of four instances does not become a suspect. */
+    /** With the default options, losing one of four instances would not make it a suspect. */
     @ParameterizedTest
     @OnBackEnds
     void theOptionsDecideWhenInstancesBecomeSuspects(BackEnd kind) throws Exception {
@@ -392,7 +392,8 @@ class DiscoveryIT extends RecipeSuite {
     }
 
     /**
-     * This holds whether or not the instance was draining, and whether or not its owner waits for the close to finish.
+     * A closed instance never becomes a suspect, whether or not it was draining, and whether or not its owner waits for
+     * the close to finish.
      */
     @ParameterizedTest
     @OnBackEnds

@@ -17,7 +17,7 @@ class HealthStatusTest {
 
     @Test
     void aGoodResultIsValidUntilItExpiresOrABadOneFollows() {
-        long start = Long.MAX_VALUE - 5; // the clock can overflow
+        long start = Long.MAX_VALUE - 5; // start close to an overflow of the clock
         HealthStatus status = new HealthStatus(VALID_NANOS);
         status.report(true, start);
         assertThat(status.isHealthy(start + VALID_NANOS - 1)).isTrue();

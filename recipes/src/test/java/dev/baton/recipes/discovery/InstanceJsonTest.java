@@ -38,7 +38,7 @@ class InstanceJsonTest {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** The JSON is as Curator documents it, with a member of a later version. */
+    /** The JSON follows Curator's documented format, plus a field from a later version. */
     @Test
     void readsCuratorsForm() throws IOException {
         ServiceInstance read = InstanceJson.read(

@@ -231,7 +231,7 @@ class LoadBalancerTest {
         assertThat(calls(balancer, 10)).containsOnlyKeys("i2", "i3");
     }
 
-    /** The limit was kept when the instance was ejected, and no longer is after others have left. */
+    /** The ejection was within the limit at the time, but exceeds it once other instances have left. */
     @Test
     void anEjectedInstanceGetsCallsWhenNoOtherIsLeft() {
         for (double fraction : new double[] {0.5, 1}) {
@@ -300,7 +300,7 @@ class LoadBalancerTest {
         LoadBalancer balancer = balancer(LoadBalancingPolicy.sticky("k"), OutlierOptions.DEFAULT);
         for (int i = 0; i < 5; i++) {
             CompletableFuture<String> result = balancer.callAsync(instance -> new CompletableFuture<String>());
-            result.completeExceptionally(new TimeoutException()); // as orTimeout does
+            result.completeExceptionally(new TimeoutException()); // the same as CompletableFuture.orTimeout does
         }
         assertThat(balancer.ejectedIds()).hasSize(1);
     }
@@ -318,7 +318,7 @@ class LoadBalancerTest {
         assertThat(balancer.ejectedIds()).isEmpty();
     }
 
-    /** A quick failure does not make an instance fast. */
+    /** Failing fast must not make an instance look fast. */
     @Test
     void powerOfTwoChoicesAvoidsAnInstanceThatFailsQuickly() {
         LoadBalancer balancer = balancer(LoadBalancingPolicy.powerOfTwoChoices(new Random(7)), OutlierOptions.OFF);
@@ -337,7 +337,7 @@ class LoadBalancerTest {
         assertThat(calls.getOrDefault("i0", 0)).isLessThan(20);
     }
 
-    /** Statistics expire. */
+    /** Latency statistics expire, so a slow instance gets another chance. */
     @Test
     void powerOfTwoChoicesTriesASlowInstanceAgainLater() {
         up = instances(2);
@@ -365,7 +365,9 @@ class LoadBalancerTest {
         assertThatThrownBy(() -> balancer.call(ServiceInstance::id)).isInstanceOf(NoInstanceException.class);
     }
 
-    /** When an instance dies, all its calls fail. That is one failure and not many in a row. */
+    /**
+     * When an instance dies, all its calls in flight fail. That counts as one failure, not as many consecutive ones.
+     */
     @Test
     void callsThatBeganBeforeAnEjectionDoNotExtendIt() {
         LoadBalancer balancer = balancer(LoadBalancingPolicy.roundRobin(), OutlierOptions.DEFAULT);
@@ -405,7 +407,7 @@ class LoadBalancerTest {
         }
     }
 
-    /** One other instance replaces it until the ejection ends. */
+    /** While an instance of the subset is ejected, one instance from outside the subset replaces it. */
     @Test
     void aSubsetGetsAllCallsUntilOneOfItsInstancesFails() {
         up = instances(10);

@@ -32,7 +32,7 @@ class MassExpiryGuardTest {
     void manyInstancesThatVanishTogetherBecomeSuspects() {
         List<ServiceInstance> ten = instances(10);
         guard.update(ten, Set.of(), 0);
-        // in three steps within the window, as sessions expire
+        // Instances vanish in three steps within the window, as their sessions expire.
         guard.update(ten.subList(0, 7), Set.of(), SECOND);
         guard.update(ten.subList(0, 5), Set.of(), 10 * SECOND);
         assertThat(guard.all()).hasSize(5);

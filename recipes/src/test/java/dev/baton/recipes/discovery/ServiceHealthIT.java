@@ -59,7 +59,7 @@ class ServiceHealthIT extends RecipeSuite {
         assertThatThrownBy(mine::passing).isInstanceOf(IllegalStateException.class);
     }
 
-    /** The last success expires, and a late success does not count. */
+    /** The last successful check expires, and a check that succeeds too late does not count. */
     @ParameterizedTest
     @OnBackEnds
     void anInstanceWhoseCheckHangsIsNotUp(BackEnd kind) throws Exception {
@@ -111,7 +111,7 @@ class ServiceHealthIT extends RecipeSuite {
         assertThatThrownBy(plain::passing).isInstanceOf(IllegalStateException.class);
     }
 
-    /** Another state lets the check decide again. */
+    /** Once the instance stops draining, the health check determines its state again. */
     @ParameterizedTest
     @OnBackEnds
     void drainingTakesPrecedenceOverTheCheck(BackEnd kind) throws Exception {
@@ -140,7 +140,7 @@ class ServiceHealthIT extends RecipeSuite {
         awaitState(view, InstanceState.UP);
     }
 
-    /** The health changes while there is no connection. */
+    /** The health changes while the client is disconnected, so the next session must publish it. */
     @ParameterizedTest
     @OnBackEnds
     void theNextSessionPublishesTheCurrentHealth(BackEnd kind) throws Exception {
@@ -162,7 +162,10 @@ class ServiceHealthIT extends RecipeSuite {
         awaitState(view, InstanceState.UP);
     }
 
-    /** The znode stays for the grace period. Without a connection it is deleted after the reconnection. */
+    /**
+     * A draining instance's znode stays for the grace period. If the client is disconnected by then, it is deleted
+     * after reconnecting.
+     */
     @ParameterizedTest
     @OnBackEnds
     void drainEndsTheRegistrationAfterTheGracePeriod(BackEnd kind) throws Exception {

@@ -28,7 +28,7 @@ class ServiceRegistrationTest {
         }
     }
 
-    /** The callback thread needs the instance too, when another client edits the znode. */
+    /** The callback thread also reads the instance when another client edits its znode. */
     @Test
     void otherThreadsCanReadTheInstanceWhileAnUpdateFunctionRuns() {
         try (BatonClient client = BatonClient.connect(NO_SERVER);

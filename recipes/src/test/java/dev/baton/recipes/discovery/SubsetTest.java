@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@link ServiceSnapshot#subset} chooses the part of a large service that one client uses. */
 class SubsetTest {
-    /** {@code -Dbaton.full=true} runs 400. */
+    /** The number of membership changes. {@code -Dbaton.full=true} raises it to 400. */
     private static final int CHANGES = Boolean.getBoolean("baton.full") ? 400 : 100;
 
     private static ServiceSnapshot services(Iterable<String> ids) {

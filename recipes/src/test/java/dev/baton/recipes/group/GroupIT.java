@@ -72,7 +72,6 @@ class GroupIT extends RecipeSuite {
         get(rival.joined());
     }
 
-    /** Views without data, and with short and long quiet periods. */
     @ParameterizedTest
     @OnBackEnds
     void viewsCanOmitDataAndWaitForQuietPeriods(BackEnd kind) throws Exception {
@@ -153,7 +152,7 @@ class GroupIT extends RecipeSuite {
                         .filter(member -> member.fencingToken() > token)
                         .isPresent());
         assertThat(dataOf(view)).isEqualTo("second");
-        // the server expires its session, and Curator recreates the znode
+        // Expire Curator's session, so that it recreates the znode.
         long second = view.snapshot().find("one").orElseThrow().fencingToken();
         kind.endSession(curator.getZookeeperClient().getZooKeeper().getSessionId());
         await().atMost(LIMIT)
@@ -263,7 +262,7 @@ class GroupIT extends RecipeSuite {
         assertThat(cold.ready()).isNotDone();
     }
 
-    /** The view asks again, and closing a view cancels {@code ready()}. */
+    /** The view retries a denied read, and closing a view cancels {@code ready()}. */
     @ParameterizedTest
     @OnBackEnds
     void aViewReadsTheConfigurationWhenTheServerAllowsItAgain(BackEnd kind) throws Exception {
@@ -274,7 +273,7 @@ class GroupIT extends RecipeSuite {
         get(client.syncAsync(current));
         ConfigView view = closing(ConfigStore.on(client, path).view());
         ConfigView closed = ConfigStore.on(client, path).view();
-        // this request follows those of the views
+        // This request is ordered after those of the views, so they have been denied by the time it returns.
         assertThatThrownBy(() -> get(client.getDataAsync(current))).hasCauseInstanceOf(NoAuthException.class);
         assertThat(view.ready()).isNotDone();
         closed.close();

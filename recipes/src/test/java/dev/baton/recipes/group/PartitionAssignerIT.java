@@ -27,7 +27,7 @@ class PartitionAssignerIT extends RecipeSuite {
     private static final List<String> PARTITIONS = List.of("p0", "p1", "p2", "p3", "p4", "p5");
     private static final Duration QUIET = Duration.ofMillis(150);
 
-    /** The owners of all partitions, and the errors in their order. */
+    /** Records the owner of each partition, and any violations in the order in which they occurred. */
     private static final class Board {
         final Map<String, String> owners = new ConcurrentHashMap<>();
         final Map<String, Long> tokens = new ConcurrentHashMap<>();
@@ -97,7 +97,7 @@ class PartitionAssignerIT extends RecipeSuite {
                 .atMost(LIMIT)
                 .until(() -> first.assignment().containsValue("b"));
         await("a must release three").atMost(LIMIT).until(() -> first.held().size() == 3);
-        // a's work has not finished, so b waits
+        // Member a has not finished its work, so member b must wait.
         assertThat(board.owners).isEqualTo(before);
         assertThat(second.held()).isEmpty();
         gate.complete(null);
@@ -111,7 +111,7 @@ class PartitionAssignerIT extends RecipeSuite {
         awaitChildren(kind, path + "/members", 0);
     }
 
-    /** The member cannot release its claims without a connection. */
+    /** A member cannot release its claims while it is disconnected, so closing it must wait. */
     @ParameterizedTest
     @OnBackEnds
     void closeCompletesWhenAllClaimsAreReleased(BackEnd kind) throws Exception {
@@ -132,7 +132,7 @@ class PartitionAssignerIT extends RecipeSuite {
         }
     }
 
-    /** The members continue their work. */
+    /** The members keep their partitions while the assignment is rewritten. */
     @ParameterizedTest
     @OnBackEnds
     void theLeaderWritesADeletedOrInvalidAssignmentAgain(BackEnd kind) throws Exception {

@@ -59,7 +59,7 @@ class PartitionMachineSimTest {
         final SortedMap<Integer, Long> tokens = new TreeMap<>();
         boolean there = true;
 
-        /** The tickets of claims that the machine must drop at some time. */
+        /** The ids of the claims that the machine must eventually drop. */
         final SortedSet<Integer> claims = new TreeSet<>();
 
         Member(String name) {
@@ -187,7 +187,7 @@ class PartitionMachineSimTest {
             }
         }
 
-        /** Ends the session of a member. The member learns of it later, and continues its work until then. */
+        /** Expires a member's session. The member learns of it later, and keeps working until then. */
         private void loseSession(Member member) {
             for (var entry : resources.entrySet()) {
                 for (Waiter waiter : List.copyOf(entry.getValue().queue)) {

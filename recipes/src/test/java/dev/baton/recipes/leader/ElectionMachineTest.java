@@ -37,7 +37,7 @@ class ElectionMachineTest {
         PAUSE
     }
 
-    /** A machine whose commands go into a list. */
+    /** A machine that records its commands in a list. */
     private static final class Recorder implements ElectionMachine.Commands {
         private final ElectionMachine machine = new ElectionMachine(this);
         private final List<Output> out = new ArrayList<>();
@@ -163,7 +163,10 @@ class ElectionMachineTest {
         assertThat(tell(Input.PAUSE_OVER)).containsExactly(Output.CONTEND);
     }
 
-    /** The rejection was in flight when the run was withdrawn, and no other input reports that the run is over. */
+    /**
+     * The rejection was already in flight when the attempt was withdrawn, and no other input reports that the attempt
+     * is over.
+     */
     @Test
     void takesPartAgainAfterALateRejection() {
         tell(Input.START);
@@ -177,8 +180,8 @@ class ElectionMachineTest {
     }
 
     /**
-     * Tests every order of inputs. No run begins while another one is alive. The machine announces and ends
-     * leaderships in turn. A healthy participant without a cooldown leads in the end.
+     * Tests every order of inputs. No attempt starts while another is active, leaderships are announced and ended
+     * alternately, and a healthy participant without a cooldown eventually leads.
      */
     @Test
     void everyOrderOfInputs() {
@@ -243,7 +246,7 @@ class ElectionMachineTest {
                 case COOLED_DOWN -> cooling = false;
                 case FINISHED, REFUSED -> {
                     if (announced) {
-                        // the loss is reported before the end of the run
+                        // The driver reports the loss before it reports that the attempt has finished.
                         tell(Input.LOST);
                     }
                     attempt = false;
@@ -253,7 +256,7 @@ class ElectionMachineTest {
                 case PAUSE_OVER -> pausing = false;
                 case STOP -> stopped = true;
                 case START, HEALTHY, UNHEALTHY, REVOCATION_REQUESTED -> {
-                    // the driver has no state for this
+                    // These inputs do not change the driver's state.
                 }
             }
             recorder.tell(input).forEach(this::execute);
@@ -285,7 +288,7 @@ class ElectionMachineTest {
             }
         }
 
-        /** Checks that the participant leads if it can, when nothing is under way any more. */
+        /** Checks that, once nothing is in flight, the participant leads if it is able to. */
         void settles() {
             tell(Input.START);
             tell(Input.HEALTHY);

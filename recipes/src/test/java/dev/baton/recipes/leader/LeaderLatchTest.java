@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class LeaderLatchTest {
-    /** No server has this address. */
+    /** An address at which no server listens. */
     private static final String NO_SERVER = "127.0.0.1:1";
 
     @Test

@@ -106,7 +106,7 @@ class LeaderTaskIT extends RecipeSuite {
                 revoked.complete(reason);
             }
         });
-        latch.resign(Duration.ofHours(1)); // no effect: it does not lead
+        latch.resign(Duration.ofHours(1)); // no effect, since it is not the leader
         latch.runWhileLeader(work);
         assertThat(get(work.begun)).isSameAs(get(elected));
         LeaderLatch next = nextInLine(kind);
@@ -178,7 +178,7 @@ class LeaderTaskIT extends RecipeSuite {
         CompletableFuture<Leadership> begun = new CompletableFuture<>();
         closing(LeaderLatch.on(client, path)).runWhileLeader(leadership -> {
             begun.complete(leadership);
-            new CountDownLatch(1).await(); // until the latch interrupts it
+            new CountDownLatch(1).await(); // block until the latch interrupts the task
         });
         Leadership leadership = get(begun);
         cut(link, client);
@@ -266,7 +266,7 @@ class LeaderTaskIT extends RecipeSuite {
         assertThat(work.begun).isNotDone();
     }
 
-    /** Otherwise an executor that is full for a moment would leave a leader without work. */
+    /** Otherwise a briefly saturated executor would leave a leader that never runs its task. */
     @ParameterizedTest
     @OnBackEnds(slow = true)
     void aRejectedTaskEndsTheLeadershipAndRunsLater(BackEnd kind) throws Exception {

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 
 /** Tests {@link LeaderLatch} and {@link LeaderView} on both servers, alone and together with Curator's clients. */
 class LeadershipIT extends RecipeSuite {
-    /** For tests that a system property can lengthen. */
+    /** The timeout for tests that a system property can make much longer. */
     private static final int LONG_VARIANT_SECONDS = 1_800;
 
     /** Records the calls of a listener, in order. */
@@ -65,7 +65,7 @@ class LeadershipIT extends RecipeSuite {
             return List.copyOf(entries);
         }
 
-        /** Returns the calls without suspensions, which can happen at any time. */
+        /** Returns the recorded calls except suspensions, which can happen at any time. */
         List<String> terms() {
             return entries().stream()
                     .filter(entry -> !entry.equals("suspended") && !entry.equals("resumed"))
@@ -120,7 +120,7 @@ class LeadershipIT extends RecipeSuite {
         assertThat(get(second.elected()).isHeld()).isTrue();
     }
 
-    /** The second resignation comes during the first cooldown, while a listener runs. */
+    /** The leader resigns a second time during the first cooldown, while a listener is running. */
     @ParameterizedTest
     @OnBackEnds(slow = true)
     void theLongerOfTwoCooldownsCounts(BackEnd kind) {
@@ -271,7 +271,7 @@ class LeadershipIT extends RecipeSuite {
         assertThat(latch.leadership()).contains(leadership);
         await().atMost(LIMIT)
                 .untilAsserted(() -> assertThat(diary.entries()).startsWith("elected", "suspended", "resumed"));
-        // there can be more suspensions in an ensemble whose connections also break without the test
+        // Ignore repeated calls: background faults in the ensemble can cause further suspensions.
         assertThat(diary.entries().stream().distinct()).containsExactly("elected", "suspended", "resumed");
         assertThat(diary.entries()).containsOnlyOnce("elected");
     }
@@ -308,7 +308,7 @@ class LeadershipIT extends RecipeSuite {
         assertThat(first.isLeader()).isFalse();
     }
 
-    /** Field reports CURATOR-644 and 645: two latches that reconnect all the time prevented each other from leading. */
+    /** Field reports CURATOR-644 and 645: two latches that kept reconnecting prevented each other from leading. */
     @ParameterizedTest
     @OnBackEnds
     @Timeout(LONG_VARIANT_SECONDS)
@@ -408,7 +408,7 @@ class LeadershipIT extends RecipeSuite {
         await().atMost(LIMIT).until(() -> !get(client.checkWatchesAsync(path, WatcherType.ANY)));
     }
 
-    /** The leader's address can change, which needs no election. */
+    /** The leader can publish a new address without an election. */
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void aViewSeesThePublishedValues(BackEnd kind) throws Exception {
@@ -515,7 +515,7 @@ class LeadershipIT extends RecipeSuite {
         assertThat(most.get()).isOne();
     }
 
-    /** Takes some time, so that the test would notice another leader. */
+    /** Leads for a while, so that the test would notice a second leader. */
     private static void turn(AtomicInteger leading, AtomicInteger most) {
         most.accumulateAndGet(leading.incrementAndGet(), Math::max);
         long until = System.nanoTime() + 5_000_000;

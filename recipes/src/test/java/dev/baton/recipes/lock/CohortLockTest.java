@@ -38,7 +38,7 @@ class CohortLockTest {
         }
     };
 
-    /** Without a limit for the timer such a member would never enter the queue. */
+    /** The timer's delay must be capped, or such a member would never enter the queue. */
     @Test
     void aMemberWithoutATimeoutEntersTheQueue() {
         CompletableFuture<LockHandle> patient =
@@ -49,7 +49,9 @@ class CohortLockTest {
         assertThat(patient).failsWithin(Duration.ofSeconds(60));
     }
 
-    /** The trace is user code. The other members must not wait for an acquisition that has failed. */
+    /**
+     * The trace is user code and may throw. The other members must not keep waiting for an acquisition that has failed.
+     */
     @Test
     void theNextMemberTriesAgainAfterALockThatThrows() {
         CohortLock cohort = CohortLock.of(noted, 1);
@@ -65,7 +67,7 @@ class CohortLockTest {
         }
     }
 
-    /** Any member's thread can begin the acquisition. */
+    /** The acquisition may be started on any member's thread, but must use the trace of the member that it is for. */
     @Test
     void eachMemberHasTheTraceOfItsOwnCall() throws IOException {
         List<String> tracedOn = new CopyOnWriteArrayList<>();

@@ -18,7 +18,7 @@ class CohortMachineTest {
     private final CohortMachine<Long> machine = new CohortMachine<>(
             2, new Recorder((command, member) -> out.add(member < 0 ? command : command + " " + member)));
 
-    /** Passes on the name of each command with its member, or with -1. */
+    /** Passes the name of each command to a consumer, together with its member or -1 if it has none. */
     private record Recorder(BiConsumer<String, Long> commands) implements CohortMachine.Commands<Long> {
         @Override
         public void acquire(Long first) {
@@ -100,7 +100,7 @@ class CohortMachineTest {
         assertThat(seen).hasSizeGreaterThan(100);
     }
 
-    /** Three members that join and leave once, and the remote lock. */
+    /** A model of three members that each join and leave once, and of the remote lock. */
     private static final class World {
         private final CohortMachine<Long> machine = new CohortMachine<>(1, new Recorder(this::execute));
         private final List<String> history = new ArrayList<>();

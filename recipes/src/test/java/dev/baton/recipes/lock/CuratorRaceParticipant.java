@@ -20,12 +20,12 @@ import org.apache.curator.framework.recipes.locks.Lease;
 import org.apache.curator.retry.RetryNTimes;
 import org.apache.zookeeper.data.Stat;
 
-/** Curator's participants for each layout that a race can use, with workarounds for known errors of Curator. */
+/** Curator's participants for each layout that a race can use, with workarounds for known Curator bugs. */
 final class CuratorRaceParticipant implements RaceParticipant {
     private static final int TRIES_MAX = 3;
     private static final BooleanSupplier NEVER_TOLD = () -> false;
 
-    /** Acquires with one recipe, and closes what the recipe has opened besides the client. */
+    /** Acquires a lock with one Curator recipe. Closing it releases the recipe's resources, but not the client. */
     private interface Recipe extends AutoCloseable {
         Held acquire() throws Exception;
 
@@ -161,7 +161,8 @@ final class CuratorRaceParticipant implements RaceParticipant {
     }
 
     /**
-     * Returns the session's znode below the path as the holder. If a fault has left more znodes, the oldest one holds.
+     * Returns the hold for the session's znode below the path. If a fault has left several znodes, the oldest one is
+     * the holder.
      */
     private static Held held(CuratorFramework client, String path, boolean alone, BooleanSupplier over, Release release)
             throws Exception {
@@ -181,7 +182,7 @@ final class CuratorRaceParticipant implements RaceParticipant {
         return new Held(token, node, alone, over, release);
     }
 
-    /** Reports that the znode did not exist when the participant read it. */
+    /** Thrown if the participant's znode no longer existed when it was read. */
     static final class NothingHeldException extends IllegalStateException {
         NothingHeldException() {
             super("acquired, but there is no node");
@@ -206,7 +207,7 @@ final class CuratorRaceParticipant implements RaceParticipant {
                     ? client.getZookeeperClient().getZooKeeper().getSessionId()
                     : 0;
         } catch (Exception e) {
-            return 0; // the value for a client without a session
+            return 0; // a client without a session has id 0
         }
     }
 
@@ -223,8 +224,8 @@ final class CuratorRaceParticipant implements RaceParticipant {
                 }
                 removeLeftovers();
             } catch (NothingHeldException e) {
-                // The znode can be missing, too: Curator's latch creates a new one after each break, even if it has
-                // just become the leader.
+                // The znode may also be missing: Curator's latch creates a new one after each disconnection, even if it
+                // has just become the leader.
                 if (tries == TRIES_MAX) {
                     throw e;
                 }

@@ -19,7 +19,9 @@ class DistributedSemaphoreTest {
         }
     }
 
-    /** The acquisition can enter the queue later, and on any thread. */
+    /**
+     * The trace must be captured by the call itself, since the acquisition can enter the queue later and on any thread.
+     */
     @Test
     void anAcquisitionReadsItsTraceOnce() throws IOException {
         AtomicInteger asked = new AtomicInteger();

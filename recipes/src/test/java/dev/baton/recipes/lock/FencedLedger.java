@@ -10,17 +10,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resource that a lock protects. It knows only fencing tokens.
+ * The resource that a lock protects. It sees only fencing tokens.
  *
- * <p>A new holder with a larger token displaces the holders that must not hold beside it. The ledger rejects displaced
- * holders and those with smaller tokens.
+ * <p>A new holder with a higher token displaces the holders that may not hold the lock at the same time. The ledger
+ * rejects writes from displaced holders and from those with lower tokens.
  *
- * <p>A limit above one is for semaphores. Exclusive holders and holders that share are for read-write locks.
- * Thread-safe.
+ * <p>A limit above one models a semaphore, and exclusive and shared holders model a read-write lock. This class is
+ * thread-safe.
  */
 final class FencedLedger {
     /**
-     * One turn of one holder.
+     * One acquisition by one holder.
      *
      * @param make the library of the holder's client
      * @param alone whether the holder excludes all others
@@ -45,14 +45,13 @@ final class FencedLedger {
     private Entry newestAlone = NOBODY;
     private int insideMax;
 
-    /** @param limit the maximum number of holders at a time */
+    /** @param limit the maximum number of concurrent holders */
     FencedLedger(int limit) {
         this.limit = limit;
     }
 
     /**
-     * Records the first write of a new holder. Returns null, or the newer entry because of which the ledger rejects the
-     * write.
+     * Records the first write of a new holder. Returns null, or the newer entry that causes the write to be rejected.
      */
     synchronized @Nullable Entry enter(Entry entry) {
         if (entry.token() <= newestAlone.token()) {
@@ -92,7 +91,7 @@ final class FencedLedger {
         return holders.size();
     }
 
-    /** Waits until another holder is present beside this one or has displaced it. Returns whether that happened. */
+    /** Waits until another holder has joined or displaced this one, and returns whether that happened. */
     synchronized boolean awaitOther(Entry entry, Duration atMost) throws InterruptedException {
         long until = System.nanoTime() + atMost.toNanos();
         while (inside.size() < 2 && !displacedBy.containsKey(entry.token())) {
@@ -105,7 +104,7 @@ final class FencedLedger {
         return true;
     }
 
-    /** Returns the largest number of holders at a time. */
+    /** Returns the highest number of concurrent holders so far. */
     synchronized int insideMax() {
         return insideMax;
     }

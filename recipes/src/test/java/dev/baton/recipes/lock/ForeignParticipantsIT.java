@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /**
- * Participants in kazoo's layout, which the test creates: {@code <32 hexadecimal digits>__lock__<number>}, and
- * {@code __rlock__} for readers.
+ * Tests locks against participants that the test creates in kazoo's layout:
+ * {@code <32 hexadecimal digits>__lock__<number>}, with {@code __rlock__} for readers.
  */
 class ForeignParticipantsIT extends RecipeSuite {
     private static final LockOptions SHARED = LockOptions.DEFAULT.withLayout(LockOptions.Layout.CURATOR_AND_KAZOO);
@@ -44,7 +44,7 @@ class ForeignParticipantsIT extends RecipeSuite {
         assertThat(ours).isNotDone();
         get(foreign.deleteAsync(first));
         LockHandle held = get(ours);
-        // by the number after the last label, as kazoo reads it, Baton's participant comes before kazoo's next one
+        // kazoo orders by the number after the last label, which must put Baton's participant before kazoo's next one.
         List<String> inOrder = QueuePosition.inOrder(children(kind, path));
         assertThat(held.path()).endsWith(inOrder.get(0));
         assertThat(last).endsWith(inOrder.get(1));
@@ -78,7 +78,7 @@ class ForeignParticipantsIT extends RecipeSuite {
         lock.writeLock().acquire(LIMIT).release();
     }
 
-    /** Such a znode is not a participant, and its owner never deletes it. */
+    /** A sequential znode of another program is not a participant, and its owner may never delete it. */
     @ParameterizedTest
     @OnBackEnds
     void aSequentialZnodeOfAnotherProgramBlocksNoLock(BackEnd kind) throws Exception {

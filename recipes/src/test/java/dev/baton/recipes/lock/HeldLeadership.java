@@ -35,7 +35,7 @@ final class HeldLeadership {
         offered.add(END);
     }
 
-    /** Waits for the next leadership that still lasts. */
+    /** Waits for the next leadership that has not ended yet. */
     Held await() throws InterruptedException, TimeoutException {
         while (true) {
             Held held = offered.poll(RaceParticipant.PATIENCE.toSeconds(), TimeUnit.SECONDS);

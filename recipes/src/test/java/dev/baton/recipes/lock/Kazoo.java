@@ -16,8 +16,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A Python process with a lock of kazoo. {@code kazoo/lock.py} defines its commands. Only one thread may use this
- * object.
+ * A Python process that uses a kazoo lock. {@code kazoo/lock.py} defines its commands. This class is not thread-safe.
  */
 public final class Kazoo implements AutoCloseable {
     private static final String PYTHON = "/usr/bin/python3";
@@ -35,7 +34,7 @@ public final class Kazoo implements AutoCloseable {
         reader.start();
     }
 
-    /** Returns whether this machine has Python with kazoo. It checks this once. */
+    /** Returns whether Python and kazoo are installed. The result is cached. */
     public static boolean isInstalled() {
         return Installed.HERE;
     }
@@ -62,7 +61,7 @@ public final class Kazoo implements AutoCloseable {
     /**
      * Starts a process and returns when its client is connected.
      *
-     * @param patterns more labels that kazoo recognises before the number in a name
+     * @param patterns additional labels that kazoo should recognize before the sequence number in a name
      */
     public static Kazoo lock(BackEnd on, String path, String... patterns) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(PYTHON, script().toString(), on.connectString(), path));
@@ -104,7 +103,7 @@ public final class Kazoo implements AutoCloseable {
         words.println(word);
     }
 
-    /** Returns whether the process has sent no reply that this object has not returned yet. */
+    /** Returns whether there is no unread reply from the process. */
     public boolean isSilent() {
         return answers.isEmpty();
     }

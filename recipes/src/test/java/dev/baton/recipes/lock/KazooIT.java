@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Tests one lock that {@link Mutex}, in kazoo's layout, and a real kazoo client share. */
+/** Tests a lock shared between a real kazoo client and a {@link Mutex} in kazoo's layout. */
 @NeedsKazoo
 @Tag("extended")
 class KazooIT extends RecipeSuite {
@@ -64,7 +64,7 @@ class KazooIT extends RecipeSuite {
         return Long.parseLong(answer.substring("held ".length()));
     }
 
-    /** Each holder creates the same file. This fails while the file of another holder exists. */
+    /** Each holder creates the same file, which fails if another holder's file still exists. */
     @ParameterizedTest
     @OnBackEnds(simulated = false)
     void theyAreNeverInTogether(BackEnd kind) throws Exception {

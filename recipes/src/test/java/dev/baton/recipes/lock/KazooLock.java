@@ -34,7 +34,7 @@ final class KazooLock {
             List<String> line = prefix.isEmpty() ? List.of() : line();
             String own = only(line, prefix);
             if (own.isEmpty()) {
-                // not created yet, or deleted with its session
+                // The znode was not created yet, or was deleted with its session.
                 prefix = UUID.randomUUID().toString().replace("-", "") + "__lock__";
                 client.create()
                         .creatingParentContainersIfNeeded()
@@ -57,8 +57,8 @@ final class KazooLock {
     }
 
     /**
-     * Returns the znode with this prefix. A repeated creation after a broken connection can have left several; this
-     * method deletes the others.
+     * Returns the znode with this prefix. A create that was retried after a connection loss may have left several, in
+     * which case the others are deleted.
      */
     private String only(List<String> line, String prefix) throws Exception {
         List<String> own = line.stream()

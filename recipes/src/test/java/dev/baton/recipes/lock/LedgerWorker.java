@@ -9,13 +9,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** The worker on the manual's page that answers "my lock holder lost the connection, now what?". */
+/** The worker from the documentation page that answers "my lock holder lost the connection, now what?". */
 final class LedgerWorker {
     private final Mutex mutex;
     private final BlockingQueue<String> entries;
     private final Ledger ledger;
 
-    /** A slow resource that rejects requests of earlier holders. */
+    /** A slow resource that rejects requests from earlier holders. */
     static final class Ledger {
         private static final long APPEND_MILLIS = 10;
 

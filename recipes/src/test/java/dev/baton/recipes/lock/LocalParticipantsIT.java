@@ -17,7 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Tests participants of one client, which share their knowledge, alone and together with other clients. */
+/**
+ * Tests lock participants that share one client and its knowledge of the queue, alone and together with other clients.
+ */
 class LocalParticipantsIT extends RecipeSuite {
     private static final int CONTENDERS = 12;
 

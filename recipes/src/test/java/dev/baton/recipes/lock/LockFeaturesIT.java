@@ -32,12 +32,12 @@ import org.apache.curator.framework.recipes.locks.Revoker;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Tests locks of the JDK, multi-locks, cohorts, limits, revocation, fences and tasks. */
+/** Tests the JDK lock adapter, multi-locks, cohorts, limits, revocation, fences and tasks. */
 class LockFeaturesIT extends RecipeSuite {
     private static final Duration SOON = Duration.ofMillis(300);
 
     /**
-     * Field reports CURATOR-337 and CURATOR-24.2: outdated entries of an owner led to releases of locks that it did not
+     * Field reports CURATOR-337 and CURATOR-24.2: stale ownership records made a thread release locks that it did not
      * hold.
      */
     @ParameterizedTest
@@ -88,8 +88,8 @@ class LockFeaturesIT extends RecipeSuite {
                 get(Mutex.on(observer(kind), path).participantsAsync()).get(0).path();
         get(observer(kind).deleteAsync(node));
         awaitChildren(kind, path, 0);
-        // Until this client knows of the loss, tryLock returns the old lock, and then a new one. This thread is
-        // the owner.
+        // Until this client learns of the loss, tryLock re-enters the old lock; after that it acquires a new one. Poll
+        // on this thread, since it owns the lock.
         await().pollInSameThread().atMost(LIMIT).until(() -> other.tryLock() && isNewAndUnlocked(kind, other));
         assertThatThrownBy(other::unlock).isInstanceOf(LockLostException.class);
         assertThatThrownBy(other::unlock).isInstanceOf(IllegalMonitorStateException.class);
@@ -196,7 +196,7 @@ class LockFeaturesIT extends RecipeSuite {
                 .as("hand-overs before the other one")
                 .containsOnly(first.fencingToken());
         assertThat(tokens).hasSize(40).isSorted();
-        // 5 with the first node, then 6 with each; fewer with a node that is released because a connection broke
+        // Each znode serves one holder plus the allowed handovers, or fewer if a broken connection releases it early.
         assertThat(tokens.stream().collect(Collectors.groupingBy(token -> token, Collectors.counting())))
                 .allSatisfy((token, count) -> assertThat(count).isLessThanOrEqualTo(maxHandOvers + 1))
                 .containsValue(maxHandOvers + 1L);
@@ -231,7 +231,7 @@ class LockFeaturesIT extends RecipeSuite {
         assertThat(brief.lost()).isNotDone();
     }
 
-    /** The session lives, but the process cannot work. */
+    /** The session is still alive, but the process's health check fails. */
     @ParameterizedTest
     @OnBackEnds
     void anUnhealthyHolderStopsItsTaskAndLosesTheLock(BackEnd kind) throws Exception {
@@ -244,7 +244,7 @@ class LockFeaturesIT extends RecipeSuite {
         CompletableFuture<LockContext> task = new CompletableFuture<>();
         CompletableFuture<Boolean> cancelledAtHandOver = new CompletableFuture<>();
         Mutex.on(client(kind), path).acquireAsync(LIMIT).thenAccept(next -> {
-            // The actions of the task run on another thread, so only its state is certain at this moment.
+            // The task's cancellation actions run on another thread, so only its state can be checked at this point.
             cancelledAtHandOver.complete(task.isDone() && task.join().isCancelled());
             next.release();
         });
@@ -420,7 +420,7 @@ class LockFeaturesIT extends RecipeSuite {
                 .isTrue();
     }
 
-    /** A short disconnection is no reason to cancel a task. */
+    /** A short disconnection must not cancel a task. */
     @ParameterizedTest
     @OnBackEnds
     void aTaskContinuesAfterAShortDisconnection(BackEnd kind) throws Exception {

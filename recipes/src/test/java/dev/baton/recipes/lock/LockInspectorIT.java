@@ -18,7 +18,7 @@ import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.framework.recipes.locks.InterProcessSemaphoreV2;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Tests {@link LockInspector}: participants of many locks and forced releases. */
+/** Tests {@link LockInspector}: listing the participants of many locks, and forcing releases. */
 class LockInspectorIT extends RecipeSuite {
 
     @ParameterizedTest
@@ -102,7 +102,7 @@ class LockInspectorIT extends RecipeSuite {
                         LockInspector.on(observer(kind), shared.path()).locks().isEmpty());
     }
 
-    /** More participants than the inspector reads at a time, on several levels. */
+    /** Uses more participants than the inspector reads in one batch, spread over several levels. */
     @ParameterizedTest
     @OnBackEnds
     void aThousandParticipantsAreRead(BackEnd kind) throws Exception {
@@ -118,7 +118,7 @@ class LockInspectorIT extends RecipeSuite {
                 .containsExactly(143, 143, 143, 143, 143, 143, 142);
     }
 
-    /** As with each request, so that callers can distinguish failures. */
+    /** The exception is not wrapped, as for any other request, so that callers can tell failures apart. */
     @ParameterizedTest
     @OnBackEnds
     void futuresFailWithTheOriginalException(BackEnd kind) throws Exception {

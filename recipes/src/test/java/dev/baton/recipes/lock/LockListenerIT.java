@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Tests the calls of a {@link LockListener}. */
+/** Tests which calls a {@link LockListener} receives. */
 class LockListenerIT extends RecipeSuite {
     private static final Duration SOON = Duration.ofMillis(300);
 

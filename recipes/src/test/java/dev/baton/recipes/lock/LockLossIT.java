@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Runs the manual's worker with a broken connection and a lost session. It must write each entry once. */
+/**
+ * Runs the worker from the documentation through a broken connection and a lost session. It must write each entry
+ * exactly once.
+ */
 @Timeout(180)
 @ExtendWith(ServerLogs.class)
 class LockLossIT {

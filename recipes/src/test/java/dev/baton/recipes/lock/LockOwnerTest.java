@@ -15,7 +15,8 @@ class LockOwnerTest {
 
     @Test
     void anOwnerNamesItsHostAndProcess() {
-        // immediate if the kernel or the environment has the name, otherwise after a lookup
+        // The host name is available immediately if the kernel or the environment provides it, and otherwise after a
+        // lookup.
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> !LockOwner.UNNAMED.forCurrentThread().host().isEmpty());
         LockOwner here = LockOwner.of("billing", "pod-7").forCurrentThread();

@@ -118,7 +118,7 @@ class LockSafetyIT extends RecipeSuite {
         CompletableFuture<LockHandle> next = cohort.acquireAsync(LIMIT);
         get(other.requestRevocationAsync());
         get(first.revocationRequested());
-        assertHeld(first); // the holder may ignore the request
+        assertHeld(first); // the holder may ignore a revocation request
         first.release();
         // no need to wait for the other participant: a handover would reach the next member immediately
         assertThat(next).isNotDone();
@@ -126,7 +126,7 @@ class LockSafetyIT extends RecipeSuite {
         assertThat(get(next).fencingToken()).isGreaterThan(get(theirs).fencingToken());
     }
 
-    /** The process cannot prove that it holds the lock, so the ensemble must admit the next member. */
+    /** The process has no valid lease on the lock, so the next member must acquire it from the ensemble. */
     @ParameterizedTest
     @OnBackEnds
     void aCohortDoesNotPassOnASuspendedLock(BackEnd kind) throws Exception {
@@ -148,7 +148,7 @@ class LockSafetyIT extends RecipeSuite {
         CohortLock cohort = CohortLock.of(Mutex.on(client(kind), path), Integer.MAX_VALUE, SOON);
         AtomicBoolean enough = new AtomicBoolean();
         CountDownLatch turns = new CountDownLatch(100);
-        // two, so that one always waits when the other releases the lock
+        // Use two threads, so that one is always waiting when the other releases the lock.
         ExecutorService threads = Executors.newFixedThreadPool(2);
         try {
             threads.execute(() -> takeTurns(cohort, turns, enough));

@@ -21,30 +21,33 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs clients of several libraries that compete for one lock or permit. Each client has a separate link.
+ * Runs clients of several libraries that compete for one lock or permit. Each client has its own link.
  *
- * <p>The holders cause faults: they break links, expire sessions on the servers, close clients, and let clients vanish.
- * A client can vanish while it holds and while it waits.
+ * <p>The holders inject faults: they break links, expire sessions on the servers, close clients, and make clients
+ * vanish, either while they hold the lock or while they wait for it.
  *
- * <p>A ledger rejects old fencing tokens and so shows each wrong holder. If the znode of the rejected holder no longer
- * exists, that holder is at fault. Otherwise the newer holder is at fault.
+ * <p>A ledger rejects stale fencing tokens, and so exposes every illegitimate holder. If the rejected holder's znode no
+ * longer exists, that holder is at fault. Otherwise the newer holder is.
  */
 final class MixedClientRace implements AutoCloseable {
     private static final Duration SESSION = Duration.ofSeconds(40);
 
-    /** The session timeout of clients that will vanish. The other participants wait until it has passed. */
+    /**
+     * The session timeout of clients that will vanish. It is short because the other participants must wait for it to
+     * elapse.
+     */
     private static final Duration BRIEF_SESSION = Duration.ofSeconds(2);
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** The maximum time that a holder waits for another holder, before and after the first two holders have met. */
+    /** How long a holder waits for a second holder, before and after two holders have overlapped for the first time. */
     private static final Duration FIRST_STAY = Duration.ofSeconds(1);
 
     private static final Duration STAY = Duration.ofMillis(5);
 
     /**
-     * The faults that holders cause, in turn. The client that replaces a closed one vanishes later: the holder's
-     * replacement while it holds, and another one's while it waits.
+     * The faults that holders inject, in turn. A client that replaces a closed one later vanishes: the holder's
+     * replacement while it holds the lock, and any other replacement while it waits.
      */
     enum Fault {
         CUT,
@@ -62,7 +65,7 @@ final class MixedClientRace implements AutoCloseable {
     /** The rejected writes, by the library that is at fault. */
     private final Map<String, List<String>> refused = new TreeMap<>();
 
-    /** The number of times that each fault happened. The lock of this map permits one fault at a time. */
+    /** How often each fault has occurred. Synchronizing on this map ensures that faults are injected one at a time. */
     private final Map<Fault, Integer> faults = new EnumMap<>(Fault.class);
 
     private final BackEnd on;
@@ -79,13 +82,16 @@ final class MixedClientRace implements AutoCloseable {
     /** Whether two holders have been present at the same time. */
     private volatile boolean met;
 
-    /** The place of one participant and its successors. The lock of the race guards the fields. */
+    /** The slot of one participant and its replacements. The fields are guarded by the race's monitor. */
     private static final class Seat {
         final RaceParticipant.Entry entry;
         FaultProxy link;
         RaceParticipant participant;
 
-        /** Grows with each fault of the participant. What the participant began in an earlier era no longer counts. */
+        /**
+         * Incremented on each fault of the participant. Anything that the participant started in an earlier era is
+         * ignored.
+         */
         int era;
 
         @Nullable
@@ -194,7 +200,7 @@ final class MixedClientRace implements AutoCloseable {
         Thread.interrupted();
     }
 
-    /** Ends the race and closes the participant, so that the others do not wait for its lock. */
+    /** Aborts the race and closes the participant, so that the others do not wait for its lock. */
     private void fail(RaceParticipant participant) {
         synchronized (this) {
             failed = true;
@@ -307,7 +313,7 @@ final class MixedClientRace implements AutoCloseable {
         return seat.link;
     }
 
-    /** Starts a new era. The caller must have the lock of the race. */
+    /** Starts a new era for the participant. The caller must hold the race's monitor. */
     private void beginEra(Seat seat) {
         seat.era++;
         if (seat.held != null) {
@@ -340,12 +346,12 @@ final class MixedClientRace implements AutoCloseable {
     }
 
     /**
-     * Replaces a client by a new one. The former client closes or vanishes.
+     * Replaces a client with a new one. The old client is closed or vanishes.
      *
-     * <p>The former client vanishes if the new one stays. Its connection then breaks, and the servers keep its session and its
-     * znodes until the session timeout has passed.
+     * <p>The old client vanishes if the new one is to stay. Its connection then breaks, and the servers keep its
+     * session and its znodes until the session timeout has passed.
      *
-     * @param fate the way in which the new client will vanish, or null if it stays
+     * @param fate how the new client will vanish, or null if it stays
      */
     private void replace(Seat seat, @Nullable Fault fate) {
         FaultProxy link = link();
@@ -379,14 +385,14 @@ final class MixedClientRace implements AutoCloseable {
         return Map.copyOf(refused);
     }
 
-    /** Returns each fault with the number of times that it happened. */
+    /** Returns how often each fault has occurred. */
     Map<Fault, Integer> faults() {
         synchronized (faults) {
             return new EnumMap<>(faults);
         }
     }
 
-    /** Returns when a znode has no children. */
+    /** Waits until a znode has no children. */
     void awaitEmpty(String path) {
         await("contenders at " + path + " are gone")
                 .atMost(LIMIT)

@@ -269,14 +269,14 @@ class MutexIT extends RecipeSuite {
     }
 
     /**
-     * The holder's connection transports nothing more, so the server expires its session, while the holder's socket
-     * looks healthy.
+     * The holder's connection silently drops all data, so the server expires its session while the socket still looks
+     * healthy.
      */
     @ParameterizedTest
     @OnBackEnds
     void aDisconnectedHolderStopsBeforeTheNextIsAdmitted(BackEnd kind) throws Exception {
         FaultProxy link = link(kind);
-        // The gate checks this central guarantee in real time, so the session must survive the stalls of a busy
+        // The default build checks this central guarantee in real time, so the session must survive stalls on a busy
         // machine.
         LockHandle held = Mutex.on(client(link, Duration.ofSeconds(10)), path).acquire(LIMIT);
         CompletableFuture<Boolean> heldWhenNextWasAdmitted = new CompletableFuture<>();
@@ -324,7 +324,7 @@ class MutexIT extends RecipeSuite {
         Mutex mutex = Mutex.on(client(link, LONG_SESSION), path);
         long lastToken = 0;
         for (int round = 0; round < 60; round++) {
-            // somewhere in the replies to create, list, watch and delete, or in the following handshake
+            // Cut somewhere within the replies to create, list, watch and delete, or within the handshake that follows.
             link.cutAfterBytes(Direction.TO_CLIENT, round * 7L);
             LockHandle held = mutex.acquire(LIMIT);
             assertThat(held.fencingToken()).isGreaterThan(lastToken);
@@ -357,7 +357,7 @@ class MutexIT extends RecipeSuite {
     @OnBackEnds
     void manyParticipantsOfOneClientGetTheirTurn(BackEnd kind) throws Exception {
         Mutex mutex = Mutex.on(client(kind), path);
-        // a participant that has to create the parent comes behind later calls that found it
+        // Create the parent first, or the participant that has to create it would be overtaken by later calls.
         client(kind).create(path, null, CreateOptions.DEFAULT.withParents());
         List<CompletableFuture<Long>> tokens = new ArrayList<>();
         for (int i = 0; i < 50; i++) {

@@ -27,7 +27,7 @@ public @interface NeedsKazoo {
             if (context.getTestMethod().isEmpty() || Kazoo.isInstalled()) {
                 return ConditionEvaluationResult.enabled("kazoo is there, or this is no test");
             }
-            // The report has this line too, but it is easy to miss there.
+            // The test report contains this line too, but it is easy to miss there.
             System.out.println(
                     context.getRequiredTestClass().getSimpleName() + "." + context.getDisplayName() + " " + NOT_RUN);
             return ConditionEvaluationResult.disabled(NOT_RUN);

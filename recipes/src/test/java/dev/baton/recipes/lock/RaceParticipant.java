@@ -17,7 +17,7 @@ interface RaceParticipant extends AutoCloseable {
     /** Returns the id of the current session, or 0 if there is none. */
     long sessionId();
 
-    /** Waits for its turn. */
+    /** Blocks until the participant has acquired the lock. */
     Held acquire() throws Exception;
 
     /** Closes the client, even if it holds the lock or waits for it. */

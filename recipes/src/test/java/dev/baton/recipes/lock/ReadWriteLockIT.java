@@ -59,7 +59,9 @@ class ReadWriteLockIT extends RecipeSuite {
         awaitChildren(kind, path, 0);
     }
 
-    /** Field report CURATOR-621: after a downgrade, a waiting writer was admitted beside the reader. */
+    /**
+     * Field report CURATOR-621: after a downgrade, a waiting writer acquired the lock while the reader still held it.
+     */
     @ParameterizedTest
     @OnBackEnds(ensembles = true)
     void aDowngradedWriterKeepsWritersOut(BackEnd kind) throws Exception {
@@ -153,7 +155,7 @@ class ReadWriteLockIT extends RecipeSuite {
         assertThat(owner.thread()).isEqualTo(Thread.currentThread().getName());
     }
 
-    /** A waiting client asks all holders: one of two readers is not enough. */
+    /** A revocation request must reach all holders, since one of two readers releasing the lock is not enough. */
     @ParameterizedTest
     @OnBackEnds
     void readersAndWritersReceiveRequestsForRevocation(BackEnd kind) throws Exception {
@@ -171,7 +173,7 @@ class ReadWriteLockIT extends RecipeSuite {
         }
         assertThat(get(impatient.lost())).isEqualTo(LostReason.REVOKED);
         get(patient.revocationRequested());
-        assertHeld(patient); // the holder may ignore the request
+        assertHeld(patient); // the holder may ignore a revocation request
         assertThat(writer).isNotDone();
         patient.release();
         LockHandle writing = get(writer);
@@ -253,14 +255,14 @@ class ReadWriteLockIT extends RecipeSuite {
         return null;
     }
 
-    /** Records the holders, and whether they ever excluded each other wrongly. */
+    /** Tracks the current holders, and records whether mutual exclusion was ever violated. */
     private static final class Occupancy {
         private final List<String> violations = new ArrayList<>();
         private final AtomicInteger visits = new AtomicInteger();
         private int readers;
         private int writers;
 
-        /** Stays long enough that the test notices other holders. */
+        /** Holds the lock long enough for the test to notice other holders. */
         void visit(boolean writes) {
             enter(writes);
             long until = System.nanoTime() + 300_000;

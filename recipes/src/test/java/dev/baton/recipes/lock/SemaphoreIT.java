@@ -142,7 +142,7 @@ class SemaphoreIT extends RecipeSuite {
                 .isInstanceOf(IllegalStateException.class);
     }
 
-    /** The initial limit applies only when the client knows that the node does not exist. */
+    /** The initial limit applies only once the client knows that the shared limit's znode does not exist. */
     @ParameterizedTest
     @OnBackEnds
     void noPermitIsGrantedBeforeTheLimitIsKnown(BackEnd kind) throws Exception {
@@ -165,7 +165,10 @@ class SemaphoreIT extends RecipeSuite {
         get(semaphore.acquireAsync(LIMIT)).release();
     }
 
-    /** Otherwise its nodes would come between those of the next acquisition, and each could wait for the other. */
+    /**
+     * Otherwise its permit znodes would interleave with those of the next acquisition, and each could wait for the
+     * other.
+     */
     @ParameterizedTest
     @OnBackEnds
     void anAcquisitionThatLosesItsTurnWaitsAgain(BackEnd kind) throws Exception {
@@ -221,7 +224,7 @@ class SemaphoreIT extends RecipeSuite {
         assertThat(get(one.lost())).isEqualTo(LostReason.NODE_DELETED);
     }
 
-    /** The fence has one check for each permit. */
+    /** Returns the number of permits, using the fact that the fence has one check per permit. */
     private int permitsOf(BackEnd kind, LockHandle handle) {
         return handle.fence(observer(kind).transaction()).size();
     }
@@ -239,14 +242,14 @@ class SemaphoreIT extends RecipeSuite {
         assertThat(oldest.fencingToken()).isLessThan(first.fencingToken());
         assertThat(get(semaphore.requestRevocationAsync()).orElseThrow().path()).isEqualTo(oldest.path());
         get(first.revocationRequested());
-        assertHeld(first); // the holder may ignore the request
+        assertHeld(first); // the holder may ignore a revocation request
         get(first.releaseAsync());
         assertThat(get(semaphore.requestRevocationAsync()).orElseThrow().path()).isEqualTo(second.path());
         assertThat(get(second.lost())).isEqualTo(LostReason.REVOKED);
         awaitChildren(kind, path + "/leases", 0);
     }
 
-    /** The limit can be outdated, so the semaphore grants no permits by it. */
+    /** Once the semaphore is closed its limit may be stale, so it must not grant any permits. */
     @ParameterizedTest
     @OnBackEnds(slow = true)
     void aClosedSemaphoreGrantsNothing(BackEnd kind) throws Exception {
@@ -296,7 +299,7 @@ class SemaphoreIT extends RecipeSuite {
         return name.substring(name.length() - 10);
     }
 
-    /** A timer that runs on would keep the permits in memory. */
+    /** A timer left running would keep the permits in memory. */
     @ParameterizedTest
     @OnBackEnds(slow = true, simulated = false) // the simulation keeps each timer until it is due
     void releasedPermitsLeaveNoTimers(BackEnd kind) throws Exception {
@@ -350,7 +353,7 @@ class SemaphoreIT extends RecipeSuite {
         AtomicBoolean well = new AtomicBoolean(true);
         LockOptions options = LockOptions.DEFAULT.withHealthCheck(HealthCheck.polling(well::get, SOON));
         LockHandle two = DistributedSemaphore.on(client(kind), path, 2, options).acquire(2, LIMIT);
-        well.set(false); // not earlier, because the second permit can take some time
+        well.set(false); // only now, because acquiring the second permit can take a while
         assertThat(get(two.lost())).isEqualTo(LostReason.UNHEALTHY);
         awaitChildren(kind, path + "/leases", 0);
     }
@@ -449,7 +452,7 @@ class SemaphoreIT extends RecipeSuite {
 
     private static final int TURNS = 20;
 
-    /** The first holder waits until there is a second one. Otherwise two holders might never meet. */
+    /** Makes the first holder wait for a second one, since two holders might otherwise never overlap. */
     private static final class Room {
         final AtomicInteger most = new AtomicInteger();
         private final AtomicInteger inside = new AtomicInteger();

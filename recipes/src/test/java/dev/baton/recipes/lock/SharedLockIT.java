@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 @Order(1) // This class takes the longest, so it starts first.
 @Tag("extended")
 class SharedLockIT {
-    /** For {@code -Dbaton.lock.holders=10000}. */
+    /** A timeout long enough for {@code -Dbaton.lock.holders=10000}. */
     static final int LONG_VARIANT_SECONDS = 1_200;
 
     private static final int LIMIT = 2;
@@ -47,7 +47,7 @@ class SharedLockIT {
         return List.of(one, other, one, other);
     }
 
-    /** Returns the ledger of a race without wrong holders. */
+    /** Runs a race, checks that it had no illegitimate holders, and returns its ledger. */
     private static FencedLedger race(
             BackEnd on, int limit, List<RaceParticipant.Entry> entries, TestReporter reporter, String... paths)
             throws Exception {
@@ -125,7 +125,7 @@ class SharedLockIT {
         assertTurns(race(kind, 1, entries, reporter), BATON, CURATOR);
     }
 
-    /** Proves that a race can find an error: there are two permits where only one holder is allowed. */
+    /** Proves that a race can detect a violation, by granting two permits where only one holder is allowed. */
     @ParameterizedTest
     @OnBackEnds(slow = true, simulated = false)
     void theRaceReportsTwoHoldersAtATime(BackEnd kind) throws Exception {

@@ -34,19 +34,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests the danger of a stale pong. A follower that is cut off from its leader answers the pings of its clients until
- * it gives the leader up. Meanwhile the leader expires their sessions and admits other clients to their locks. A client
- * that trusts the pong gets no signal.
+ * Tests the danger of a stale ping reply. A follower that is cut off from its leader keeps answering its clients' pings
+ * until it gives up on the leader. Meanwhile the leader expires their sessions and grants their locks to other clients.
+ * A client that trusts ping replies never notices.
  *
- * <p>The first holders of both libraries are connected to the follower, and the next participants to the leader. Then
- * the test silences the link between the two servers.
+ * <p>For both libraries, the first holder is connected to the follower and the next participant to the leader. The test
+ * then silences the link between the two servers.
  */
 @Tag("extended")
 class StalePongIT extends RecipeSuite {
     private static final int TICK_MILLIS = 1_000;
     private static final int SESSION_MILLIS = 4_000;
 
-    /** The follower gives its leader up after more than twice the session timeout. */
+    /** The follower takes more than twice the session timeout to give up on its leader. */
     private static final int SYNC_LIMIT_TICKS = 12;
 
     /**
@@ -96,7 +96,7 @@ class StalePongIT extends RecipeSuite {
                                     .size()
                             == 2);
             curators.contend();
-            // Waits, so that the last proof is clearly older than the cut, even with a coarse clock.
+            // Wait so that the last lease renewal is clearly older than the cut, even with a coarse clock.
             awaitIdle(held);
             link.blackHole();
             long cut = System.nanoTime();
@@ -181,7 +181,7 @@ class StalePongIT extends RecipeSuite {
             workAtHandOver = workIsDone.getAsBoolean();
             Thread looker = new Thread(() -> {
                 while (looks.incrementAndGet() < 2_000) {
-                    // Ask the first holder first, so that losing its lock between the two calls does not look like an
+                    // Check the first holder first, so that losing its lock between the two calls does not look like an
                     // overlap.
                     if (held.isHeld() && next.isHeld()) {
                         overlaps.incrementAndGet();
@@ -196,7 +196,9 @@ class StalePongIT extends RecipeSuite {
         }
     }
 
-    /** The same test with Curator: the first holder uses the follower, and the next one uses the leader. */
+    /**
+     * The same scenario with Curator: the first holder is connected to the follower, and the next one to the leader.
+     */
     private static final class CuratorPair implements AutoCloseable {
         final AtomicLong nextNanos = new AtomicLong();
         private final CuratorFramework near;

@@ -180,7 +180,7 @@ class NodeFieldReportsIT extends RecipeSuite {
     }
 
     /**
-     * Curator's issue 245 on GitHub: a new session lost the client's identities, so the client could no longer read its
+     * Curator GitHub issue 245: a new session lost the client's credentials, so the client could no longer read its
      * znodes.
      */
     @ParameterizedTest

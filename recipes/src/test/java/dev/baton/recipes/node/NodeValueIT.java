@@ -71,7 +71,8 @@ class NodeValueIT extends RecipeSuite {
     }
 
     /**
-     * The client sends waiting changes in one write. Of two that expect the same version, only the first may succeed.
+     * The client combines queued changes into one write. Of two that expect the same version, only the first may
+     * succeed.
      */
     @ParameterizedTest
     @OnBackEnds

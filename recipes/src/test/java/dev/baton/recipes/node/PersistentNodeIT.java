@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 class PersistentNodeIT extends RecipeSuite {
     private static final String NUMBERED = "_c_[0-9a-f-]{36}-n[0-9]{10}";
 
-    /** The calls of a listener in order: reasons, and {@code present}. */
+    /** Records the calls to a listener in order: the reason for each absence, or {@code present}. */
     private static final class Diary implements PersistentNodeListener {
         private final List<String> entries = new CopyOnWriteArrayList<>();
 
@@ -96,7 +96,7 @@ class PersistentNodeIT extends RecipeSuite {
         await().atMost(LIMIT).until(() -> late.entries.equals(List.of("CLOSED")));
     }
 
-    /** This is also true if another listener adds it, so that the client adds it later. */
+    /** This also holds for a listener that another listener adds, whose registration the client defers. */
     @ParameterizedTest
     @OnBackEnds
     void aClosedListenerGetsNoCall(BackEnd kind) throws Exception {
@@ -156,8 +156,8 @@ class PersistentNodeIT extends RecipeSuite {
     }
 
     /**
-     * The connection breaks at some byte of the reply to the creation. One znode exists in the end, and none after
-     * close.
+     * The connection breaks at different bytes of the reply to the create. Exactly one znode must exist afterwards, and
+     * none after close.
      */
     @ParameterizedTest
     @OnBackEnds

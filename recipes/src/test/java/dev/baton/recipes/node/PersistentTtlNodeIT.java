@@ -128,7 +128,7 @@ class PersistentTtlNodeIT extends RecipeSuite {
         get(observer(kind).setAclAsync(path, Acl.OPEN));
     }
 
-    /** The connection breaks at some byte of the reply to the creation. */
+    /** The connection breaks at different bytes of the reply to the create. */
     @ParameterizedTest
     @OnBackEnds
     void aCreationWithUnknownOutcomeIsResolved(BackEnd kind) throws Exception {
@@ -148,8 +148,8 @@ class PersistentTtlNodeIT extends RecipeSuite {
     }
 
     /**
-     * Both clients use the same znodes and refresh those of the other. Curator creates the child when half of the time
-     * to live has passed.
+     * Both libraries use the same znodes and refresh each other's. Curator creates the child once half of the TTL has
+     * passed.
      */
     @ParameterizedTest
     @OnBackEnds(simulated = false)
@@ -180,7 +180,7 @@ class PersistentTtlNodeIT extends RecipeSuite {
                 .until(() -> get(observer(kind).existsAsync(path)).isEmpty());
     }
 
-    /** Apache's server disables znodes with a time to live by default. */
+    /** Apache's server disables TTL znodes by default. */
     @ParameterizedTest
     @MethodSource("dev.baton.testing.harness.ServerProduct#tested")
     void itSaysWhatIsMissingWhereTheServerHasNoSuchNodes(ServerProduct kind) throws Exception {

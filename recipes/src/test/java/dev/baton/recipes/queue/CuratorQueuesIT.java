@@ -118,7 +118,7 @@ class CuratorQueuesIT extends RecipeSuite {
 
         @Override
         public void stateChanged(CuratorFramework client, ConnectionState state) {
-            // the test does not need this event
+            // The test does not need this event.
         }
     }
 
@@ -135,7 +135,8 @@ class CuratorQueuesIT extends RecipeSuite {
                         .buildQueue())
                 .start();
         first.ack();
-        // Each container that goes proves a round of the server's clean-up; the second began after the acknowledgement.
+        // Each deleted container shows that the server's reaper has run. The second run started after the
+        // acknowledgement.
         for (String container : List.of(path + "-round-1", path + "-round-2")) {
             get(client.createAsync(container + "/child", null, CreateOptions.DEFAULT.withParents()));
             get(client.deleteAsync(container + "/child"));

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 
-/** Gives items of bytes a priority or a due time, which the data of their znodes do not contain. */
+/** Associates byte array items with a priority or a due time, which the data in their znodes does not contain. */
 final class ItemRanks {
-    /** Arrays are equal only to themselves. */
+    /** Keyed by identity, since arrays do not override {@code equals}. */
     private static final Map<byte[], Object> RANKS = Collections.synchronizedMap(new WeakHashMap<>());
 
     static final QueueOrder<byte[]> BY_PRIORITY = QueueOrder.priority(item -> (Integer) RANKS.get(item));

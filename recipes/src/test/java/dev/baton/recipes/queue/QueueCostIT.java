@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Consumers do not race for items. Rejected writes count, because they cost the ensemble as much as any other. */
+/**
+ * Tests that consumers do not race for items. Rejected writes count too, because they cost the ensemble as much as any
+ * other.
+ */
 class QueueCostIT extends RecipeSuite {
     private static final Set<String> WRITES = Set.of("multi", "create", "delete", "setData");
     private static final int ITEMS = 160;

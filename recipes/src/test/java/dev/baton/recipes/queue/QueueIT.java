@@ -68,8 +68,8 @@ class QueueIT extends RecipeSuite {
     }
 
     /**
-     * An empty container is deleted. Its sequence numbers would then restart, and a known name would refer to a
-     * different item.
+     * If the queue's znode were a container, it would be deleted when empty. Its sequence numbers would then restart,
+     * and a known name would refer to a different item.
      */
     @ParameterizedTest
     @OnBackEnds
@@ -164,8 +164,7 @@ class QueueIT extends RecipeSuite {
     }
 
     /**
-     * The client has read the item and only has to remove it, but has no connection for longer than the timeout of a
-     * request.
+     * The client has read the item and only has to remove it, but is disconnected for longer than the request timeout.
      */
     @ParameterizedTest
     @OnBackEnds
@@ -350,7 +349,7 @@ class QueueIT extends RecipeSuite {
         assertThat(get(queue.sizeAsync())).isEqualTo(1);
     }
 
-    /** Items of one call follow the order of the queue, and consumers see the ids that the call returned. */
+    /** Items added by one call are delivered in the queue's order, with the ids that the call returned. */
     @ParameterizedTest
     @OnBackEnds
     void putAllWorksWithEachOrder(BackEnd kind) throws Exception {
@@ -399,7 +398,7 @@ class QueueIT extends RecipeSuite {
         assertThatThrownBy(() -> producer.removeAsync("x")).isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** No consumer gets an item that was removed. If remove returns false, a consumer has got the item. */
+    /** No consumer receives a removed item. If remove returns false, a consumer has received the item. */
     @ParameterizedTest
     @OnBackEnds
     void removeAndTakeExcludeEachOtherWhileConnectionsBreak(BackEnd kind) throws Exception {
@@ -435,7 +434,7 @@ class QueueIT extends RecipeSuite {
         awaitChildren(kind, path + "-claims", 0);
     }
 
-    /** A call that waits for the due time of an item notices another one that is due earlier, each time. */
+    /** A call that is waiting for an item to become due must notice each new item that is due earlier. */
     @ParameterizedTest
     @OnBackEnds
     void anItemThatIsDueFirstIsTakenFirstWhenItIsPutLast(BackEnd kind) throws Exception {
@@ -444,7 +443,7 @@ class QueueIT extends RecipeSuite {
         CompletableFuture<WorkItem<byte[]>> take = delayed.takeAsync(LIMIT);
         for (int minutes : new int[] {60, 45, 30}) {
             get(delayed.putAsync(ranked(bytes("later"), Instant.now().plusSeconds(60L * minutes))));
-            // this request follows the listings that the event has caused
+            // These syncs are ordered after the listings that the event has triggered.
             get(client.syncAsync(path));
             get(client.syncAsync(path));
         }
@@ -463,7 +462,7 @@ class QueueIT extends RecipeSuite {
         WorkQueue<byte[]> one = closing(WorkQueue.on(client, path, DataCodec.bytes()));
         WorkQueue<byte[]> sibling = closing(WorkQueue.on(client, path, DataCodec.bytes()));
         get(one.putAllAsync(List.of(bytes("a"), bytes("b"))));
-        WorkItem<byte[]> first = one.take(LIMIT); // it has also listed the second item, and will try to claim it
+        WorkItem<byte[]> first = one.take(LIMIT); // the queue has also listed the second item, and will try to claim it
         WorkItem<byte[]> second = sibling.take(LIMIT);
         assertThat(List.of(text(first.value()), text(second.value()))).containsExactly("a", "b");
         link.cutAfterBytes(Direction.TO_CLIENT, 0);
@@ -502,7 +501,7 @@ class QueueIT extends RecipeSuite {
         link.heal();
     }
 
-    /** A loop can call take once more after close. This must not start the renewal of the lease again. */
+    /** A consumer loop may call take once more after close, which must not restart lease renewal. */
     @ParameterizedTest
     @OnBackEnds
     @Tag("extended")

@@ -80,7 +80,7 @@ class QueueLimitIT extends RecipeSuite {
         for (CompletableFuture<Boolean> put : puts) {
             stored += get(put) ? 1 : 0;
         }
-        // A producer adds up to a quarter of the free room without asking for the size again.
+        // A producer fills up to a quarter of the remaining capacity without checking the size again.
         assertThat(queue.size()).isEqualTo(stored).isBetween(20, 25);
     }
 

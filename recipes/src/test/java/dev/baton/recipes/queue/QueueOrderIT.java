@@ -72,7 +72,7 @@ class QueueOrderIT extends RecipeSuite {
         WorkQueue<String> theirs = queue(other, path, QueueOrder.arrival());
         ours.putAll(List.of("1", "2", "3", "4", "5"));
 
-        ours.take(LIMIT).release(); // does not wait for the server
+        ours.take(LIMIT).release(); // release() does not wait for the server
         WorkItem<String> first = ours.take(LIMIT);
         assertThat(first.value()).isEqualTo("1");
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CronTest {
-    /** {@code -Dbaton.full=true} searches for the times of 300. */
+    /** The number of random expressions to check. {@code -Dbaton.full=true} raises it to 300. */
     private static final int EXPRESSIONS = Boolean.getBoolean("baton.full") ? 300 : 75;
 
     private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");
@@ -80,7 +80,9 @@ class CronTest {
         assertThat(times).containsExactly(Instant.parse("2026-10-25T00:30:00Z"), Instant.parse("2026-10-26T01:30:00Z"));
     }
 
-    /** The search for the last time before a pause can begin at any moment. */
+    /**
+     * The search for the last scheduled time before a pause can start at any instant, even within the repeated hour.
+     */
     @Test
     void aSearchThatBeginsInTheRepeatedHourSkipsItsTimes() {
         long secondTwoOClock = Instant.parse("2026-10-25T01:00:00Z").toEpochMilli();
@@ -88,7 +90,7 @@ class CronTest {
                 .isEqualTo("2026-10-26T01:30:00Z");
     }
 
-    /** A job that runs every half hour keeps its interval across both changes of the clocks. */
+    /** A job that runs every half hour keeps its interval across both daylight saving transitions. */
     @ParameterizedTest
     @ValueSource(strings = {"2026-03-28T22:00:00Z", "2026-10-24T22:00:00Z"})
     void withAllHoursTheIntervalStaysTheSame(String from) {
@@ -101,7 +103,7 @@ class CronTest {
         }
     }
 
-    /** Compares the result with a search through all seconds. */
+    /** Compares the result with a brute-force search through every second. */
     @Test
     void findsTheSameTimesAsASearch() {
         Random random = new Random(7);

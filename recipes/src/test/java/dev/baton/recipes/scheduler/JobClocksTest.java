@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One wrong clock, on an instance or on the server, neither stops a job nor repeats a scheduled time. */
+/**
+ * Tests that one wrong clock, on an instance or on the server, neither stops a job nor makes it run twice for the same
+ * time.
+ */
 class JobClocksTest {
     private static final long HOUR = 3_600_000;
     private static final long MINUTE = 60_000;
@@ -138,7 +141,7 @@ class JobClocksTest {
 
         @Override
         public void unlock() {
-            // there is no other instance
+            // Nothing to do, since there is no other instance.
         }
 
         @Override

@@ -15,15 +15,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Simulates several {@link JobMachine}s with random seeds. Clocks differ, writes have unknown outcomes, instances lose
- * their locks during runs, die and start again. No time starts two runs.
- * No time is skipped, except by the misfire policy.
+ * Simulates several {@link JobMachine}s with random seeds. Clocks differ, writes have unknown outcomes, and instances
+ * lose their locks during runs, crash and restart. No scheduled time may start two runs, and none may be skipped except
+ * by the misfire policy.
  */
 class JobMachineSimTest {
     private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
     private static final long EVERY = 10_000;
 
-    /** A read can take long without a connection, and the application must not wait for it. */
+    /** Closing a job must not wait for a pending read, which can take a long time without a connection. */
     @Test
     void aJobThatOnlyReadsClosesAtOnce() {
         Instance instance = new Fleet(0, MisfirePolicy.RUN_ONCE).instances.get(0);
@@ -73,7 +73,9 @@ class JobMachineSimTest {
         assertThat(begun).isGreaterThan(SEEDS);
     }
 
-    /** A request on its way to the ensemble. A read or a lock can fail; a write draws its own faults. */
+    /**
+     * A request in flight to the ensemble. A read or a lock acquisition can fail; a write picks its own random faults.
+     */
     private interface Request {
         void serve(boolean faults, boolean fails);
     }
@@ -218,7 +220,7 @@ class JobMachineSimTest {
             }
         }
 
-        /** Makes one step of an instance. Returns false if it waits. */
+        /** Advances an instance by one step. Returns false if it is waiting. */
         private boolean progress(Instance instance, boolean faults) {
             if (!instance.answers.isEmpty()) {
                 instance.answers.poll().run();

@@ -34,7 +34,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Manual runs, pauses and graceful shutdown against real servers. {@link JobSchedulesTest} covers the times. */
+/** Tests manual runs, pauses and graceful shutdown against real servers. {@link JobSchedulesTest} covers the timing. */
 class JobOperationsIT extends RecipeSuite {
     private static final JobSpec IN_YEARS = JobSpec.of("job", Duration.ofDays(10_000));
 
@@ -172,7 +172,7 @@ class JobOperationsIT extends RecipeSuite {
         BatonClient operator = client(link, LONG_SESSION, replies);
 
         CompletableFuture<Boolean> request = JobInspector.on(operator).runNowAsync(job);
-        // the request is consumed before its client can look for it
+        // Let the job consume the request before the requesting client can check whether it was written.
         awaitStatus(scheduled, status -> status.lastSuccess().isPresent());
         link.cut();
         replies.end();

@@ -26,7 +26,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Changed schedules, pauses and manual runs over several days of virtual time, which begin on January 1 at midnight. */
+/**
+ * Tests schedule changes, pauses and manual runs over several days of virtual time, starting on January 1 at midnight.
+ */
 class JobSchedulesTest {
     private static final JobSpec AT_3 = cron("0 3 * * *");
     private static final JobSpec AT_9 = cron("0 9 * * *");

@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/** Tests that a job runs once for each time on all instances together, with fencing tokens and a history. */
+/** Tests that a job runs once per scheduled time across all instances, with fencing tokens and a history. */
 class SchedulerIT extends RecipeSuite {
     private static final ZoneId UTC = ZoneId.of("UTC");
 
@@ -50,7 +50,7 @@ class SchedulerIT extends RecipeSuite {
         }
         await("some runs").atMost(LIMIT).until(() -> dues.size() >= 4);
         for (ScheduledJob job : jobs) {
-            get(job.closeAsync(LIMIT)); // without a timeout, it would cancel a run that has just begun
+            get(job.closeAsync(LIMIT)); // without a timeout, closing would cancel a run that has just started
         }
         seen.addAll(get(jobs.get(0).historyAsync()));
         List<Instant> inOrder = new ArrayList<>(dues);
@@ -81,7 +81,7 @@ class SchedulerIT extends RecipeSuite {
                     .atMost(LIMIT)
                     .until(() -> get(client.existsAsync(below + "/job/state")).isPresent());
             get(before.closeAsync());
-            now.addAndGet(35 * 60_000); // past 01:50, 02:00, 02:10 and 02:20
+            now.addAndGet(35 * 60_000); // advance the clock past 01:50, 02:00, 02:10 and 02:20
             ScheduledJob after = closing(scheduler.schedule(spec, run -> dues.add(run.due())));
             int runs = misfire == MisfirePolicy.RUN_ALL ? 4 : misfire == MisfirePolicy.RUN_ONCE ? 1 : 0;
             await("history of " + misfire)
@@ -139,7 +139,7 @@ class SchedulerIT extends RecipeSuite {
         link.heal();
     }
 
-    /** For tasks, whose exceptions are recorded in the history. */
+    /** Variant of {@code get} for use in tasks, whose exceptions are recorded in the history. */
     private static <T> T get2(CompletableFuture<T> future) {
         try {
             return get(future);

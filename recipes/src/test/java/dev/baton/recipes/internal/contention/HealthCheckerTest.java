@@ -45,7 +45,7 @@ class HealthCheckerTest {
         return checker;
     }
 
-    /** An idle thread of the timer has finished all actions that follow from the result. */
+    /** Waits until the check's result has been fully processed, which is the case once the checking thread is idle. */
     private void awaitWhatFollows() {
         await().atMost(LIMIT).until(() -> {
             Thread thread = asking.get();
@@ -117,7 +117,7 @@ class HealthCheckerTest {
         assertThat(ill).hasValue(0);
     }
 
-    /** Otherwise each lock with such a check would keep a thread. */
+    /** Otherwise each lock with a hanging check would tie up a thread. */
     @Test
     void aCheckThatHangsIsInterruptedAfterItsTimeout() {
         CompletableFuture<Boolean> interrupted = new CompletableFuture<>();

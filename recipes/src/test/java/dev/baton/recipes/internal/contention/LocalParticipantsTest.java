@@ -55,7 +55,10 @@ class LocalParticipantsTest {
         assertThat(participants.follow(FIRST, 8, listener)).isFalse();
     }
 
-    /** A follower that is admitted, or creates a new node, reports to others in turn. */
+    /**
+     * The callback is deferred, because a follower that acquires the lock or creates a new znode notifies others in
+     * turn.
+     */
     @Test
     void callsFollowersOnTheEventLoop() {
         Queue<Runnable> loop = new ArrayDeque<>();
@@ -70,7 +73,7 @@ class LocalParticipantsTest {
         assertThat(told).containsExactly("deleted 7");
     }
 
-    /** As after each reconnection. */
+    /** A follower registers again with a new ticket after each reconnection. */
     @Test
     void reportsTheLatestTicketOfAFollower() {
         standing(FIRST);
@@ -122,7 +125,7 @@ class LocalParticipantsTest {
         assertThat(participants.exactListingFor(SECOND)).isNotNull();
     }
 
-    /** The participant is gone, but its node may exist for as long as the session does. */
+    /** An abandoned participant is gone, but its znode may exist for as long as the session does. */
     @Test
     void doesNotKnowAQueueWithAnAbandonedNode() {
         standing(FIRST, SECOND);

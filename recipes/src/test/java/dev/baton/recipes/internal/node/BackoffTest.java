@@ -7,7 +7,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class BackoffTest {
-    /** After the failure of a server, all participants fail at the same moment. */
+    /** After a server failure, all participants fail at the same moment, so their retries need jitter. */
     @Test
     void participantsTryAgainAtDifferentTimes() {
         var pauses = LongStream.range(0, 100).map(i -> Requests.backoffNanos(6)).summaryStatistics();

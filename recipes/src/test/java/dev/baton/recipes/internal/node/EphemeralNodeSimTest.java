@@ -11,7 +11,7 @@ import dev.baton.recipes.internal.statemachine.NodeFailure;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** {@link EphemeralNodeMachine} with all faults of {@link NodeWorld}. */
+/** Tests {@link EphemeralNodeMachine} under all the faults of {@link NodeWorld}. */
 class EphemeralNodeSimTest {
     private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
 
@@ -40,7 +40,7 @@ class EphemeralNodeSimTest {
         assertThat(deleted).isGreaterThan(SEEDS / 4);
     }
 
-    /** This is also true if the reply to a creation is late or lost. */
+    /** Includes the cases where the reply to the create is late or lost. */
     @Test
     void leavesNoNodeBehindWhenStopped() {
         int late = 0;
@@ -97,7 +97,10 @@ class EphemeralNodeSimTest {
         }
     }
 
-    /** By default the machine overwrites edits. With a merger they stay until the caller wants other data. */
+    /**
+     * By default the machine overwrites edits by other clients. With a merger, they stay until the caller sets new
+     * data.
+     */
     @Test
     void anEditStaysIfTheMergerAcceptsIt() {
         int faults = 0;
@@ -211,7 +214,10 @@ class EphemeralNodeSimTest {
         assertThat(side.reports).hasSize(1);
     }
 
-    /** The znode keeps its data. The machine drops the refused data, or the next session would get the same refusal. */
+    /**
+     * The znode keeps its data. The machine discards the rejected data, or it would be rejected again in the next
+     * session.
+     */
     @Test
     void refusedDataLeaveTheZnodeUnchanged() {
         for (long seed = 0; seed < SEEDS; seed++) {
@@ -233,7 +239,7 @@ class EphemeralNodeSimTest {
         }
     }
 
-    /** A refusal of an earlier command does not show whether there is a znode to delete. */
+    /** The rejection of an earlier command does not reveal whether there is a znode to delete. */
     @Test
     void aStopDuringARefusalLeavesNoZnode() {
         for (long seed = 0; seed < SEEDS; seed++) {
@@ -251,7 +257,7 @@ class EphemeralNodeSimTest {
         }
     }
 
-    /** A disconnection does not show the state of the znode. The machine reports that state later. */
+    /** A disconnection says nothing about the znode, so the machine reports its state later. */
     @Test
     void reportsALostSessionAfterTheDisconnection() {
         NodeWorld world = new NodeWorld(1);

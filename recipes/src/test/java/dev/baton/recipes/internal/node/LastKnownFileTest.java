@@ -35,7 +35,7 @@ class LastKnownFileTest {
         assertThat(known.load()).containsExactly(new byte[] {100}, new byte[0]);
     }
 
-    /** A crash of the machine can keep the renaming and lose data that were not synced. */
+    /** A machine crash can preserve the rename but lose data that was not synced. */
     @Test
     void theDataReachTheDiskBeforeTheRenaming() throws IOException {
         Path file = directory.resolve("state");
@@ -55,7 +55,7 @@ class LastKnownFileTest {
                 .contains(file + ".new");
     }
 
-    /** Changes every third byte in turn, and cuts the file there. */
+    /** Corrupts every third byte in turn, and also truncates the file at that position. */
     @Test
     void aDamagedFileCountsAsMissing() throws IOException {
         Path file = directory.resolve("state");

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** {@link NodeUpdate} reports the true outcome of each change, with random faults. */
+/** Tests that {@link NodeUpdate} reports the true outcome of each change under random faults. */
 class NodeUpdateSimTest {
     private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
 
@@ -132,7 +132,10 @@ class NodeUpdateSimTest {
         assertThat(world.node).isEqualTo(before);
     }
 
-    /** A write that must fail costs all clients a sync of the server's log, so the update never writes on a guess. */
+    /**
+     * Even a failing write costs the server a log sync that delays all clients, so the update never writes
+     * speculatively.
+     */
     @Test
     void afterAConflictItWritesOnlyAfterAConfirmedRead() {
         NodeWorld world = new NodeWorld(1);
@@ -159,7 +162,7 @@ class NodeUpdateSimTest {
         assertThat(side.requests).extracting(NodeWorld.Request::op).containsExactly(Op.SYNC_AND_READ);
     }
 
-    /** The rate limiter refuses many calls in an overload, which must not cause further writes. */
+    /** Under overload the rate limiter rejects many calls, and these rejections must not cause further writes. */
     @Test
     void paysForAQuorumOnlyIfALaterStateCouldNeedAWrite() {
         NodeWorld world = new NodeWorld(1);
@@ -184,7 +187,7 @@ class NodeUpdateSimTest {
         assertThat(refuses.result()).isCompleted();
     }
 
-    /** A read without a sync can be out of date. */
+    /** A read without a sync can be stale, so it must not be the basis for skipping a write. */
     @Test
     void leavesTheZnodeAsItIsOnlyAfterASync() {
         NodeWorld world = new NodeWorld(1);

@@ -55,7 +55,7 @@ class NodeWatchSimTest {
         assertThat(events).isPositive();
     }
 
-    /** The last change can happen at any moment, also between a read and its watch, or during a disconnection. */
+    /** The last change can happen at any moment, including between a read and its watch, or during a disconnection. */
     @Test
     void missesNoChange() {
         for (long seed = 0; seed < SEEDS; seed++) {

@@ -32,7 +32,7 @@ import java.util.function.Supplier;
  * requests.
  */
 final class NodeWorld {
-    /** The path of the node. */
+    /** The path of the modelled znode. */
     static final String PATH = "/node";
 
     enum Op {
@@ -81,7 +81,7 @@ final class NodeWorld {
         }
     }
 
-    /** The report of {@link NodeCommands#declined}. */
+    /** The report recorded when {@link NodeCommands#declined} is called. */
     static final String DECLINED = "declined";
 
     private final Random random;
@@ -91,11 +91,12 @@ final class NodeWorld {
     private long zxid;
     private long lastSession;
 
-    /** The state of the node before a client removed it the last time. */
+    /** The znode's state just before its most recent removal by a client. */
     NodeSnapshot removed = NodeSnapshot.MISSING;
 
     /**
-     * The children of the node that state machines know. During a request for one of them, {@link #node} is that child.
+     * The children of the znode that the state machines know. While a request for one of them is executed,
+     * {@link #node} refers to that child.
      */
     final NavigableMap<String, NodeSnapshot> below = new TreeMap<>();
 
@@ -103,7 +104,7 @@ final class NodeWorld {
     private NodeSnapshot parent = NodeSnapshot.MISSING;
     private int lastNumber;
 
-    /** How often a session found its node in the list of the children, because it did not know the name. */
+    /** How often a session had to find its znode by listing the children, because it did not know the name. */
     int foundByName;
 
     /** The number of requests that the server executed for lost sessions. */
@@ -203,7 +204,7 @@ final class NodeWorld {
         }
     }
 
-    /** Another client deletes these children. */
+    /** Deletes the children, as another client would. */
     void foreignDeleteBelow() {
         for (String name : List.copyOf(below.keySet())) {
             atChild(name, () -> {
@@ -357,7 +358,7 @@ final class NodeWorld {
         /** The last reported name of a sequential node. */
         String name = "none";
 
-        /** Decides about the edits of other clients. */
+        /** Decides whether to keep edits made by other clients. */
         BinaryOperator<byte[]> merger = (own, found) -> null;
 
         final Set<Long> sessions = new HashSet<>();
@@ -474,7 +475,7 @@ final class NodeWorld {
                 String path,
                 byte[] data,
                 int version,
-                int firstVersion) { // always starts at version 0, which is the harder case
+                int firstVersion) { // ignored: the model always starts at version 0, which is the harder case
             send(ticket, Op.REPLACE, path, data, version);
         }
 
@@ -543,7 +544,7 @@ final class NodeWorld {
             return true;
         }
 
-        /** Executes all requests that wait now, and then delivers all replies and events. */
+        /** Executes all pending requests, and then delivers all replies and events. */
         void roundTrip() {
             while (!requests.isEmpty()) {
                 answers.add(serve(this, session, requests.poll()));
@@ -581,7 +582,7 @@ final class NodeWorld {
                 if (request.isRead()) {
                     again.add(request);
                 } else if (random.nextInt(3) == 0) {
-                    again.add(request); // had not been sent
+                    again.add(request); // the request had not been sent yet
                 } else {
                     late.add(request);
                     failures.add(failure(request, NodeFailure.OUTCOME_UNKNOWN));
@@ -591,7 +592,7 @@ final class NodeWorld {
             requests.clear();
             requests.addAll(again);
             if (random.nextBoolean()) {
-                late.clear(); // lost with the connection
+                late.clear(); // these requests are lost with the connection
             }
             failures.forEach(this::deliver);
             tell("is down", events::sessionDown);

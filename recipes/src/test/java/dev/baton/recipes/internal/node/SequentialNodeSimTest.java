@@ -11,8 +11,8 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@link EphemeralNodeMachine#sequential} with all faults of {@link NodeWorld}, which also checks that no session ever has two
- * znodes.
+ * Tests {@link EphemeralNodeMachine#sequential} under all the faults of {@link NodeWorld}, which also checks that no
+ * session ever has two znodes.
  */
 class SequentialNodeSimTest {
     private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
@@ -69,7 +69,7 @@ class SequentialNodeSimTest {
         }
     }
 
-    /** This is also true if the reply to the creation is late or lost. */
+    /** Includes the cases where the reply to the create is late or lost. */
     @Test
     void leavesNoNodeBehindWhenStopped() {
         int found = 0;

@@ -7,7 +7,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 
-/** A server that accepts connections and never replies, with a client. */
+/** A server that accepts connections but never replies, together with a client that connects to it. */
 public final class SilentServer implements AutoCloseable {
     /** Lets calls without an explicit timeout fail soon enough for a test. */
     private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(2);
@@ -28,7 +28,7 @@ public final class SilentServer implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        socket.close(); // first, otherwise the client waits for the reply to its close request
+        socket.close(); // close it first, or the client waits for a reply to its close request
         client.close();
     }
 }

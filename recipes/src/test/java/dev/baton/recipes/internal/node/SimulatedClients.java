@@ -55,7 +55,7 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
     private MockedStatic<?> contexts;
     private MockedStatic<?> pauses;
 
-    /** The client that the code under test has used last, and so the one that asks for a timer. */
+    /** The client that the code under test used last. Any timer that it requests belongs to this client. */
     private Client acting;
 
     @Override
@@ -111,7 +111,7 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
 
         int syncs;
 
-        /** How many of the syncs cost a write. */
+        /** The number of syncs that required a quorum, and so cost a write. */
         int quorumSyncs;
 
         private Client(NodeWorld.Side side) {
@@ -162,7 +162,7 @@ final class SimulatedClients implements BeforeEachCallback, AfterEachCallback {
                 case "schedule" -> timeout = call.getArgument(1);
                 case "onTimeout" -> timeout = call.getArgument(2);
                 default -> {
-                    /* checks of the thread */
+                    /* The remaining methods only check the calling thread. */
                 }
             }
             return call.getMethod().getReturnType() == Timer.class ? (Timer) () -> {} : null;

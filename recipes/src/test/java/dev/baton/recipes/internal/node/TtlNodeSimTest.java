@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** {@link TtlNode} with all faults of {@link NodeWorld}. */
+/** Tests {@link TtlNode} under all the faults of {@link NodeWorld}. */
 class TtlNodeSimTest {
     private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
 
@@ -54,7 +54,7 @@ class TtlNodeSimTest {
         }
     }
 
-    /** The test deletes both znodes, as after their time to live, or only the child. */
+    /** The test deletes either both znodes, as if their TTL had expired, or only the child. */
     @Test
     void theZnodeExistsWhileTheClientKeepsIt() {
         for (long seed = 0; seed < SEEDS; seed++) {
@@ -96,7 +96,7 @@ class TtlNodeSimTest {
         assertThat(keeper.side.reports).hasSize(1);
     }
 
-    /** The znode has the data of the last writer, and both clients stop writing. */
+    /** When two clients maintain the same znode, it ends up with the last writer's data, and both stop writing. */
     @Test
     void twoClientsWithOneZnodeDoNotOverwriteEachOtherForEver() {
         for (long seed = 0; seed < SEEDS; seed++) {
@@ -129,7 +129,8 @@ class TtlNodeSimTest {
     }
 
     /**
-     * The znode keeps its data. If there never was one, the client reports the refusal and tries less and less often.
+     * The znode keeps its data. If it never existed, the client reports the rejection and retries with increasing
+     * backoff.
      */
     @Test
     void aRefusalIsReported() {
@@ -152,7 +153,7 @@ class TtlNodeSimTest {
         assertThat(keeper.side.present).isTrue();
     }
 
-    /** The client finds the wanted data, so it knows them although it has not written them. */
+    /** The znode already has the desired data, so the client can fall back to that data although it never wrote it. */
     @Test
     void aRefusalDoesNotLoseAnExistingZnode() {
         NodeWorld world = new NodeWorld(1);
@@ -177,7 +178,7 @@ class TtlNodeSimTest {
         NodeWorld world = new NodeWorld(1);
         Keeper keeper = new Keeper(world, "a");
         world.settle();
-        world.node = NodeSnapshot.MISSING; // before this one looks
+        world.node = NodeSnapshot.MISSING; // deleted and recreated before the client notices
         world.foreignWrite(bytes("a"));
         keeper.refresh();
         world.settle();

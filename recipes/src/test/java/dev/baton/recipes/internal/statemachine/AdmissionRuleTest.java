@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The state of a lock from the point of view of its participants and of other clients. */
+/** Tests the state of a lock as seen by its participants and by other clients. */
 class AdmissionRuleTest {
     private static final int SEEDS = Integer.getInteger("baton.recipes.seeds", 250);
 
@@ -32,7 +32,7 @@ class AdmissionRuleTest {
                 .noneMatch(AdmissionRule::isOfLock);
     }
 
-    /** A sequential znode of another program may never go away. */
+    /** A sequential znode created by another program may never be deleted, so it must not block the lock. */
     @Test
     void onlyParticipantsOfKnownClientsCount() {
         List<String> participants = List.of(

@@ -3,11 +3,11 @@ package dev.baton.recipes.internal.statemachine;
 import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedReason;
 import java.util.List;
 
-/** A call of a {@link ContentionMachine} as a value, so that tests can delay, repeat and compare it. */
+/** A call to a {@link ContentionMachine}, represented as a value so that tests can delay, repeat and compare it. */
 sealed interface ContentionInput {
     void applyTo(ContentionMachine machine);
 
-    /** The events that the client creates itself. */
+    /** The events that originate in the client itself. */
     sealed interface OfSession extends ContentionInput {}
 
     record Start() implements ContentionInput {

@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Tests every order of requests, replies, events and a limited number of faults among a few participants. In each
- * reachable state at most one participant holds, and holders come in the order of their tokens. Where no step is
- * possible any more, each participant has a result and no node is left. So no event is lost: that would be a state with
- * a waiting participant and no possible step.
+ * Tests every interleaving of requests, replies, events and a limited number of faults among a few participants. In
+ * every reachable state there is at most one holder, and holders follow each other in token order. In every terminal
+ * state, each participant has a result and no znode is left. This rules out lost events, which would leave a
+ * participant waiting in a terminal state.
  *
- * <p>The numbers of states are lower bounds, which show that the search reached the expected states.
- * {@code -Dbaton.full=true} also searches larger worlds.
+ * <p>The asserted state counts are lower bounds, which show that the search went as far as expected.
+ * {@code -Dbaton.full=true} also searches larger models.
  */
 class ContentionInterleavingsTest {
     private static final String FULL = "baton.full";

@@ -38,7 +38,10 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Single histories, input by input. {@link ContentionInterleavingsTest} tests what all histories have in common. */
+/**
+ * Tests individual scenarios, input by input. {@link ContentionInterleavingsTest} tests the invariants that hold in all
+ * of them.
+ */
 class ContentionMachineTest {
     private static final long SESSION = 0xA;
     private static final long NEXT_SESSION = 0xB;
@@ -131,7 +134,7 @@ class ContentionMachineTest {
         assertThat(tell(new Listed(6, List.of(OWN)))).containsExactly(new Admitted(OWN, 33, SESSION));
     }
 
-    /** Such a list comes from a server that is behind, after the client has changed its connection. */
+    /** Such a listing comes from a lagging server, after the client has reconnected to it. */
     @Test
     void aListWithADeletedPredecessorIsOutdated() {
         waitBehind(LONG_BEFORE, BEFORE);
@@ -196,7 +199,7 @@ class ContentionMachineTest {
                 .containsExactly(new CreateNode(4, SECOND_ID, null), new ListChildren(5, false));
     }
 
-    /** Field report KAZOO-732: a caller gave up while the creation was under way, and the node stayed. */
+    /** Field report KAZOO-732: a caller gave up while the create was in flight, and the znode was left behind. */
     @Test
     void givingUpDuringTheCreationRemovesTheNodeAfterwards() {
         start();
@@ -247,7 +250,7 @@ class ContentionMachineTest {
         assertThat(tell(new NodeSeen(4, 33, SESSION))).containsExactly(new HoldResumed());
     }
 
-    /** Field report CURATOR-498 and similar ones: the client took a node of the earlier session for its own. */
+    /** Field report CURATOR-498 and similar ones: the client mistook a znode of its previous session for its own. */
     @Test
     void aNodeOfAnotherSessionOrCreationIsNotTheOwnOne() {
         hold();
@@ -257,7 +260,7 @@ class ContentionMachineTest {
                 .containsExactly(new HoldLost(LostReason.NODE_REPLACED), new Finished());
     }
 
-    /** The reply was under way when its session was lost and the next one began. */
+    /** The reply to the create was in flight when the session was lost and the next one began. */
     @Test
     void aCreationUnderAFormerSessionDoesNotCount() {
         start();
@@ -429,7 +432,10 @@ class ContentionMachineTest {
                 .containsExactly(new WatchNode(4, OWN, false), new WatchNode(5, BEFORE, false));
     }
 
-    /** Between the change and the reply, no watch would report the deletion of the participant's own node. */
+    /**
+     * After its own znode changes, a participant must read it again before it is admitted, because no watch would
+     * report a deletion in the meantime.
+     */
     @Test
     void aChangedOwnNodeIsReadBeforeTheAdmission() {
         waitBehind(BEFORE);
@@ -526,7 +532,7 @@ class ContentionMachineTest {
         assertThat(tell(new NodeDeleted(3))).doesNotHaveAnyElementsOfTypes(Admitted.class);
     }
 
-    /** Admitted, with the watch on its own node as ticket 3. */
+    /** Drives the machine until it holds the lock. The watch on its own znode was request number 3. */
     private void hold() {
         start();
         tell(new Created(1, OWN, 33, SESSION));
@@ -534,7 +540,10 @@ class ContentionMachineTest {
         tell(new NodeSeen(3, 33, SESSION));
     }
 
-    /** Waiting, with the watch on its own node as ticket 3 and the other watch as ticket 4. */
+    /**
+     * Drives the machine until it waits behind the given participants. The watch on its own znode was request number 3,
+     * and the watch on its predecessor number 4.
+     */
     private void waitBehind(String... others) {
         start();
         tell(new Created(1, OWN, 33, SESSION));

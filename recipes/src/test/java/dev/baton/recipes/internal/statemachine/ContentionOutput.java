@@ -5,7 +5,7 @@ import dev.baton.recipes.internal.statemachine.ContentionCommands.NotAdmittedRea
 import java.util.ArrayList;
 import java.util.List;
 
-/** A call of {@link ContentionCommands} as a value, so that tests can delay and compare it. */
+/** A call to {@link ContentionCommands}, represented as a value so that tests can delay and compare it. */
 sealed interface ContentionOutput {
     record CreateNode(int ticket, String prefix, String replaced) implements ContentionOutput {}
 
@@ -37,11 +37,13 @@ sealed interface ContentionOutput {
 
     record Finished() implements ContentionOutput {}
 
-    /** Collects the calls of machines. */
+    /** Records the commands that machines issue. */
     final class Recorder implements ContentionCommands {
         private List<ContentionOutput> calls = new ArrayList<>();
 
-        /** Passes an event to a machine with this recorder, and returns the calls that the event causes. */
+        /**
+         * Passes an input to a machine that uses this recorder, and returns the commands that it issues in response.
+         */
         List<ContentionOutput> tell(ContentionMachine machine, ContentionInput input) {
             calls = new ArrayList<>();
             input.applyTo(machine);

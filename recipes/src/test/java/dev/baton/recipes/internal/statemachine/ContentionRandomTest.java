@@ -49,7 +49,7 @@ class ContentionRandomTest {
             boolean fault = progress.isEmpty() || (!faults.isEmpty() && random.nextInt(6) == 0);
             List<Action> choices = fault ? faults : progress;
             Action action = choices.get(random.nextInt(choices.size()));
-            // abandonments are rare, so that most participants wait until they are admitted
+            // Make giving up rare, so that most participants wait until they are admitted.
             if (action.move() == Move.GIVE_UP && random.nextInt(4) != 0) {
                 faultsLeft--;
                 continue;

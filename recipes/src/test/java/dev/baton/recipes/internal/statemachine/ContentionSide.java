@@ -73,7 +73,7 @@ final class ContentionSide {
         }
     }
 
-    /** Returns whether the input that reports this session is under way. */
+    /** Returns whether the input that announces this session is still in flight. */
     boolean told(long id) {
         return answers.contains(new ContentionInput.SessionUp(id));
     }
@@ -157,7 +157,7 @@ final class ContentionSide {
         waiting.forEach(this::fail);
     }
 
-    /** The server has executed the request, and its reply is lost. */
+    /** Simulates losing the reply to a request that the server has executed. */
     private void lostAnswer(ContentionInput input) {
         if (input instanceof ContentionInput.Created reply) {
             unknown(reply.ticket());
@@ -192,7 +192,7 @@ final class ContentionSide {
         answers.add(new ContentionInput.Failed(ticket, NodeFailure.TRANSIENT));
     }
 
-    /** The connection breaks before the server executes the request. */
+    /** Simulates the connection breaking before the server executes the request. */
     private void fail(ContentionOutput request) {
         if (request instanceof ContentionOutput.CreateNode write) {
             unknown(write.ticket());
@@ -214,19 +214,21 @@ final class ContentionSide {
                 || input instanceof ContentionInput.NodeChanged
                 || input instanceof ContentionInput.ChildrenChanged);
         if (world.downgraded != null && world.downgrader == index) {
-            // the reader has the same client and stops, too; its node goes with the session
+            // The downgraded reader shares this client, so it stops too. Its znode is deleted when the session expires.
             world.readerStopped = world.downgraded;
             world.downgraded = null;
         }
         tellLost(id);
     }
 
-    /** Arrives immediately, ahead of all messages in flight, which is the worst-case order. */
+    /** Reports the session loss immediately, ahead of all messages in flight, which is the worst-case order. */
     private void tellLost(long id) {
         tell(new ContentionInput.SessionLost(id));
     }
 
-    /** All state of a machine is in its own fields, and their values are immutable. */
+    /**
+     * A shallow copy is enough, because a machine keeps all its state in its own fields and their values are immutable.
+     */
     private static void copyState(ContentionMachine from, ContentionMachine to) {
         try {
             for (Field field : FIELDS) {

@@ -10,12 +10,12 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * A small model of a server and of the sessions of a few participants. Each request waits at the server, and each reply
- * on its way back, until an {@link Action} moves it. After each action the model checks that at most one participant
- * holds, and that this holder has its node. It also checks that holders come in the order of their tokens.
+ * A small model of a server and the sessions of a few participants. Each request waits at the server, and each reply on
+ * its way back, until an {@link Action} moves it. After each action the model checks that there is at most one holder,
+ * that the holder's znode exists, and that holders follow each other in token order.
  *
- * <p>The model treats the session lease as the client does: the server expires a session only after the client has lost
- * it.
+ * <p>The model treats the session lease as the client does: the server expires a session only after the client has
+ * given it up.
  */
 final class ContentionWorld {
     /** An event for one participant. */
@@ -24,17 +24,17 @@ final class ContentionWorld {
         SERVE,
         /** The next reply or event arrives. */
         DELIVER,
-        /** The holder releases. */
+        /** The holder releases the lock. */
         RELEASE,
         /** The recipe abandons a waiting participant. */
         GIVE_UP,
         /** The connection breaks, and requests without a reply are lost. */
         BREAK,
-        /** The same session connects again. */
+        /** The client reconnects with the same session. */
         RESUME,
         /** The client declares its session lost. */
         LOSE,
-        /** The server removes the lost session with its nodes. */
+        /** The server expires the lost session and deletes its znodes. */
         EXPIRE,
         /** The client opens a new session. */
         RENEW,
@@ -44,25 +44,25 @@ final class ContentionWorld {
         LEASE_EXPIRING,
         /** A backoff elapses. */
         PAUSE_OVER,
-        /** The last input arrives a second time. */
+        /** The most recent input is delivered a second time. */
         REPEAT,
-        /** The participation lasts long. */
+        /** The participant has taken part for long enough to set a watch on its own znode. */
         LINGER,
         /** Another client asks the participant to release its node. */
         REVOKE,
-        /** A writer that holds changes to the read lock. */
+        /** A writer that holds the lock downgrades it to a read lock. */
         DOWNGRADE,
         /** A downgraded writer releases the read lock. */
         READER_LEAVES
     }
 
-    /** The kinds of participants in a world, and which of them can hold together. */
+    /** The kinds of participants in a world, and how many of them may hold the lock together. */
     record Rules(String name, List<Kind> kinds, int holdersMax) {
         static Rules mutex(int contenders) {
             return new Rules("mutex", Collections.nCopies(contenders, new Kind("lock-", AdmissionRule.MUTEX, true)), 1);
         }
 
-        /** Readers and writers, by a letter each. */
+        /** Returns the rules for a read-write lock, given one letter per reader or writer. */
         static Rules readWrite(String letters) {
             Kind reader = new Kind(AdmissionRule.READER_LABEL, AdmissionRule.READER, false);
             Kind writer = new Kind(AdmissionRule.WRITER_LABEL, AdmissionRule.WRITER, true);
@@ -78,7 +78,7 @@ final class ContentionWorld {
         }
     }
 
-    /** The parameters of one participant, and whether it holds alone. */
+    /** The parameters of one participant, and whether it holds the lock exclusively. */
     record Kind(String label, AdmissionRule rule, boolean exclusive) {}
 
     record Action(Move move, int contender) {
@@ -92,7 +92,7 @@ final class ContentionWorld {
 
     record Watch(int contender, int ticket, String name) {}
 
-    /** Represents the children in a watch. */
+    /** The name that stands for the list of children in a watch. */
     static final String CHILDREN = "*";
 
     final Map<String, Node> nodes;
@@ -163,11 +163,11 @@ final class ContentionWorld {
     }
 
     /**
-     * Returns the possible moves without faults, except orders that make no difference.
+     * Returns the possible fault-free moves, omitting orders that make no difference.
      *
-     * <p>The arrival of a reply changes nothing for other participants, so it comes first and alone if no fault can
-     * come in between. Participants without faults are equal until their nodes exist, so those are created in one
-     * order.
+     * <p>Delivering a reply does not affect other participants, so it is the only move returned if no fault can
+     * intervene. Participants without faults are interchangeable until their znodes exist, so those are created in a
+     * fixed order.
      *
      * @param spared participants from this index on have no faults
      */
@@ -206,7 +206,8 @@ final class ContentionWorld {
             side.add(actions, Move.READER_LEAVES, downgraded != null && downgrader == side.index && !side.holds);
         }
         if (actions.isEmpty()) {
-            // only needed if no other move is possible; otherwise a fault can send it early
+            // This move is needed only if no other is possible. The case where it happens earlier is covered as a
+            // fault.
             for (ContentionSide side : sides) {
                 side.add(actions, Move.LINGER, !side.finished && !side.lingered);
             }
@@ -285,7 +286,7 @@ final class ContentionWorld {
         nodes.put(downgraded, new Node(++zxid, side.session));
     }
 
-    /** Fails the test if too many participants hold, or if a holder has no node. */
+    /** Fails the test if there are too many holders, or if a holder has no znode. */
     private void check() {
         int holders = downgraded == null || !nodes.containsKey(downgraded) ? 0 : 1;
         ContentionSide alone = null;
@@ -302,7 +303,7 @@ final class ContentionWorld {
         require(alone == null || holders == 1, "another one beside exclusive holder");
     }
 
-    /** Checks the state in which no move is possible. */
+    /** Checks a terminal state, in which no move is possible. */
     void checkEnd() {
         for (ContentionSide side : sides) {
             require(side.finished, "participant " + side.index + " waits for ever");
@@ -464,7 +465,6 @@ final class ContentionWorld {
         return text.toString();
     }
 
-    /** Returns a readable text. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder()
