@@ -14,7 +14,7 @@
     </encoder>
   </appender>
   <logger name="dev.baton" level="${baton.test.log:-INFO}"/>
-  <!-- The suites of mixed ensembles read here how an Apache server received the history of its leader. -->
+  <!-- The mixed-ensemble suites read this logger to learn how an Apache server synchronized with its leader. -->
   <logger name="org.apache.zookeeper.server.quorum.Learner" level="INFO"/>
   <root level="WARN">
     <appender-ref ref="stdout"/>

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 
-/** A correct client that sends one write after the other, and measures the longest wait for a reply. */
+/** A well-behaved client that writes sequentially and measures the longest wait for a reply. */
 final class BackgroundClient implements AutoCloseable {
     private final RawConnection connection;
     private final Thread thread;
@@ -47,7 +47,7 @@ final class BackgroundClient implements AutoCloseable {
         }
     }
 
-    /** Returns when the server has acknowledged some more writes. */
+    /** Waits until the server has acknowledged a few more writes. */
     void awaitProgress() {
         long goal = writes.get() + 5;
         Awaitility.await("writes of a well-behaved client")
@@ -55,7 +55,7 @@ final class BackgroundClient implements AutoCloseable {
                 .pollInterval(Duration.ofMillis(5))
                 .until(() -> writes.get() >= goal || failure.get() != null);
         if (failure.get() != null) {
-            throw new AssertionError("the well-behaved client was harmed", failure.get());
+            throw new AssertionError("the well-behaved client was disrupted", failure.get());
         }
     }
 

@@ -106,7 +106,7 @@ class HostileConnectionsIT extends AbuseSuite {
         connection.awaitClosed(HANDSHAKE_TIMEOUT_MILLIS + CLOSE_LIMIT_MILLIS);
     }
 
-    /** A client that sends single bytes does not extend the deadline. */
+    /** Sending the handshake one byte at a time does not extend its deadline. */
     @Test
     void aDrippingHandshakeIsClosed() {
         RawConnection connection = open();
@@ -114,7 +114,7 @@ class HostileConnectionsIT extends AbuseSuite {
         out.writeInt(45_000);
         connection.sendBytes(out.toByteArray());
         long from = System.nanoTime();
-        await("the end of a handshake that drips")
+        await("the server to close a connection with a slow handshake")
                 .atMost(Duration.ofMillis(HANDSHAKE_TIMEOUT_MILLIS + CLOSE_LIMIT_MILLIS))
                 .pollInterval(Duration.ofMillis(100))
                 .until(() -> !drip(connection));
@@ -130,7 +130,7 @@ class HostileConnectionsIT extends AbuseSuite {
         }
     }
 
-    /** Many connections announce 50 MB each to a server with a heap of 64 MB. */
+    /** Many connections each announce a 50 MB frame to a server with a 64 MB heap. */
     @Test
     void announcedLengthsCostNothing() {
         WireWriter out = new WireWriter();
@@ -174,8 +174,8 @@ class HostileConnectionsIT extends AbuseSuite {
     }
 
     /**
-     * A client requests much data and reads nothing. The server stops reading from it or closes it, and has enough
-     * memory.
+     * A client requests a lot of data and reads none of it. The server must stop reading from it or close it, without
+     * running out of memory.
      */
     @Test
     void aClientThatDoesNotReadCostsLittle() throws IOException {

@@ -36,7 +36,7 @@ class IdleConnectionsIT {
         silent.forEach(RawConnection::close);
     }
 
-    /** Earlier, the server had no descriptor for its next log file and stopped. */
+    /** Regression: the server once had no file descriptor left for its next log file, and stopped. */
     @Test
     void silentConnectionsLeaveDescriptorsForTheLog() {
         ServerSettings settings = ServerSettings.forSuites()

@@ -63,7 +63,7 @@ class MalformedRequestsIT extends AbuseSuite {
                 .containsExactly(CREATE_SESSION);
     }
 
-    /** These operations concern the connection, so the server may close it. */
+    /** These operations affect the connection itself, so the server may close it if they are truncated. */
     @ParameterizedTest
     @ValueSource(strings = {"AUTH", "SASL"})
     void cutIdentities(String name) {
@@ -82,7 +82,7 @@ class MalformedRequestsIT extends AbuseSuite {
         }
     }
 
-    /** At each offset of a body in turn, a length announces that much data follows. */
+    /** Overwrites each offset of a body in turn with a huge length. */
     @ParameterizedTest
     @MethodSource("all")
     void hugeCountsAndLengths(OpRequest request) {

@@ -35,7 +35,7 @@ import dev.baton.wire.op.Sync;
 import dev.baton.wire.op.WhoAmI;
 import java.util.List;
 
-/** Well-formed requests of each operation that a client may send. The tests make malformed requests from them. */
+/** Well-formed requests for each operation that a client may send, from which the tests derive malformed ones. */
 final class SampleRequests {
     private static final byte[] DATA = {1, 2, 3, 4, 5};
     private static final String PATH = "/sample/path";

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that all packages of the public API follow the same conventions. */
 class ApiConventionsTest {
-    /** Methods that return futures for events. They start nothing, so their names have no suffix. */
+    /** Methods that return a future for an event. They start no work, so their names have no {@code Async} suffix. */
     private static final Set<String> EVENTS = Set.of(
             "ready",
             "lost",
@@ -54,7 +54,9 @@ class ApiConventionsTest {
     private static final Pattern OPTIONS =
             Pattern.compile("\\w+(Options|Spec|Plan|Update)|LockOwner|ServiceInstance|HealthCheck");
 
-    /** Methods without a timeout that still wait: they run a task that may wait, or their plan has the timeouts. */
+    /**
+     * Methods that wait but take no timeout, because they run a task that may wait or take their timeouts from a plan.
+     */
     private static final Set<String> WAITING_WITHOUT_DURATION = Set.of("LockHandle.run", "ConfigStore.rollOut");
 
     private static final int OPTIONS_IN_CONSTRUCTOR_MAX = 2;
@@ -99,7 +101,7 @@ class ApiConventionsTest {
                     .filter(other -> other.getName().equals(plain) && haveSameParameters(other, method))
                     .findFirst();
             if (twin.isEmpty()) {
-                wrong.add("has no blocking twin: " + method);
+                wrong.add("has no blocking counterpart: " + method);
             }
         });
         assertThat(wrong).isEmpty();
@@ -130,7 +132,9 @@ class ApiConventionsTest {
                 .isSubsetOf(WAITING_WITHOUT_DURATION);
     }
 
-    /** The test kit waits for its own servers, not for other clients. It fails the test on an interrupt. */
+    /**
+     * The test kit is exempt: it waits for its own servers, not for other clients, and fails the test on an interrupt.
+     */
     @ParameterizedTest
     @MethodSource("clientPackages")
     void waitsWithATimeoutThrowInterruptedException(String name) {
@@ -151,7 +155,7 @@ class ApiConventionsTest {
         return Arrays.asList(method.getExceptionTypes()).contains(InterruptedException.class);
     }
 
-    /** The JDK prescribes the methods of a {@link Lock}. */
+    /** The methods of a {@link Lock} are exempt, since the JDK prescribes their signatures. */
     @ParameterizedTest
     @MethodSource("packages")
     void methodsThatWaitForOthersTakeADuration(String name) {
@@ -178,10 +182,13 @@ class ApiConventionsTest {
                         .filter(method -> !method.getName().equals("closeAsync"))
                         .filter(method -> !waitsWithTimeout(method))
                         .map(method -> method.getDeclaringClass().getSimpleName() + "." + method.getName()))
-                .isSubsetOf("WorkQueue.putAsync"); // the delay of an item, not a timeout
+                .isSubsetOf("WorkQueue.putAsync"); // its Duration is the item's delay, not a timeout
     }
 
-    /** A cyclic barrier returns the phase number, like the JDK's, and a rollout returns its acknowledgements. */
+    /**
+     * Exempt are the cyclic barrier, which returns the phase number like the JDK's, and
+     * {@code ConfigStore.awaitApplied}, which returns the acknowledgements.
+     */
     @ParameterizedTest
     @MethodSource("clientPackages")
     void aWaitForAConditionReturnsABoolean(String name) {
@@ -202,7 +209,7 @@ class ApiConventionsTest {
                 .isEmpty();
     }
 
-    /** A limit begins with "max", as in the JDK: {@code withMaxItems}, not {@code withMaxItems}. */
+    /** The name of a limit starts with "max", as in the JDK: {@code withMaxItems}, not {@code withItemsMax}. */
     @ParameterizedTest
     @MethodSource("clientPackages")
     void namesOfLimitsBeginWithMax(String name) {
@@ -244,7 +251,7 @@ class ApiConventionsTest {
         assertThat(wrong).isEmpty();
     }
 
-    /** Options begin with {@code DEFAULT}, or with a factory for the values that have no default. */
+    /** Options are obtained from {@code DEFAULT}, or from a factory method that takes the values without a default. */
     @ParameterizedTest
     @MethodSource("clientPackages")
     void optionsFollowOnePattern(String name) {
@@ -274,14 +281,17 @@ class ApiConventionsTest {
                 }
                 if (!isStatic
                         && (method.getReturnType() == type) != method.getName().startsWith("with")) {
-                    wrong.add(method + ": exactly the methods that return a changed copy begin with 'with'");
+                    wrong.add(method + ": a method must start with 'with' if and only if it returns a modified copy");
                 }
             }
         });
         assertThat(wrong).isEmpty();
     }
 
-    /** For example, code that ignores the future of a lock can never release that lock. */
+    /**
+     * Ignoring a future is usually a bug: code that ignores the future of a lock, for example, can never release that
+     * lock.
+     */
     @ParameterizedTest
     @MethodSource("packages")
     void compilersWarnIfAFutureIsIgnored(String name) {
@@ -308,7 +318,7 @@ class ApiConventionsTest {
                 .isEmpty();
     }
 
-    /** Otherwise a change to an incubating type would break the stable API. */
+    /** Stable methods must not expose incubating types, or a change to such a type would break the stable API. */
     @ParameterizedTest
     @MethodSource("packages")
     void stableMethodsShowNoIncubatingTypes(String name) {

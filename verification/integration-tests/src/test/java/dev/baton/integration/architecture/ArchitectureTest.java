@@ -28,7 +28,8 @@ class ArchitectureTest {
             .withImportOption(location -> !location.contains("/dev/baton/integration/"))
             .withImportOption(location -> !location.contains("-tests.jar"))
             .withImportOption(
-                    location -> !location.contains("/simulation/")) // not part of the product, with separate rules
+                    // the simulator is not part of the product, and has its own rules
+                    location -> !location.contains("/simulation/"))
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages("dev.baton");
 
@@ -39,7 +40,7 @@ class ArchitectureTest {
         fixtures = new ClassFileImporter().importPackages(FIXTURES);
     }
 
-    /** Each rule, with the fixture class that breaks it. */
+    /** Returns each rule together with the fixture class that breaks it. */
     static Stream<Arguments> rules() {
         return Stream.of(
                 rule("wireKnowsNobody", Rules::wireKnowsNobody, "WireThatKnowsTheClient"),
@@ -107,8 +108,8 @@ class ArchitectureTest {
     }
 
     /**
-     * Checks that the storage leaves no file access out of the simulator. {@code FileStorage} reads facts for operators
-     * directly, and the simulator does not run the others.
+     * Checks that the storage accesses files only in ways that the simulator can intercept. {@code FileStorage} reads
+     * status information for operators directly, and the simulator does not run the other listed classes.
      */
     @Test
     void theStorageUsesFilesThroughTheOpener() {
@@ -121,7 +122,7 @@ class ArchitectureTest {
                 .containsOnly("FileOpener", "DirLock", "FileStorage", "ConfigFiles", "ConfigText", "SessionSecret");
     }
 
-    /** All other code passes the value on. */
+    /** All other code must pass the parsed value around instead of its text. */
     @Test
     void theConfigurationIsParsedOnlyWhereTextEnters() {
         assertThat(PRODUCT.get(EnsembleConfig.class)
@@ -150,7 +151,7 @@ class ArchitectureTest {
                 .toList();
     }
 
-    /** Checks that the rules find classes to check. */
+    /** Guards against the rules passing only because they found no classes to check. */
     @Test
     void theProductIsThere() {
         assertThat(PRODUCT.contain("dev.baton.wire.op.OpCode")).isTrue();

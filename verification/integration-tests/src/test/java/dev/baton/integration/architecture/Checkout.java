@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** A copy of this repository without build output. A test modifies its files and runs its scripts. */
 record Checkout(Path root) {
-    /** The exit code of a script, and all that it has printed. */
+    /** The exit code and the output of a script. */
     private record Result(int exitCode, String output) {}
 
     static Checkout copyTo(Path folder) throws IOException {
@@ -25,7 +25,7 @@ record Checkout(Path root) {
         return new Checkout(folder);
     }
 
-    /** Reports the test as not run if a program is missing. */
+    /** Skips the test if a program is missing. */
     static void assumeInstalled(String... programs) {
         for (String program : programs) {
             assumeTrue(

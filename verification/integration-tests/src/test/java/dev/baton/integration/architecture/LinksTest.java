@@ -54,7 +54,7 @@ class LinksTest {
         return hash < 0 || anchors(target).contains(link.substring(hash + 1));
     }
 
-    /** Returns the anchors that GitHub creates from the headings. */
+    /** Returns the anchors that GitHub generates for the headings. */
     private static List<String> anchors(Path page) throws IOException {
         return HEADING.matcher(Files.readString(page))
                 .results()

@@ -90,7 +90,7 @@ class NamesTest {
         return sources;
     }
 
-    /** Lists sources only: other modules write their build folders at the same time. */
+    /** Lists only source files, since other modules write to their build directories concurrently. */
     private static List<Path> sources() throws IOException {
         List<Path> files = new ArrayList<>();
         try (Stream<Path> modules = Files.walk(ROOT, 2)) {

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Names the packages that each rule is about. They lie below the real root package, or below that of the fixtures.
+ * Names the packages to which each rule applies, below either the real root package or that of the fixtures.
  *
- * @param root the package that has the role of {@code dev.baton}
+ * @param root the package that plays the role of {@code dev.baton}
  */
 record PackageMap(String root) {
     /** Packages of the server without I/O, threads and clocks. */
@@ -106,8 +106,8 @@ record PackageMap(String root) {
     }
 
     /**
-     * Returns the packages of the protocol's values. The API may show these values, although they can encode
-     * themselves.
+     * Returns the packages of the protocol's value types. The API may expose these types, although they contain
+     * encoding logic.
      */
     String[] vocabulary() {
         return all(List.of("data"));

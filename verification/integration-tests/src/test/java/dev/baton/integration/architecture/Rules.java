@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 final class Rules {
     /** The exceptions to rule 9, which {@code docs/design/recipes.md} explains. */
     private static final Set<String> SHARED_BETWEEN_THREADS = Set.of(
-            // a lease, and those who are told of it, must not depend on the event loop
+            // A lease and its listeners must not depend on the event loop.
             "HeldNode",
             "CohortHandle",
             "MultiHandle",
@@ -40,17 +40,17 @@ final class Rules {
             "LeaseWatchdog",
             "Listeners",
             "LeaderEvents",
-            // they run user code on threads of its own, and interrupt it
+            // These run user code on separate threads, and interrupt it.
             "LockContext",
             "LeaderTaskRunner",
             "WorkQueueConsumer",
-            // they answer on the caller's thread
+            // These respond on the caller's thread.
             "CohortLock",
             "LoadBalancer",
             "IdAllocator",
             "ServiceRegistration",
             "RegistrationHealthMonitor",
-            // it writes a file
+            // This one writes a file.
             "LastKnownFile");
 
     private static final Set<String> CLOCKS_AND_CHANCE = Set.of(
@@ -113,7 +113,7 @@ final class Rules {
     /** Rule 2: pure classes use no I/O libraries, and nothing that waits, blocks or schedules. */
     static ArchRule pureUsesNoWorld(PackageMap packages) {
         DescribedPredicate<JavaClass> world = describe(
-                "are threads, I/O, locks or chance",
+                "are threads, I/O, locks or randomness",
                 type -> inPackage(type, "io.netty")
                         || inPackage(type, "org.slf4j")
                         || inPackage(type, "java.net")

@@ -58,7 +58,7 @@ class SiteIT {
                 .containsIgnoringWhitespaces("<ul><li>outer<ul><li>inner</li></ul></li></ul>");
     }
 
-    /** MkDocs does not check links in HTML, so only the check of the built site finds these. */
+    /** MkDocs does not check links in raw HTML, so only checking the built site finds them. */
     @Test
     void aDeadLinkOrAnchorFailsTheBuild() throws Exception {
         Checkout checkout = checkout("https://example.org/baton");

@@ -25,7 +25,8 @@ final class TakesNoMonitor extends ArchCondition<JavaClass> {
 
     @Override
     public void check(JavaClass type, ConditionEvents events) {
-        Source source = type.getSource().orElseThrow(() -> new IllegalStateException("no class file of " + type));
+        Source source =
+                type.getSource().orElseThrow(() -> new IllegalStateException("cannot find the class file of " + type));
         try (InputStream in = source.getUri().toURL().openStream()) {
             new ClassReader(in.readAllBytes())
                     .accept(new Monitors(type, events), ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);

@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks that a class which creates an unordered hash table iterates over no map or set.
+ * Checks that a class that creates an unordered hash table never iterates over a map or set.
  *
- * <p>The check is coarse, since the type of a variable can hide the implementation. A class that needs both can use an
+ * <p>The check is coarse, since a variable's type can hide the implementation. A class that needs both can use an
  * ordered table.
  */
 final class WalksNoHashTable extends ArchCondition<JavaClass> {
-    /** Unordered tables, each with the interface that can hide it. */
+    /** The unordered collection types, each mapped to the interface that can hide it. */
     private static final Map<String, String> UNORDERED = Map.of(
             "java.util.HashMap", "java.util.Map",
             "java.util.IdentityHashMap", "java.util.Map",
@@ -29,7 +29,7 @@ final class WalksNoHashTable extends ArchCondition<JavaClass> {
             Set.of("entrySet", "keySet", "values", "forEach", "iterator", "stream", "removeIf", "replaceAll");
 
     WalksNoHashTable() {
-        super("not walk over a table without an order");
+        super("not iterate over an unordered hash table");
     }
 
     @Override

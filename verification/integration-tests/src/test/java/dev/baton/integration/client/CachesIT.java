@@ -60,7 +60,7 @@ class CachesIT {
     @Parameter
     Pairing pairing;
 
-    /** This suite counts the packets of its server, so it does not share it. */
+    /** A dedicated server, because this suite counts the packets that it receives. */
     private static ServerUnderTest server;
 
     private static AutoCloseable running;
@@ -114,12 +114,12 @@ class CachesIT {
     private void whileCut(ThrowingCallable meanwhile) throws Throwable {
         proxy.refuse();
         proxy.cut();
-        await("the cut to be noticed")
+        await("the client to notice the disconnection")
                 .atMost(LIMIT)
                 .until(() -> !watching.state().isConnected());
         meanwhile.call();
         proxy.heal();
-        await("the client to be back").atMost(LIMIT).until(() -> watching.state() == ConnectionState.CONNECTED);
+        await("the client to reconnect").atMost(LIMIT).until(() -> watching.state() == ConnectionState.CONNECTED);
     }
 
     private List<String> items(StreamIterator stream, int count) throws InterruptedException {
@@ -277,7 +277,7 @@ class CachesIT {
                 default -> writer.delete(path);
             }
         } catch (dev.baton.client.error.ServerErrorException refused) {
-            // the random change does not fit the existing znodes
+            // The random change does not apply to the current tree, so skip it.
         }
     }
 
@@ -403,7 +403,9 @@ class CachesIT {
         }
     }
 
-    /** Counts the packets that the server receives from all clients. Only this test sends some. */
+    /**
+     * Counts the packets that the server receives from all clients, which works because only this test uses the server.
+     */
     @Test
     void aTreeCacheNeedsNoMoreRequestsAfterADisconnectionThanForItsFirstLoad() throws Throwable {
         int znodes = 2_000;
@@ -420,7 +422,7 @@ class CachesIT {
             await("the comparison").atMost(LIMIT).until(() -> cache.freshness().level() == Freshness.Level.LIVE);
             long compared = packetsReceived();
             assertThat(cache.snapshot()).hasSize(znodes + 1);
-            // pings, the handshake and the registration of the watch come in addition
+            // Allow a few extra packets for pings, the handshake and re-registering the watch.
             assertThat(compared - loaded).isLessThan(loaded - before + 20);
             assertThat(loaded - before).isLessThan(znodes / 2);
         }

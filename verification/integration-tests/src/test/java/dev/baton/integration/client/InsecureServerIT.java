@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests clients that request TLS or SASL from a server without it. The client reports the reason and does not connect
  * insecurely.
  *
- * <p>{@link SecureIT} tests servers with TLS and SASL. Each build runs an ensemble of Baton; {@code
- * -Dbaton.full=true} adds the other servers.
+ * <p>{@link SecureIT} tests servers with TLS and SASL. Every build runs a Baton ensemble; {@code -Dbaton.full=true}
+ * adds the other servers.
  */
 @Timeout(120)
 @ExtendWith(ServerLogs.class)

@@ -40,7 +40,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests the login of both clients to both servers with Kerberos. A key distribution centre runs in this process. */
+/**
+ * Tests Kerberos authentication of both clients against both servers. The key distribution center runs in this process.
+ */
 @Timeout(180)
 @ResourceLock(KeyDistributionCentre.JVM_CONFIGURATION)
 @ExtendWith(ServerLogs.class)
@@ -50,7 +52,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class KerberosIT {
     private static final String REALM = KeyDistributionCentre.REALM;
 
-    /** The section of the login configuration. Apache's clients in other suites would use the default name. */
+    /**
+     * The name of the JAAS section. It is not the default name, which Apache's clients in other suites would pick up.
+     */
     private static final String LOGIN = "KerberosIT";
 
     private static final String SERVER = "zookeeper/localhost@" + REALM;
@@ -69,7 +73,7 @@ class KerberosIT {
     @Parameter
     Setup setup;
 
-    /** Each build has one setup for each server; {@code -Dbaton.full=true} adds the others. */
+    /** Every build runs one setup per server; {@code -Dbaton.full=true} adds the others. */
     static Stream<Setup> setups() {
         return ServerProduct.tested().stream()
                 .flatMap(kind -> Stream.of(new Setup(kind, false), new Setup(kind, true)))
@@ -83,7 +87,8 @@ class KerberosIT {
         keyTab = kdc.createKeys("all.keytab", SERVER, "alice@" + REALM, "worker/node1@" + REALM);
         krb5 = kdc.configuration(Duration.ofHours(8));
         System.setProperty(KeyDistributionCentre.JVM_CONFIGURATION, krb5.toString());
-        // The JDK reads this file once. An earlier suite of this process can have used another one.
+        // The JDK caches the Kerberos configuration, and an earlier suite in this JVM may have loaded another one, so
+        // force a refresh.
         Krb5LoginModule login = new Krb5LoginModule();
         Map<String, String> options = Map.of(
                 "refreshKrb5Config", "true", "useKeyTab", "true", "keyTab", keyTab.toString(), "principal", SERVER);

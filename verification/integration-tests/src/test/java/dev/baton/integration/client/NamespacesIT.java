@@ -192,7 +192,7 @@ class NamespacesIT {
         assertThat(calls.getAcl(root + "/q/public/n").acl()).isEqualTo(Acl.OPEN);
     }
 
-    /** The server checks the right to create a znode before it looks whether the znode exists. */
+    /** The server checks the permission to create a znode before it checks whether the znode exists. */
     @Test
     void aLockNeedsNoRightToCreateItsExistingNamespace() throws InterruptedException {
         calls.create(root + "/app", null);

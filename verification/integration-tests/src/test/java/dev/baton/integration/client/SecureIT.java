@@ -75,7 +75,7 @@ class SecureIT {
     private static Path trustPem;
     private static Path jaas;
 
-    /** The kind of the servers and their number. */
+    /** The server product and the number of members. */
     record Setup(ServerProduct kind, int members) {
         Part part() {
             return Part.of(kind);

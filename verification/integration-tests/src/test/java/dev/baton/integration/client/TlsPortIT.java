@@ -66,13 +66,15 @@ class TlsPortIT {
     private static Path own;
     private static Path trustOfServer;
 
-    /** The server of the tests that do not change it. It has a TLS port, no plain port, and long time limits. */
+    /**
+     * The server shared by the tests that do not modify it. It has a TLS port, no plaintext port, and long timeouts.
+     */
     private static BatonServer shared;
 
     @TempDir
     Path dir;
 
-    /** The server of a test with special settings or files. */
+    /** The server of a test that needs special settings or files. */
     private @Nullable BatonServer server;
 
     @BeforeAll
@@ -278,7 +280,7 @@ class TlsPortIT {
         assertThat(subjectShownBy(shared)).isEqualTo("CN=server");
     }
 
-    /** Opens connections that announce 512 bytes each and send eleven. */
+    /** Opens connections that each announce 512 bytes but send only 11. */
     private static List<TlsSocket> stalled(BatonServer server, int count) throws IOException {
         List<TlsSocket> stalled = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -337,8 +339,8 @@ class TlsPortIT {
         BatonServer narrow = start(secureOnly(dir).with(SecurityOptions.HANDSHAKES_MAX, 1));
         try (TlsSocket stalled = TlsSocket.plain(narrow.secureClientPort())) {
             stalled.send(new byte[] {22, 3, 1, 2, 0});
-            // The server counts a connection from its first byte on. That byte has arrived when the server rejects
-            // another connection.
+            // The server counts a connection once its first byte has arrived, so wait until it rejects a further
+            // connection.
             await("the limit").atMost(LONG).until(() -> {
                 try (TlsSocket other = TlsSocket.connect(narrow.secureClientPort())) {
                     return false;

@@ -68,7 +68,7 @@ final class VirtualThreadsProgram {
         }
     }
 
-    /** A wait in the initialiser of a class pins the carrier on each JDK. */
+    /** Blocks in a class initializer, which pins the carrier thread on every JDK. */
     private static final class Pinning {
         static {
             UNPINNED.join();
@@ -213,7 +213,7 @@ final class VirtualThreadsProgram {
         for (int i = 0; i < LOCKERS; i++) {
             all.add(start(() -> mutex.withLock(LIMIT, lock -> {
                 int before = count.get();
-                client.sync("/"); // other threads run meanwhile
+                client.sync("/"); // other virtual threads run while this call blocks
                 count.set(before + 1);
                 return true;
             })));
@@ -245,7 +245,7 @@ final class VirtualThreadsProgram {
         Running running = waiting(name, call);
         Running other = start(() -> {});
         other.thread().join(LIMIT.toMillis() / 2);
-        assertThat(other.result()).as("a thread beside " + name).isDone();
+        assertThat(other.result()).as("another thread alongside " + name).isDone();
         assertThat(running.result()).as(name).isNotDone();
         end.run();
         running.join();

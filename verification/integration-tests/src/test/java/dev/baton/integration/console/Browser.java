@@ -32,7 +32,7 @@ import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
 
-/** A headless Chromium that looks at one site at a time. */
+/** A headless Chromium that browses one site at a time. */
 final class Browser implements AutoCloseable {
     static final int WIDE = 1200;
     static final int NARROW = 400;
@@ -42,17 +42,22 @@ final class Browser implements AutoCloseable {
     private static final int LOADS = 5;
     private static final int HEIGHT = 1300;
 
-    /** The messages for an HTTP status, and for a change of this machine's network, see {@link #open}. */
+    /**
+     * Browser errors that are expected: HTTP error statuses, and changes of this machine's network (see {@link #open}).
+     */
     private static final List<String> EXPECTED_ERRORS =
             List.of("the server responded with a status of", "net::ERR_NETWORK_CHANGED");
 
-    /** The menu below the address bar, for which Chromium would start a process at once. */
+    /** Features to disable: the address bar's popup, for which Chromium would immediately start another process. */
     private static final List<String> UNUSED = List.of("WebUIOmniboxPopup", "WebUIOmniboxAimPopup");
 
-    /** The text of the page as a script. Empty lines do not count. */
+    /** A script expression for the text of the page, without empty lines. */
     private static final String TEXT = "document.body.innerText.replace(/\\n+/g, '\\n')";
 
-    /** Looks at the page only after it has changed. Most of the time, both processes are idle. */
+    /**
+     * A script that waits for a text. It checks the page only after a change, so both processes are idle most of the
+     * time.
+     */
     private static final String AWAIT_TEXT = """
             const [text, millis, done] = arguments;
             const shown = () => %s.includes(text);
@@ -74,7 +79,7 @@ final class Browser implements AutoCloseable {
     private final String site;
     private int loads;
 
-    /** @param site the address of the server, without a slash at the end */
+    /** @param site the server's URL, without a trailing slash */
     Browser(String site) {
         this(start(), site);
         screen(WIDE, false);
@@ -85,7 +90,7 @@ final class Browser implements AutoCloseable {
         this.site = site;
     }
 
-    /** Returns the same browser for another site. A new process would need more time than most tests. */
+    /** Returns the same browser for another site, since starting a new process would take longer than most tests. */
     Browser at(String otherSite) {
         return new Browser(driver, otherSite);
     }
@@ -125,21 +130,21 @@ final class Browser implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Reports tests as not run if there is no Chromium. */
+    /** Skips tests if Chromium is not installed. */
     static final class Needed implements ExecutionCondition {
         @Override
         public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
             return program("chromium").isPresent() && program("chromedriver").isPresent()
                     ? ConditionEvaluationResult.enabled("Chromium is installed")
                     : ConditionEvaluationResult.disabled(
-                            "not run: there is no Chromium. On Debian: apt-get install chromium chromium-driver");
+                            "not run: Chromium is not installed. On Debian: apt-get install chromium chromium-driver");
         }
     }
 
     /**
-     * Opens a page of the console and returns when it shows a text. Chromium ends its requests when this machine gets or
-     * loses a network interface, as when another test starts a container. Then this method loads the page again, as a
-     * user does.
+     * Opens a console page and waits until it shows a text. Chromium aborts its requests when this machine gains or
+     * loses a network interface, as when another test starts a container. In that case this method reloads the page, as
+     * a user would.
      */
     void open(String page, String text) {
         // Without the number, Chromium would keep the page and only change the part after the hash sign.
@@ -150,7 +155,7 @@ final class Browser implements AutoCloseable {
         awaitText(text);
     }
 
-    /** Does the same from another page of the console, which has all files already. */
+    /** Navigates to another console page without reloading, and waits until it shows a text. */
     void follow(String page, String text) {
         run(
                 "const title = document.title; location.hash = '/' + arguments[0];"
@@ -159,7 +164,7 @@ final class Browser implements AutoCloseable {
         awaitText(text);
     }
 
-    /** Sets the width of the screen in pixels and its colours, and waits until the page has adapted. */
+    /** Sets the screen width in pixels and the color scheme, and waits until the page has adapted. */
     void screen(int width, boolean dark) {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
@@ -211,7 +216,7 @@ final class Browser implements AutoCloseable {
                 arguments);
     }
 
-    /** Returns the errors of scripts and the violations of the content policy since the last call. */
+    /** Returns the script errors and content security policy violations since the last call. */
     List<String> errors() {
         return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
                 .map(entry -> entry.getMessage())
@@ -219,15 +224,15 @@ final class Browser implements AutoCloseable {
                 .toList();
     }
 
-    /** Writes a picture of the page. */
+    /** Saves a screenshot of the page. */
     void save(Path file) {
         write(file, driver.getScreenshotAs(OutputType.BYTES));
     }
 
     /**
-     * Writes a picture of the first element that a CSS selector finds.
+     * Saves a screenshot of the first element that matches a CSS selector.
      *
-     * @param margin width of the page around the element in pixels
+     * @param margin the space to include around the element, in pixels
      */
     void save(Path file, String element, int margin) {
         WebElement shown = driver.findElement(By.cssSelector(element));

@@ -62,9 +62,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at each page of the console of an ensemble with three members, and at the console of the command line for a
- * server of Apache ZooKeeper. One class has all tests with a browser, whose start takes longer than most tests. The pictures go to {@code target/console}. {@code docs/images} has copies of six of them.
- * With {@code -Dbaton.full=true}, the test also checks the times that it logs.
+ * Tests each console page against a three-member ensemble, and the command line's console against an Apache ZooKeeper
+ * server. All browser tests are in this one class, because starting the browser takes longer than most tests.
+ * Screenshots are saved in {@code target/console}, and {@code docs/images} has copies of six of them. With
+ * {@code -Dbaton.full=true}, the test also asserts on the timings that it logs.
  */
 @ExtendWith({Browser.Needed.class, ServerLogs.class})
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -184,7 +185,7 @@ class ConsoleIT {
         }
     }
 
-    /** Looks at a page on a wide screen, on a dark one, and on a narrow one. */
+    /** Checks a page on a wide screen, in dark mode, and on a narrow screen. */
     private static void see(String name, String page, String text) {
         browser.follow(page, text);
         check(name);
@@ -195,7 +196,7 @@ class ConsoleIT {
         browser.screen(Browser.WIDE, false);
     }
 
-    /** Writes a picture. No button and no value may be outside of the screen, and no short part of a path may break. */
+    /** Saves a screenshot, and checks that no button or value is off screen and that no short path segment wraps. */
     private static void check(String name) {
         browser.save(IMAGES.resolve("console-" + name + ".png"));
         assertThat(browser.errors()).as(name).isEmpty();
@@ -215,7 +216,7 @@ class ConsoleIT {
         return (Long) browser.run("return document.querySelectorAll(arguments[0]).length", selector);
     }
 
-    /** The server forbids caches, so each load fetches all files. The first one also warms up the server. */
+    /** The server disables caching, so each load fetches all files. The first load also warms up the server. */
     @Test
     @Order(1)
     void theFirstViewIsSmallAndFast() {
@@ -522,7 +523,10 @@ class ConsoleIT {
                 .isEqualTo(kind);
     }
 
-    /** Each change is a time in seconds, a member, its state and its leader. Member 1 shows the gap near the second 100. */
+    /**
+     * Each state change consists of a time in seconds, a member, its state and its leader. The expected result is the
+     * outage that member 1's console shows around second 100.
+     */
     @ParameterizedTest
     @Order(1)
     @CsvSource(
@@ -710,7 +714,7 @@ class ConsoleIT {
         }
     }
 
-    /** An operator copies the commands of the console, and a client chooses the names of znodes. */
+    /** Operators copy commands from the console while clients choose the znode names, so the names must be quoted. */
     @Test
     @Order(2)
     void aNameOfAZnodeIsOneWordOfTheCommandsToCopy() throws InterruptedException {
@@ -908,7 +912,9 @@ class ConsoleIT {
         return "http://127.0.0.1:" + ADMIN_PORTS.get(member - 1);
     }
 
-    /** Looks from a follower, which knows the figures and the loss of the others only from the leader. */
+    /**
+     * Uses a follower's console, since a follower learns the other members' metrics and failures only from the leader.
+     */
     @Test
     @Order(4)
     void aMemberThatDiesUnderLoadIsInTheTopologyTheEventsAndTheCharts() throws InterruptedException {
@@ -951,7 +957,7 @@ class ConsoleIT {
         }
     }
 
-    /** Writes and reads 50 times a second until the flag is off. A request may fail while a member dies. */
+    /** Writes and reads 50 times a second until the flag is cleared. Requests may fail while a member dies. */
     private static void load(BatonClient user, AtomicBoolean on) {
         if (on.get()) {
             var unused = user.setDataAsync("/orders", text("load"))
@@ -962,7 +968,7 @@ class ConsoleIT {
         }
     }
 
-    /** Compares the end of each line, and the table below it, with the metrics of its member. */
+    /** Compares the last point of each chart line, and the table below it, with that member's metrics. */
     private static void chartsEndWithTheMetrics() throws IOException {
         record Figure(String name, int curve, int place, int count, String metric, double unit) {}
         List<Figure> figures = List.of(

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 class CrashIT {
     static final String BASE = "/load";
-    /** {@code -Dbaton.full=true} kills the server more often. */
+    /** The number of times to kill the server. {@code -Dbaton.full=true} raises it. */
     private static final int KILLS = Boolean.getBoolean("baton.full") ? 50 : 4;
 
     private static final int WRITERS = 3;
@@ -70,7 +70,7 @@ class CrashIT {
     }
 
     private ServerSettings settings() {
-        // small files, so that kills also hit roll-overs and snapshots
+        // Use small files, so that kills also hit log rollovers and snapshots.
         return ServerSettings.forSuites(home.resolve("data"))
                 .withProperty("zookeeper.snapCount", "2000")
                 .withProperty("zookeeper.preAllocSize", "64")
@@ -133,7 +133,7 @@ class CrashIT {
     /** Waits until the server has acknowledged this many more writes, so that the kill does not depend on timing. */
     private void awaitProgress(int count) {
         long goal = acknowledged() + count;
-        await("writes to go on")
+        await("writes to continue")
                 .atMost(Duration.ofSeconds(60))
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(1))
@@ -146,7 +146,7 @@ class CrashIT {
     }
 
     /**
-     * Checks that the server has each acknowledged creation, deletion and change. The writers may continue meanwhile.
+     * Checks that the server has every acknowledged create, delete and update. The writers may keep running meanwhile.
      */
     private void checkEverything(ServerUnderTest by) {
         List<String> made =

@@ -40,7 +40,7 @@ final class LoadWriter implements Runnable {
     /** A znode whose creation the server has acknowledged. */
     record Made(String path, long czxid) {}
 
-    /** The step {@code awaitServer} returns when the writer can connect again. */
+    /** @param awaitServer blocks until the writer can reconnect */
     LoadWriter(ServerUnderTest server, int number, Runnable awaitServer) {
         this.server = server;
         this.awaitServer = awaitServer;

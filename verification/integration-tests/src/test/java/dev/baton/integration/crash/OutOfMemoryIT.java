@@ -22,7 +22,7 @@ class OutOfMemoryIT {
     private static final int HEAP_MEGABYTES = 40;
     private static final int DATA_BYTES = 20_000;
 
-    /** Earlier the process kept its port, replied to no request and ignored SIGTERM. */
+    /** Regression: the process used to keep its port open, answer no requests and ignore SIGTERM. */
     @Test
     void theProcessEndsByItselfAndSaysWhy() {
         // With the default limit, the server would refuse the writes before its heap is full.
@@ -38,7 +38,7 @@ class OutOfMemoryIT {
                 assertThat(server.log()).as("why the connection broke: %s", e).contains("OutOfMemoryError");
             }
             await().atMost(Duration.ofSeconds(30)).until(() -> !server.alive());
-            // The server may have no memory for a second line.
+            // The server may not have enough memory left to log a second line.
             assertThat(server.log()).contains("server stops reason=defect", "java.lang.OutOfMemoryError");
         }
     }

@@ -25,12 +25,12 @@ class SnapshotMemoryIT {
     private static final int ZNODES = 110;
     private static final int DATA_BYTES = 900_000;
 
-    /** The server takes a snapshot after at most this number of writes, and after at least half of it. */
+    /** The server takes a snapshot after between half this many writes and this many. */
     private static final int SNAP_COUNT = 2 * ZNODES + 10;
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** Earlier, the server copied hundreds of large znodes into one array and had no memory left. */
+    /** Regression: the server used to copy hundreds of large znodes into one array, and ran out of memory. */
     @Test
     void aSnapshotOfLargeZnodesNeedsLittleMemory() {
         ServerSettings settings = ServerSettings.forSuites()

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs Apache's shell as scripts do: as a process that reads commands. Apache's server proves that the script is
- * correct.
+ * Runs Apache's shell as scripts do, as a process that reads commands. Running against Apache's server too validates
+ * the script.
  */
 @ExtendWith(ServerLogs.class)
 @Tag("extended")

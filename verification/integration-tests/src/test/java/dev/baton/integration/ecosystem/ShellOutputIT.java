@@ -39,7 +39,7 @@ class ShellOutputIT {
         String begun = apache.substring(apache.indexOf("[zk: "));
         assertThat(comparable(baton)).isEqualTo(comparable(begun));
         assertThat(baton).contains("Created " + root + "/s-0000000000");
-        assertThat(terminal.exitCode()).as("that of the last command").isEqualTo(ExitCode.NO_ZNODE);
+        assertThat(terminal.exitCode()).as("the exit code of the last command").isEqualTo(ExitCode.NO_ZNODE);
     }
 
     @Test
@@ -71,7 +71,10 @@ class ShellOutputIT {
         terminal.run("deleteall", root);
     }
 
-    /** A client refuses replies of more than 1 MiB by default. An operator must be able to remove such a znode. */
+    /**
+     * A client rejects replies over 1 MiB by default, but an operator must still be able to list and delete a znode
+     * with that many children.
+     */
     @Test
     void aZnodeWithAVeryLongListOfChildrenCanBeListedAndDeleted() throws InterruptedException {
         String server = SharedServers.of(ServerProduct.BATON).connectString();

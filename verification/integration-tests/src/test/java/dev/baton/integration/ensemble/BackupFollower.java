@@ -29,7 +29,7 @@ final class BackupFollower implements AutoCloseable {
         thread.start();
     }
 
-    /** Waits until the files of the observer contain the last transaction, and a znode has this value there. */
+    /** Waits until the observer's files contain the last transaction and give a znode this value. */
     void awaitValue(String path, String value) {
         Terminal reader = new Terminal(Map.of());
         await("the transaction in the files of the observer")

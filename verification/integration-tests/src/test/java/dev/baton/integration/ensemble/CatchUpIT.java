@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Members that have missed many writes in mixed ensembles, and a member whose log was changed. */
+/** Tests members of mixed ensembles that have missed many writes, and a member whose log was tampered with. */
 @ExtendWith(ServerLogs.class)
 @Tag("extended")
 class CatchUpIT {

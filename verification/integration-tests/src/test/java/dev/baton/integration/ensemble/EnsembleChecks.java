@@ -16,7 +16,7 @@ import java.util.TreeSet;
 
 /** Checks that an ensemble serves, and verifies its data after the writes have stopped. */
 final class EnsembleChecks {
-    /** The configuration of the ensemble. Without reconfiguration, members do not replicate this znode. */
+    /** The ensemble's configuration znode, which members do not replicate unless reconfiguration is enabled. */
     private static final String LOCAL = "/zookeeper/config";
 
     private EnsembleChecks() {}
@@ -36,14 +36,17 @@ final class EnsembleChecks {
         equalTrees(ensemble);
     }
 
-    /** Returns how often each member has looked for a leader. */
+    /** Returns how many elections each member has started. */
     static List<String> electionCounts(EnsembleUnderTest ensemble) {
         return ensemble.running().stream()
                 .map(member -> member.monitored("zk_looking_count"))
                 .toList();
     }
 
-    /** The others can elect a leader before the last member has started. With equal histories, it wins the next time. */
+    /**
+     * Makes the last member the leader. The others may have elected one before it started, but with equal histories it
+     * wins the next election.
+     */
     static void letLastMemberLead(EnsembleUnderTest ensemble) {
         int first = ensemble.leader().orElseThrow();
         if (first != 3) {
@@ -81,7 +84,7 @@ final class EnsembleChecks {
         return first.size();
     }
 
-    /** Returns the differences in both directions, without the znode that each member fills in itself. */
+    /** Returns the differences in both directions, ignoring the znode that each member fills in locally. */
     private static Set<String> differences(TreeImage one, TreeImage other) {
         Set<String> all = new TreeSet<>(one.nodes().keySet());
         all.addAll(other.nodes().keySet());

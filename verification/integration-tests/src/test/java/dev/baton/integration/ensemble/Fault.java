@@ -28,7 +28,7 @@ enum Fault {
             }
         }
     },
-    /** SIGSTOP freezes the leader. When it continues, the others have long elected another leader. */
+    /** SIGSTOP freezes the leader. By the time it resumes, the others have long since elected another leader. */
     PAUSED_LEADER {
         @Override
         void strike(EnsembleUnderTest ensemble, Ledger ledger) {
@@ -41,7 +41,7 @@ enum Fault {
             pause(ensemble, ledger, follower(ensemble));
         }
     },
-    /** The leader receives nothing from the other members, and they receive everything from it. */
+    /** The leader receives nothing from the other members, while they still receive everything from it. */
     DEAF_LEADER {
         @Override
         void strike(EnsembleUnderTest ensemble, Ledger ledger) {
@@ -49,7 +49,7 @@ enum Fault {
             healAfterProgress(ensemble, ledger);
         }
     },
-    /** The leader receives everything from the other members, and they receive nothing from it. */
+    /** The other members receive nothing from the leader, while it still receives everything from them. */
     MUTE_LEADER {
         @Override
         void strike(EnsembleUnderTest ensemble, Ledger ledger) {
@@ -162,7 +162,7 @@ enum Fault {
     private static void runOutOfDisk(EnsembleUnderTest ensemble, Ledger ledger, int id) {
         ServerUnderTest member = ensemble.member(id);
         if (!member.runOutOfDisk(DISK_BYTES)) {
-            LOG.warn("not run: disk full on member {}: no prlimit here, or not allowed", id);
+            LOG.warn("not run: full disk on member {}: prlimit is missing or not permitted", id);
             return;
         }
         member.awaitEnd(LIMIT);
@@ -172,7 +172,7 @@ enum Fault {
 
     /** Waits until the newest log of a member has enough records, and kills the member. */
     private static LogDamage damage(EnsembleUnderTest ensemble, Ledger ledger, int id) {
-        await("a log to spoil")
+        await("a log with enough records to corrupt")
                 .atMost(LIMIT)
                 .pollInterval(Duration.ofMillis(50))
                 .until(() -> LogDamage.in(ensemble.member(id)).usedBytes() > SPOILT_LOG_BYTES_MIN);

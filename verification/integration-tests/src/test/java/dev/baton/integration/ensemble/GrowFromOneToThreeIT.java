@@ -117,7 +117,7 @@ class GrowFromOneToThreeIT {
         return logs.toString();
     }
 
-    /** Starts the single server with which the page begins. */
+    /** Starts the standalone server that the guide begins with. */
     private void serveAlone() throws Exception {
         Files.createDirectories(machines.resolve("1/etc"));
         Files.createDirectories(data(1));

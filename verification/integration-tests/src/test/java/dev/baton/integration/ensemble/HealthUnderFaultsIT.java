@@ -62,10 +62,10 @@ class HealthUnderFaultsIT {
     private static final List<Integer> MEMBERS = List.of(1, 2, 3, 4);
     private static final int NOBODY = 0;
 
-    /** The member with a disk of its own. It is the first leader. */
+    /** The member that has its own small disk. It is also the first leader. */
     private static final int SMALL_DISK = 3;
 
-    /** Longer than any rule waits before it fires. */
+    /** The evaluation time, which is longer than any alert rule waits before it fires. */
     private static final int MINUTES = 20;
 
     private static final List<String> ADMINS = new ArrayList<>();
@@ -93,7 +93,7 @@ class HealthUnderFaultsIT {
     }
 
     /**
-     * What has really happened, and what everybody must therefore say.
+     * The actual state of the ensemble, which every report must reflect.
      *
      * @param absent the member that the others cannot reach, or {@link #NOBODY}
      * @param alerts the firing alerts, besides {@code MemberUnreachable} for the absent member
@@ -202,11 +202,15 @@ class HealthUnderFaultsIT {
         }
     }
 
-    /** With the third voter down, no quorum can decide which of the two is right, so the difference stays. */
+    /**
+     * Two voters have different data. With the third voter down, no quorum can decide which of them is right, so the
+     * difference stays.
+     */
     @Test
     @Order(6)
     void twoVotersHaveDifferentData() throws IOException, InterruptedException {
-        // A member that is still to receive a snapshot would not have the value in its log.
+        // Wait until all members are in sync, since one that receives a snapshot later would not have the value in its
+        // log.
         awaitReports(Truth.HEALTHY);
         try (ClientUnderTest client = connect(2)) {
             client.create("/value", "genuine");
@@ -314,7 +318,9 @@ class HealthUnderFaultsIT {
         assertThat(terminal.run("doctor")).containsPattern("(?m)^" + truth.level().doctor + " +health +" + sentence);
     }
 
-    /** Lets Prometheus' own evaluator run the rules on metrics that keep their scraped values. */
+    /**
+     * Evaluates the alert rules with Prometheus's own evaluator, holding the metrics constant at their scraped values.
+     */
     private static void assertAlerts(Truth truth, Map<Integer, Map<String, String>> scraped)
             throws IOException, InterruptedException {
         String rules = Files.readString(RULES);

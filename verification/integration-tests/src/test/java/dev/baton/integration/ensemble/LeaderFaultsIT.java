@@ -49,7 +49,7 @@ class LeaderFaultsIT {
     /** More writes than a leader accepts while its disk hangs, unless it commits without its disk. */
     private static final int BACKLOG = 5_000;
 
-    /** Small enough for a new log file in most faults, but large enough that snapshots do not fill the disks. */
+    /** Small enough that most faults involve a new log file, but large enough that snapshots do not fill the disks. */
     private static final int SNAP_COUNT = 1_000;
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -57,7 +57,10 @@ class LeaderFaultsIT {
     /** In ticks of two seconds, as in Apache ZooKeeper's sample configuration. */
     private static final int SYNC_LIMIT = 5;
 
-    /** Two seconds and an election are expected. The limit is below syncLimit, after which the members replace any leader. */
+    /**
+     * The expected outage is two seconds plus an election. This limit is below syncLimit, after which the members would
+     * replace any leader.
+     */
     private static final Duration GAP_MAX = Duration.ofSeconds(2L * (SYNC_LIMIT - 1));
 
     private final List<LoopDisk> disks = new ArrayList<>();
@@ -128,7 +131,7 @@ class LeaderFaultsIT {
         for (int i = 0; i < MEMBERS; i++) {
             LoopDisk.mount(DISK_MEGABYTES).ifPresent(disks::add);
         }
-        assumeTrue(disks.size() == MEMBERS, "this machine does not permit to mount file systems");
+        assumeTrue(disks.size() == MEMBERS, "this machine does not permit mounting a file system");
         Iterator<LoopDisk> next = disks.iterator();
         Map<LeaderFault, Long> gapMillis = new EnumMap<>(LeaderFault.class);
         try (EnsembleUnderTest ensemble = EnsembleUnderTest.named(

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the leadership of three processes from one to the next, while a client writes, and logs how long the writes
- * pause. {@code -Dbaton.moves=100} sets the number of moves.
+ * Moves the leadership around three processes while a client writes, and logs how long the writes pause.
+ * {@code -Dbaton.moves=100} sets the number of moves.
  */
 @ExtendWith(ServerLogs.class)
 @Tag("extended")
@@ -68,7 +68,7 @@ class LeaderMovesIT {
                     ledger.takeLongestGap();
                     HttpResponse<String> answer = move(leader, "?to=" + next);
                     if (answer.statusCode() != OK) {
-                        // The disk of a busy machine can take longer than the leader waits.
+                        // On a busy machine, the disk can take longer than the leader is willing to wait.
                         LOG.warn("move refused answer={}", answer.body());
                         assertThat(++refused).as(answer.body()).isLessThan(MOVES);
                         ensemble.awaitServing();
@@ -87,7 +87,7 @@ class LeaderMovesIT {
         }
         Collections.sort(pauses);
         LOG.warn(
-                "pause of writes by a move of the leader moves={} medianMillis={} maxMillis={} all={}",
+                "write outage during a leader move moves={} medianMillis={} maxMillis={} all={}",
                 MOVES,
                 pauses.get(pauses.size() / 2).toMillis(),
                 pauses.get(pauses.size() - 1).toMillis(),

@@ -34,7 +34,7 @@ final class Ledger implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Ledger.class);
     private static final int WINDOW = 4;
 
-    /** The rate while no test awaits progress. */
+    /** The write rate while no test is waiting for progress. */
     private static final int WRITES_PER_SECOND = 400;
 
     private final BatonClient client;
@@ -69,7 +69,7 @@ final class Ledger implements AutoCloseable {
         return open(connectString, number, WINDOW);
     }
 
-    /** Does the same as {@link #open(String, int)} with another number of writes at a time. */
+    /** Like {@link #open(String, int)}, but with the given number of writes in flight. */
     static Ledger open(String connectString, int number, int window) {
         Ledger ledger = new Ledger(connectString, number, window);
         ledger.thread.start();
@@ -90,7 +90,7 @@ final class Ledger implements AutoCloseable {
         }
     }
 
-    /** Tries again after a failure, since a new ensemble on a busy machine can lose its leader. */
+    /** Retries after a failure, since a new ensemble on a busy machine can lose its leader. */
     private void createBase() throws InterruptedException {
         while (!stopped.get()) {
             try {
@@ -150,7 +150,7 @@ final class Ledger implements AutoCloseable {
         long goal = acknowledgedCount() + count;
         awaitedCount = goal;
         demand.release();
-        await("writes to go on")
+        await("writes to continue")
                 .atMost(Duration.ofSeconds(90))
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(2))

@@ -39,11 +39,11 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests local sessions, which only one member knows, with Apache's client. All ensembles must show the client the same
- * steps and results.
+ * Tests local sessions, which only one member knows, with Apache's client. The client must see the same results on
+ * every kind of ensemble.
  *
- * <p>Each build tests the followers of an ensemble of Baton in this process. {@code -Dbaton.full=true} tests
- * each member of ensembles of processes, also without the upgrade to global sessions.
+ * <p>Every build tests the followers of an in-process Baton ensemble. {@code -Dbaton.full=true} tests each member of
+ * multi-process ensembles, both with and without upgrading to global sessions.
  */
 @ExtendWith(ServerLogs.class)
 @Tag("extended")
@@ -56,7 +56,7 @@ class LocalSessionsIT {
     /** The timeout of a session that must expire. */
     private static final int SHORT_MILLIS = 1_000;
 
-    /** Apache's client with one address and its last known state. */
+    /** An Apache client that is connected to a single address, together with its last known state. */
     private static final class Client implements AutoCloseable {
         final AtomicReference<KeeperState> state = new AtomicReference<>(KeeperState.Disconnected);
         final AtomicInteger connections = new AtomicInteger();
@@ -84,7 +84,7 @@ class LocalSessionsIT {
             }
         }
 
-        /** Returns whether the client has resumed the session. Otherwise the session does not exist. */
+        /** Returns whether the client resumed the session, which tells whether the session still exists. */
         boolean resumes() {
             org.awaitility.Awaitility.await("an answer about a session")
                     .atMost(LIMIT)
@@ -120,8 +120,8 @@ class LocalSessionsIT {
                 return "created";
             } catch (KeeperException e) {
                 OpResult last = e.getResults().get(e.getResults().size() - 1);
-                // Apache's followers report the leader's reason here. In the reply to a single create they report a
-                // different one.
+                // Apache's followers report the leader's error code here, but a different one in the reply to a single
+                // create.
                 int code = ((OpResult.ErrorResult) last).getErr();
                 boolean sessionIsTheReason = code == KeeperException.Code.EPHEMERALONLOCALSESSION.intValue()
                         || code == KeeperException.Code.SESSIONEXPIRED.intValue();
@@ -146,9 +146,9 @@ class LocalSessionsIT {
     /**
      * The ensemble on which the test runs its steps.
      *
-     * @param members the addresses, in the order of the members' numbers
-     * @param leader the number of the leader, which stays the same
-     * @param ensemble the servers, which end with the test
+     * @param members the addresses, ordered by member id
+     * @param leader the id of the leader, which stays the same
+     * @param ensemble the servers, which are closed after the test
      */
     private record Tellers(List<String> members, int leader, AutoCloseable ensemble) implements AutoCloseable {
         static Tellers processes(List<Part> parts, boolean upgrading) {
@@ -201,7 +201,8 @@ class LocalSessionsIT {
     }
 
     /**
-     * Runs the steps at one member and returns their results as lines. Meanwhile a session of another member expires.
+     * Runs the steps against one member and returns their results as lines. Meanwhile, a session on another member is
+     * left to expire.
      */
     private static List<String> story(Tellers tellers, int at, int other) throws Exception {
         List<String> told = new ArrayList<>();
@@ -247,7 +248,7 @@ class LocalSessionsIT {
                 Client client = new Client(way.connectString(), SHORT_MILLIS)) {
             way.refuse();
             way.cut();
-            await("the end of the session")
+            await("the session to end")
                     .atMost(LIMIT)
                     .pollInterval(Duration.ofMillis(20))
                     .until(() -> localSessions(home).equals("0"));

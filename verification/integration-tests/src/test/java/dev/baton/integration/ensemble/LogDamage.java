@@ -13,7 +13,7 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 import java.util.zip.Adler32;
 
-/** Damages the log of a stopped server. */
+/** Corrupts the log of a stopped server. */
 final class LogDamage {
     private static final String PREFIX = "log.";
     private static final int LOG_HEADER_BYTES = 16;
@@ -41,7 +41,7 @@ final class LogDamage {
         }
     }
 
-    /** Replaces a text in all log files by another of the same length, and corrects the checksums. */
+    /** Replaces a string in all log files with another of the same length, and fixes the checksums. */
     static void replaceText(ServerUnderTest server, String from, String to) throws IOException {
         try (Stream<Path> files = Files.list(server.filesDir())) {
             for (Path log : files.filter(file -> file.getFileName().toString().startsWith(PREFIX))
@@ -90,7 +90,7 @@ final class LogDamage {
         return file.getFileName().toString();
     }
 
-    /** Returns the number of bytes of the file that have records. */
+    /** Returns the number of bytes in the file that contain records. */
     int usedBytes() {
         return used;
     }

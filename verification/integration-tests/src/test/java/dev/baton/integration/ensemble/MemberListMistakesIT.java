@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Starts processes with lists of members that could divide an ensemble. */
+/** Starts processes with member lists that could split an ensemble. */
 @ExtendWith(ServerLogs.class)
 @Tag("extended")
 class MemberListMistakesIT {
@@ -47,8 +47,8 @@ class MemberListMistakesIT {
     }
 
     /**
-     * Member 3 is lost, and member 2 gets a new disk. Members then replay the transactions with the former list. The test
-     * starts nine processes, so it runs with {@code -Dbaton.full=true}.
+     * Member 3 is lost, and member 2 gets a new disk. Members then replay the transactions that contain the previous
+     * member list. The test starts nine processes, so it runs only with {@code -Dbaton.full=true}.
      */
     @ParameterizedTest
     @EnumSource(

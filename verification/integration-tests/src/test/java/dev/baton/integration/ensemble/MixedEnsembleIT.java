@@ -34,17 +34,17 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests ensembles that have members of both Baton and Apache ZooKeeper. A test names the members in the order of their
- * numbers, and the last voter leads first.
+ * Tests ensembles that mix Baton and Apache ZooKeeper members. Each test lists the members in id order, and the last
+ * voter is the first leader.
  *
- * <p>Each build runs one ensemble of each kind; {@code -Dbaton.full=true} runs all.
+ * <p>Every build runs one ensemble of each kind; {@code -Dbaton.full=true} runs all of them.
  */
 @ExtendWith(ServerLogs.class)
 @Tag("extended")
 class MixedEnsembleIT {
     private static final String FULL = "baton.full";
 
-    /** A test has six steps: three to the other kind of server and three back. */
+    /** The migration has six steps: three to the other server product and three back. */
     private static final int LEADER_KILLS_PER_STEP = 4;
 
     static Stream<Arguments> ensembles() {
@@ -106,8 +106,8 @@ class MixedEnsembleIT {
     }
 
     /**
-     * Each client uses another member, which forwards the writes. After a sync each client sees the writes of the
-     * others.
+     * Each client uses a different member, which forwards its writes. After a sync, each client sees the others'
+     * writes.
      */
     static void writeThroughEverybody(EnsembleUnderTest ensemble, String round) {
         List<ClientUnderTest> clients = new ArrayList<>();
@@ -171,8 +171,8 @@ class MixedEnsembleIT {
     }
 
     /**
-     * The first member has some of the transactions that the leader remembers. Apache's leader sends a snapshot to a
-     * member whose history ends earlier.
+     * Lets the first member catch up by DIFF. Its history must overlap with the transactions that the leader keeps in
+     * memory, or Apache's leader would send a snapshot.
      */
     static void joinByDiff(EnsembleUnderTest ensemble) {
         write(ensemble, "/before-diff-", 3);
@@ -222,7 +222,7 @@ class MixedEnsembleIT {
                 try {
                     client.create("/never-decided", "x");
                 } catch (RuntimeException expected) {
-                    // the outcome is unknown to the client
+                    // Expected: the client never learns the outcome of this write.
                 }
             });
             writer.setDaemon(true);
@@ -230,7 +230,7 @@ class MixedEnsembleIT {
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> logOf(ensemble, 1).contains("/never-decided"));
         } finally {
-            // The proposal is in the sockets of the other members. They must not read it.
+            // The proposal is still in the other members' socket buffers, and they must not read it.
             ensemble.kill(1);
             ensemble.kill(2);
             ensemble.kill(3);
@@ -250,10 +250,7 @@ class MixedEnsembleIT {
         }
     }
 
-    /**
-     * Makes the first member the leader. It alone has the last transaction of a majority, which then stops and starts
-     * again.
-     */
+    /** Makes the first member the leader, by starting a quorum in which only it has the latest transactions. */
     private static void makeFirstLead(EnsembleUnderTest ensemble) {
         ensemble.kill(3);
         ensemble.awaitServing();

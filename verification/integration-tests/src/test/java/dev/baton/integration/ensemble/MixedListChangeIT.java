@@ -78,7 +78,7 @@ class MixedListChangeIT {
     }
 
     /**
-     * Restarts members with another list, the leader last. In between, a member of Apache does not serve if its list
+     * Restarts members with a new member list, the leader last. In between, an Apache member does not serve if its list
      * lacks the leader.
      */
     private static void restartWith(

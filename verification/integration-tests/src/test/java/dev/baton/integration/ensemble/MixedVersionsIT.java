@@ -64,8 +64,8 @@ class MixedVersionsIT {
     }
 
     /**
-     * The first member and the observer have the other version than the two members that lead in turn. The first member
-     * gets their history by DIFF, SNAP and TRUNC.
+     * The first member and the observer run a different version than the two members that take turns leading. The first
+     * member synchronizes with them by DIFF, SNAP and TRUNC.
      */
     @ParameterizedTest
     @EnumSource(Version.class)
@@ -88,7 +88,10 @@ class MixedVersionsIT {
         }
     }
 
-    /** Each member keeps its directory. Meanwhile one client writes, and another one keeps its session. */
+    /**
+     * During a rolling upgrade and downgrade, each member keeps its directory, one client writes, and another keeps its
+     * session.
+     */
     @Test
     void aRollingUpgradeAndDowngradeLoseNothing() {
         try (EnsembleUnderTest ensemble = EnsembleUnderTest.of(
@@ -117,7 +120,10 @@ class MixedVersionsIT {
         }
     }
 
-    /** The versions take turns on one directory. Each reads what the other has left after a crash and after a stop. */
+    /**
+     * The two versions take turns on one data directory. Each must read what the other left after a crash and after a
+     * clean shutdown.
+     */
     @Test
     void aStandaloneServerContinuesWithTheDataOfTheOtherVersion() {
         ServerSettings settings =

@@ -31,8 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests {@code observerMasterPort} with members of both kinds. Member 1 follows member 2, and serves member 3. All
- * members share one host, so the leader does not get the port.
+ * Tests {@code observerMasterPort} with both Baton and Apache members. Member 1 follows member 2 and is the observer
+ * master of member 3. All members share one host, so the port is not configured on the leader.
  */
 @ExtendWith(ServerLogs.class)
 @EnabledIfSystemProperty(named = "baton.full", matches = "true")

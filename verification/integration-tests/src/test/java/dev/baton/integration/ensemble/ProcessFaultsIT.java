@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * Tests faults of single members, one after the other, while a client writes to an ensemble of processes. No
  * acknowledged write is lost, a majority serves without the member, and all members have the same data in the end.
  *
- * <p>Each build runs a short selection. {@code -Dbaton.full=true} runs all faults, with three and with five
- * members. The test logs the longest time without an acknowledgement.
+ * <p>Every build runs a short selection. {@code -Dbaton.full=true} runs all faults, with three and with five members.
+ * The test logs the longest time without an acknowledgement.
  */
 @ExtendWith(ServerLogs.class)
 @Tag("extended")

@@ -41,8 +41,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests ensembles of processes whose members an operator changes with Apache's shell. Each build runs a single server
- * of Baton. {@code -Dbaton.full=true} runs ensembles with both kinds of server.
+ * Tests multi-process ensembles that an operator reconfigures with Apache's shell. Every build runs a single Baton
+ * server. {@code -Dbaton.full=true} runs ensembles with both server products.
  */
 @ExtendWith(ServerLogs.class)
 @Tag("extended")
@@ -98,7 +98,7 @@ class ReconfigIT {
                 : Stream.of(List.of(BATON, BATON, BATON));
     }
 
-    /** Each address that begins with 127 belongs to a machine with Linux. */
+    /** Runs only on Linux, where every 127.x.x.x address is a loopback address. */
     @ParameterizedTest
     @MethodSource("kinds")
     @EnabledOnOs(OS.LINUX)
@@ -188,7 +188,7 @@ class ReconfigIT {
     }
 
     /**
-     * A server of the other kind joins and gets a vote. Then the test removes the current leader, while a client
+     * A server of the other product joins and becomes a voter. The test then removes the current leader while a client
      * writes.
      */
     @ParameterizedTest

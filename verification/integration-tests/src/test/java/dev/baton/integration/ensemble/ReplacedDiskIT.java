@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Members 1 and 3 acknowledge a write while member 2 is down. Then member 3 returns with a new disk, or an old copy of
  * its disk. Without member 1, it must not elect a leader together with member 2, because neither has the write.
  *
- * <p>Each build replaces a disk in an ensemble of Baton. {@code -Dbaton.full=true} adds the old copy, and ensembles in
+ * <p>Every build replaces a disk in a Baton ensemble. {@code -Dbaton.full=true} adds the old copy, and ensembles in
  * which one of the members runs Apache ZooKeeper.
  */
 @ExtendWith(ServerLogs.class)
@@ -115,7 +115,9 @@ class ReplacedDiskIT {
         }
     }
 
-    /** Returns whether a member answers that it does not serve. Members of Baton also name member 1. */
+    /**
+     * Returns whether a member reports that it is not serving. A Baton member must also ask for member 1 to be started.
+     */
     private static boolean saysWhatItNeeds(EnsembleUnderTest ensemble, int id) {
         return ensemble.member(id)
                 .fourLetterWord("srvr")

@@ -46,7 +46,7 @@ class ReportedFaultsIT {
 
     private static final int DISK_MEGABYTES = 64;
 
-    /** The member with the faults. With equal data it never wins the election. */
+    /** The member that suffers the faults. With equal data it never wins an election. */
     private static final int VICTIM = 1;
 
     private static final int OTHER = 2;
@@ -169,7 +169,7 @@ class ReportedFaultsIT {
         return logs.toString();
     }
 
-    /** Returns the new part of a log. A long log is truncated at the start. */
+    /** Returns the part of a log that was added after the given offset. A long log is truncated at the start. */
     private static String textFrom(String log, int from) {
         return log.substring(Math.min(from, log.length()));
     }
@@ -190,7 +190,7 @@ class ReportedFaultsIT {
     void theRightMemberReportsEachFault(@TempDir Path dir) {
         Path certificate = KeyStores.selfSigned(dir.resolve("server.p12"), "localhost", "");
         Optional<LoopDisk> mounted = LoopDisk.mount(DISK_MEGABYTES);
-        assumeTrue(mounted.isPresent(), "this machine does not permit to mount file systems");
+        assumeTrue(mounted.isPresent(), "this machine does not permit mounting a file system");
         List<Path> dataDirs = new ArrayList<>(List.of(mounted.get().directory().resolve("data")));
         try (LoopDisk disk = mounted.get();
                 EnsembleUnderTest ensemble = EnsembleUnderTest.proxied(

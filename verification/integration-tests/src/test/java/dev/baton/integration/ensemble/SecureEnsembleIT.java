@@ -113,7 +113,7 @@ class SecureEnsembleIT {
         }
     }
 
-    /** The observer of the backup uses the certificate and the login of a member. */
+    /** The backup observer uses a member's certificate and credentials. */
     private static void aBackupFollows(EnsembleUnderTest ensemble) throws IOException, InterruptedException {
         Path home = Files.createTempDirectory(dir, "backup");
         Path config = Files.writeString(
@@ -137,7 +137,7 @@ class SecureEnsembleIT {
                         .until(() -> member.log().contains("certificate expires in=1d file=" + members)));
     }
 
-    /** Apache's member cannot join Baton's members with a certificate that they do not trust. */
+    /** An Apache member cannot join Baton members with a certificate that they do not trust. */
     @Test
     @EnabledIfSystemProperty(named = FULL, matches = "true")
     void aMemberWithoutATrustedCertificateIsRefused() {
@@ -156,7 +156,7 @@ class SecureEnsembleIT {
         }
     }
 
-    /** The steps that Apache ZooKeeper documents, while a client writes. */
+    /** Follows the migration steps in Apache ZooKeeper's documentation while a client writes. */
     @ParameterizedTest
     @MethodSource("mixed")
     @EnabledIfSystemProperty(named = FULL, matches = "true")

@@ -37,10 +37,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests what happens to sessions when the member of their connection stops, and when the leader stops, which alone can
- * expire them.
+ * Tests what happens to sessions when the member they are connected to stops, and when the leader stops, which is the
+ * only member that can expire them.
  *
- * <p>Each build tests Baton; {@code -Dbaton.full=true} also tests Apache's servers.
+ * <p>Every build tests Baton; {@code -Dbaton.full=true} also tests Apache's servers.
  */
 @ExtendWith(ServerLogs.class)
 @Tag("extended")
@@ -119,8 +119,8 @@ class SessionFailoverIT {
     }
 
     /**
-     * A session that no client resumes shows how much time has passed. When it has expired, the other sessions have
-     * survived the election and one full timeout.
+     * An abandoned session serves as a clock: once it has expired, the other sessions have survived the election and
+     * one full timeout.
      */
     private static void sessionsOutliveTheLeader(EnsembleUnderTest ensemble) {
         List<BatonClient> clients = new ArrayList<>();
@@ -143,7 +143,7 @@ class SessionFailoverIT {
                         .join();
             }
             assertThatAllAreThere(clients, owners);
-            await("the end of a session that no client resumes")
+            await("the abandoned session to expire")
                     .atMost(LIMIT)
                     .pollInterval(Duration.ofMillis(50))
                     .until(() -> clients.get(0).existsAsync(ABANDONED).join().isEmpty());

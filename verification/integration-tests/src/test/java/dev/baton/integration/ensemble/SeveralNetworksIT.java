@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tests three members with two networks each, in network namespaces, with TLS and logins between them. A network that
- * fails discards all packets without a notice.
+ * Tests three members that are each on two networks, using network namespaces, with TLS and SASL between them. A failed
+ * network silently drops all packets.
  */
 @ExtendWith(ServerLogs.class)
 @EnabledIfSystemProperty(named = "baton.full", matches = "true")
@@ -67,7 +67,7 @@ class SeveralNetworksIT {
     }
 
     private static EnsembleUnderTest ensemble(List<Part> parts, Duration tick) {
-        assumeTrue(TwoNetworks.arePossible(), "network namespaces need Linux, iproute2 and the rights of root");
+        assumeTrue(TwoNetworks.arePossible(), "network namespaces need Linux, iproute2 and root privileges");
         return EnsembleUnderTest.inTwoNetworks(
                 parts,
                 settings -> secure(settings)
@@ -98,7 +98,8 @@ class SeveralNetworksIT {
                 for (int id = 1; id <= ensemble.size(); id++) {
                     ledgers.add(Ledger.open(ensemble.member(id).connectString(), id, WRITES_AT_A_TIME));
                 }
-                // The connections are in network 2 after the first failure, wherever they were before.
+                // After network 1 has failed, all connections use network 2, so the second failure is certain to affect
+                // them.
                 for (int network : List.of(1, 2)) {
                     assertThat(longestWaitWhileFailing(ensemble, network, ledgers))
                             .isLessThan(TICK.multipliedBy(2));
@@ -116,7 +117,7 @@ class SeveralNetworksIT {
             assertThat(EnsembleChecks.electionCounts(ensemble)).isEqualTo(elections);
             assertThat(ensemble.running()).allMatch(member -> member.log().contains("connection moved"));
 
-            // The election connections are in a working network, too.
+            // The election connections must also have moved to a working network.
             ensemble.networks().cut(2);
             ensemble.kill(ensemble.leader().orElseThrow());
             ensemble.awaitServing();
@@ -139,7 +140,10 @@ class SeveralNetworksIT {
         return Stream.of(List.of(APACHE, APACHE, BATON), List.of(BATON, BATON, APACHE));
     }
 
-    /** A connection with a member of Apache ZooKeeper cannot move. The members open new ones after an election. */
+    /**
+     * A connection to an Apache ZooKeeper member cannot move to another network. The members open new connections after
+     * an election.
+     */
     @ParameterizedTest
     @MethodSource("mixed")
     void membersOfBothKindsFindEachOtherInTheRemainingNetwork(List<Part> parts) {

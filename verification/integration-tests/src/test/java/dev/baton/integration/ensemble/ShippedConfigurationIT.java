@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tests the time limits in the {@code zoo.cfg} of the archive, with three processes. They must replace a leader that
- * hangs, and keep a leader that is only busy. {@code -Dbaton.load.seconds=600} sets the duration of the load.
+ * Tests the timeouts in the distribution's {@code zoo.cfg} with three processes. They must replace a leader that hangs,
+ * but keep one that is merely busy. {@code -Dbaton.load.seconds=600} sets the duration of the load.
  */
 @ExtendWith(ServerLogs.class)
 @EnabledIfSystemProperty(named = "baton.full", matches = "true")
@@ -123,7 +123,7 @@ class ShippedConfigurationIT {
         assertThat(EnsembleChecks.electionCounts(ensemble)).isEqualTo(before);
     }
 
-    /** Sends the next request as soon as one has its reply, until a request fails. */
+    /** Sends the next request as soon as the previous one is answered, until a request fails. */
     private static final class Load {
         final AtomicLong writes = new AtomicLong();
         final AtomicReference<Throwable> failure = new AtomicReference<>();

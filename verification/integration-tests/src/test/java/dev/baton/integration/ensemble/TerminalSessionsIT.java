@@ -44,8 +44,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Replays recorded sessions of an operator. Each build has one ensemble with members of both kinds;
- * {@code -Dbaton.full=true} adds one of each kind alone.
+ * Replays recorded operator sessions. Every build runs one mixed ensemble; {@code -Dbaton.full=true} adds an all-Baton
+ * and an all-Apache one.
  */
 @ExtendWith(ServerLogs.class)
 @Tag("extended")
@@ -283,7 +283,7 @@ class TerminalSessionsIT {
             assertThat(terminal.run("sessions", "--by", "host")).contains("HOST", "127.0.0.1");
             if (parts.get(parts.size() - 1) == BATON) {
                 assertThat(terminal.run("kick", id)).contains("Expired 1 of 1 sessions.");
-                await("the end of the session")
+                await("the session to end")
                         .atMost(Duration.ofSeconds(60))
                         .until(() -> !terminal.run("sessions").contains(id));
             }
@@ -300,8 +300,8 @@ class TerminalSessionsIT {
     }
 
     /**
-     * The observer of a backup needs no entry in the list of members, whichever kind of server leads. It also follows
-     * after the list has changed.
+     * The backup observer needs no entry in the member list, whichever server product leads, and keeps following after
+     * the list has changed.
      */
     private void backupFollows(Terminal terminal, Terminal other, EnsembleUnderTest ensemble, Runnable changeOfMembers)
             throws IOException, InterruptedException {
@@ -354,7 +354,10 @@ class TerminalSessionsIT {
         }
     }
 
-    /** The followers notice it after some seconds. Until then they seem to work, but no write succeeds. */
+    /**
+     * The followers take a few seconds to notice that the leader hangs. Until then they appear to work, but no write
+     * succeeds.
+     */
     private static void theLeaderHangs(Terminal terminal, EnsembleUnderTest ensemble) {
         int leader = ensemble.leader().orElseThrow();
         ensemble.freeze(leader);

@@ -1,12 +1,12 @@
 /**
- * Tests ensembles of processes: those of Baton alone, and those with members of Apache ZooKeeper. No leader may lose an
- * acknowledged write, and all members have the same data tree.
+ * Tests multi-process ensembles, both all-Baton and mixed with Apache ZooKeeper. No leader may lose an acknowledged
+ * write, and all members must end up with the same data tree.
  *
- * <p>{@code MixedEnsembleIT} has both kinds of server in one ensemble. {@code LeaderKillsIT} kills the leader again and
- * again. {@code ProcessFaultsIT} tests the other faults of one member, see {@link
- * dev.baton.integration.ensemble.Fault}. {@code SessionFailoverIT} tests sessions.
+ * <p>{@code MixedEnsembleIT} runs both server products in one ensemble. {@code LeaderKillsIT} kills the leader
+ * repeatedly. {@code ProcessFaultsIT} tests the other faults of a single member; see
+ * {@link dev.baton.integration.ensemble.Fault}. {@code SessionFailoverIT} tests sessions.
  *
- * <p>A {@link dev.baton.integration.ensemble.Ledger} writes all the time and records the acknowledged writes. In the
+ * <p>A {@link dev.baton.integration.ensemble.Ledger} writes continuously and records the acknowledged writes. At the
  * end, {@link dev.baton.integration.ensemble.EnsembleChecks} compares the members.
  */
 @NullMarked

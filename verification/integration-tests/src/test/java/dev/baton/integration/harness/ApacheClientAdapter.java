@@ -48,7 +48,7 @@ final class ApacheClientAdapter implements ClientUnderTest {
         }
     }
 
-    /** A call of a method of the library. */
+    /** A call to a method of the client library. */
     private interface Call<T> {
         T run() throws KeeperException, InterruptedException;
     }
@@ -261,7 +261,9 @@ final class ApacheClientAdapter implements ClientUnderTest {
         return new ProbeWatcher(probe);
     }
 
-    /** A watcher that equals each other one with the same probe, because the library keeps watchers in sets. */
+    /**
+     * A watcher that is equal to every other watcher with the same probe, because the library keeps watchers in sets.
+     */
     private record ProbeWatcher(WatchProbe probe) implements Watcher {
         @Override
         public void process(org.apache.zookeeper.WatchedEvent event) {

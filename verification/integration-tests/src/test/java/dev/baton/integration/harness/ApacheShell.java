@@ -16,7 +16,7 @@ public final class ApacheShell {
 
     private ApacheShell() {}
 
-    /** Runs commands one after another and returns all that the shell printed. */
+    /** Runs commands in order and returns the shell's output. */
     public static String run(Path home, String connectString, String... commands) {
         try {
             Path output = Files.createTempFile(home, "shell", ".txt");
@@ -42,7 +42,7 @@ public final class ApacheShell {
             }
             if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new IllegalStateException("the shell did not end:\n" + Files.readString(output));
+                throw new IllegalStateException("the shell did not exit:\n" + Files.readString(output));
             }
             return Files.readString(output);
         } catch (IOException e) {

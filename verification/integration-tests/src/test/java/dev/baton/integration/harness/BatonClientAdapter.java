@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 final class BatonClientAdapter implements ClientUnderTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** The limit for one frame. After long runs a znode has more children than the default limit permits. */
+    /** The maximum frame size. After long runs, a znode has more children than the default limit allows. */
     private static final int FRAME_BYTES_MAX = 1 << 28;
 
     private final BatonClient client;
@@ -96,7 +96,7 @@ final class BatonClientAdapter implements ClientUnderTest {
         if (cause instanceof BatonException) {
             return new OperationRefusedException(ErrorCode.CONNECTION_LOSS, cause);
         }
-        return new IllegalStateException("a future completed with what is no BatonException", cause);
+        return new IllegalStateException("a future failed with something other than a BatonException", cause);
     }
 
     @Override
@@ -172,7 +172,7 @@ final class BatonClientAdapter implements ClientUnderTest {
         }
     }
 
-    /** Returns the results in the protocol's form. The exception of the library has the necessary values. */
+    /** Rebuilds the protocol-level results of a failed multi from the library's exception. */
     private static List<MultiResult> failed(int count, ServerErrorException refused) {
         List<MultiResult> results = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -318,8 +318,8 @@ final class BatonClientAdapter implements ClientUnderTest {
     }
 
     /**
-     * A watcher that equals each other one with the same probe. So a library that keeps watchers in sets calls the
-     * probe once.
+     * A watcher that is equal to every other watcher with the same probe, so that a library that keeps watchers in sets
+     * calls the probe only once.
      */
     private record ProbeWatcher(WatchProbe probe) implements Watcher {
         @Override

@@ -15,7 +15,7 @@ public enum ClientKind {
         }
     };
 
-    /** Returns a client that still connects. The connect string can end in a chroot. */
+    /** Returns a client that may still be connecting. The connect string can end in a chroot. */
     public abstract ClientUnderTest connect(String connectString, int timeoutMillis);
 
     /** Returns a connected client. Its session timeout is long enough for slow machines. */

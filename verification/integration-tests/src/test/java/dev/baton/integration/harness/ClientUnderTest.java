@@ -13,8 +13,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The functions of a client library, in terms of the protocol, so that one suite can test both libraries. All methods
- * block.
+ * A client library's operations in protocol terms, so that one suite can test both libraries. All methods block.
  *
  * <p>If the server rejects an operation, the method throws an {@link OperationRefusedException}. If the library itself
  * rejects an argument, the exception has the code BAD_ARGUMENTS.
@@ -75,10 +74,10 @@ public interface ClientUnderTest extends AutoCloseable {
 
     int negotiatedTimeoutMillis();
 
-    /** Returns when the client is connected. */
+    /** Waits until the client is connected. */
     void awaitConnected();
 
-    /** Returns when the library has declared the first session lost. */
+    /** Waits until the library has declared its first session lost. */
     void awaitSessionLost();
 
     /** Closes the session. */

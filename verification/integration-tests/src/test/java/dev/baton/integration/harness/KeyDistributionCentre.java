@@ -9,11 +9,11 @@ import java.time.Duration;
 import org.apache.kerby.kerberos.kerb.KrbException;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
 
-/** A key distribution centre of Kerberos in this process, with one realm. */
+/** An in-process Kerberos key distribution center (KDC) with one realm. */
 public final class KeyDistributionCentre implements AutoCloseable {
     public static final String REALM = "EXAMPLE.COM";
 
-    /** Names the configuration of Kerberos in this JVM. Suites that use it exclude each other by this name. */
+    /** The system property for this JVM's Kerberos configuration. Suites that set it also use it as a resource lock. */
     public static final String JVM_CONFIGURATION = "java.security.krb5.conf";
 
     private final Path directory;
@@ -26,7 +26,7 @@ public final class KeyDistributionCentre implements AutoCloseable {
         this.server = server;
     }
 
-    /** Starts the centre. It keeps its files in this directory. */
+    /** Starts the KDC, which keeps its files in this directory. */
     public static KeyDistributionCentre start(Path directory) throws KrbException {
         int port = Ports.free();
         SimpleKdcServer server = new SimpleKdcServer();
@@ -41,19 +41,19 @@ public final class KeyDistributionCentre implements AutoCloseable {
         return new KeyDistributionCentre(directory, port, server);
     }
 
-    /** Creates principals of the realm, and returns a key table with their keys. */
+    /** Creates principals in the realm, and returns a keytab with their keys. */
     public Path createKeys(String file, String... principals) throws KrbException {
         Path keyTab = directory.resolve(file);
         server.createAndExportPrincipals(keyTab.toFile(), principals);
         return keyTab;
     }
 
-    /** Deletes a principal. Its key tables stay. */
+    /** Deletes a principal, but not its keytabs. */
     public void delete(String principal) throws KrbException {
         server.deletePrincipal(principal);
     }
 
-    /** Writes a configuration for the JDK, whose programs ask for tickets with this lifetime. */
+    /** Writes a Kerberos configuration for the JDK that requests tickets with this lifetime. */
     public Path configuration(Duration lifetime) {
         try {
             return Files.writeString(
@@ -67,7 +67,7 @@ public final class KeyDistributionCentre implements AutoCloseable {
         }
     }
 
-    /** Returns a section of a JAAS file that logs in with a key table. */
+    /** Returns a JAAS section that logs in with a keytab. */
     public static String section(String name, Path keyTab, String principal) {
         return name + " { com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true storeKey=true"
                 + " useTicketCache=false keyTab=\"" + keyTab + "\" principal=\"" + principal + "\"; };\n";
@@ -76,7 +76,7 @@ public final class KeyDistributionCentre implements AutoCloseable {
     @Override
     public void close() throws KrbException {
         server.stop();
-        // The server of this process sets it for its own clients.
+        // The in-process KDC sets this property for its own clients.
         System.clearProperty(JVM_CONFIGURATION);
     }
 }

@@ -22,12 +22,12 @@ public final class KeyStores {
     public static final String PASSWORD = "changeit";
     private static final String ALIAS = "key";
 
-    /** The stores that this process has created, by name. They save time, since keytool is slower than most tests. */
+    /** The key stores created so far, by name. They are cached because keytool is slower than most tests. */
     private static final Map<String, byte[]> MADE = new ConcurrentHashMap<>();
 
     /**
-     * Options of the JDK for new stores. By default, it hashes each password 10,000 times. That took more than half of
-     * the time of suites with TLS.
+     * JDK options for new key stores. By default, each password is hashed 10,000 times, which took more than half the
+     * run time of the TLS suites.
      */
     private static final List<String> HASHES = List.of(
             "keystore.pkcs12.certPbeIterationCount",

@@ -2,7 +2,7 @@ package dev.baton.integration.harness;
 
 import dev.baton.data.ErrorCode;
 
-/** Reports that an operation ended with an error code. */
+/** Thrown when an operation fails with an error code. */
 public final class OperationRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -17,11 +17,11 @@ public enum Pairing {
     BATON_CLIENT_BATON_SERVER(ClientKind.BATON, ServerProduct.BATON),
     /** The clients use a follower, which forwards writes to its leader. */
     APACHE_CLIENT_BATON_ENSEMBLE(ClientKind.APACHE, ServerProduct.BATON, true),
-    /** The clients use a follower. */
+    /** The clients connect to a follower of an ensemble. */
     BATON_CLIENT_BATON_ENSEMBLE(ClientKind.BATON, ServerProduct.BATON, true),
-    /** The clients use a follower. */
+    /** The clients connect to a follower of an ensemble. */
     APACHE_CLIENT_APACHE_ENSEMBLE(ClientKind.APACHE, ServerProduct.APACHE, true),
-    /** The clients use a follower. */
+    /** The clients connect to a follower of an ensemble. */
     BATON_CLIENT_APACHE_ENSEMBLE(ClientKind.BATON, ServerProduct.APACHE, true);
 
     private final ClientKind client;
@@ -83,11 +83,11 @@ public enum Pairing {
     }
 
     /**
-     * Returns when Apache's leader has applied all transactions that its follower has applied.
+     * Waits until Apache's leader has applied all transactions that its follower has applied.
      *
-     * <p>Apache's leader checks quotas and ACLs against its applied transactions. A follower can reply before the leader
-     * has applied a new limit or ACL, and then the leader accepts a write that they forbid. Baton's leader also counts
-     * proposals, so this method does not wait for it.
+     * <p>Apache's leader checks quotas and ACLs against its applied transactions. A follower can reply before the
+     * leader has applied a new limit or ACL, and then the leader accepts a write that they forbid. Baton's leader also
+     * takes pending proposals into account, so this method does not wait for it.
      */
     public void awaitLeader() {
         if (ensemble && server == ServerProduct.APACHE) {

@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A connection on which the test chooses each byte. Only one thread may use it. */
+/** A connection on which the test controls every byte. This class is not thread-safe. */
 public final class RawConnection implements AutoCloseable {
     private static final int READ_LIMIT_MILLIS = 30_000;
 
@@ -77,7 +77,7 @@ public final class RawConnection implements AutoCloseable {
         RawConnection connection = open(new InetSocketAddress(server.host(), server.port()));
         ConnectResponse response = connection.connect(newSession(30_000));
         if (response == null || response.isExpired()) {
-            throw new IllegalStateException(server + " gave no session: " + response);
+            throw new IllegalStateException(server + " did not grant a session: " + response);
         }
         return connection;
     }
@@ -91,7 +91,7 @@ public final class RawConnection implements AutoCloseable {
         return sessionId;
     }
 
-    /** Does the handshake. Returns null if the server closes the connection instead of replying. */
+    /** Performs the handshake. Returns null if the server closes the connection instead of replying. */
     public @Nullable ConnectResponse connect(ConnectRequest request) {
         sendFrame(bytesOf(request));
         byte[] frame = readFrame();
@@ -143,12 +143,12 @@ public final class RawConnection implements AutoCloseable {
         }
     }
 
-    /** Sends a request and returns its reply. It keeps watch events that arrive first. */
+    /** Sends a request and returns its reply, saving any watch events that arrive first. */
     public Reply call(OpRequest request) {
         int xid = send(request);
         Reply reply = readReply();
         if (reply == null) {
-            throw new IllegalStateException("closed instead of answering " + request);
+            throw new IllegalStateException("the server closed the connection instead of answering " + request);
         }
         if (reply.header().xid() != xid) {
             throw new IllegalStateException("reply " + reply.header() + " to request " + xid);
@@ -174,7 +174,7 @@ public final class RawConnection implements AutoCloseable {
         }
     }
 
-    /** Returns the watch events so far, in order, and forgets them. */
+    /** Returns the watch events received so far, in order, and clears them. */
     public List<WatcherEvent> takeEvents() {
         List<WatcherEvent> taken = List.copyOf(events);
         events.clear();
@@ -200,15 +200,15 @@ public final class RawConnection implements AutoCloseable {
         }
     }
 
-    /** Reads until the server closes the connection. Fails after the limit. */
+    /** Reads until the server closes the connection, and fails if that takes longer than the limit. */
     public void awaitClosed(int limitMillis) {
         try {
             socket.setSoTimeout(limitMillis);
             while (readFrame() != null) {
-                // ignores the data that arrives before the end
+                // Discard any data that arrives before the end of the stream.
             }
         } catch (SocketException alreadyClosed) {
-            // the server has closed the connection
+            // The server has closed the connection, which is what this method waits for.
         }
     }
 
@@ -222,7 +222,7 @@ public final class RawConnection implements AutoCloseable {
         return out.toByteArray();
     }
 
-    /** Closes the connection and keeps the session. */
+    /** Closes the connection without closing the session. */
     @Override
     public void close() {
         try {

@@ -16,21 +16,21 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Runs command lines of {@code baton} in this process, and compares them with recorded sessions. */
+/** Runs {@code baton} commands in this process, and compares their output with recorded sessions. */
 public final class Terminal {
     private final Settings settings;
 
     /** The exit code of the last command. */
     private int exitCode;
 
-    /** @param settings variables without their prefix, for example {@code CONNECT} */
+    /** @param settings environment variables without their prefix, for example {@code CONNECT} */
     public Terminal(Map<String, String> settings) {
         this.settings = new Settings(
                 settings.entrySet().stream().collect(Collectors.toMap(e -> "BATON_" + e.getKey(), Map.Entry::getValue)),
                 Path.of("/nonexistent"));
     }
 
-    /** Runs a command and returns all that it prints. */
+    /** Runs a command and returns its output. */
     public String run(String... words) {
         StringWriter text = new StringWriter();
         PrintWriter out = new PrintWriter(text, true);
@@ -42,7 +42,7 @@ public final class Terminal {
         return exitCode;
     }
 
-    /** Runs lines in one interactive shell and returns all that it prints. */
+    /** Runs lines in one interactive shell and returns its output. */
     public synchronized String shell(String... lines) {
         InputStream before = System.in;
         System.setIn(new ByteArrayInputStream(String.join("\n", lines).getBytes(StandardCharsets.UTF_8)));
@@ -55,8 +55,7 @@ public final class Terminal {
 
     /**
      * Runs the commands of a session and compares their output. Lines that begin with {@code $ baton} are commands, and
-     * a line {@code = 4} expects an exit code. A word {@code *} stands for any word. The number of blanks does not
-     * count.
+     * a line {@code = 4} expects an exit code. A {@code *} matches any word, and runs of spaces are treated as one.
      */
     public void replay(String session) {
         String[] commands = session.split("(?m)^\\$ baton ");

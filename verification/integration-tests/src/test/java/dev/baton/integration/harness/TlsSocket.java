@@ -23,10 +23,7 @@ import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A connection, with the JDK's TLS or without it, on which the test chooses the data. It trusts each certificate and
- * shows none.
- */
+/** A TLS or plaintext connection on which the test controls the data. It trusts every certificate and presents none. */
 public final class TlsSocket implements AutoCloseable {
     private static final int MILLIS_MAX = 60_000;
     private static final SSLContext RESUMING = newContext(null);
@@ -49,7 +46,7 @@ public final class TlsSocket implements AutoCloseable {
     }
 
     /**
-     * Opens a connection and does a full handshake. It resumes no earlier TLS session.
+     * Opens a connection and performs a full handshake, without resuming an earlier TLS session.
      *
      * @param protocols the protocols to offer; none for the JDK's defaults
      * @throws IOException if the handshake fails
@@ -59,8 +56,7 @@ public final class TlsSocket implements AutoCloseable {
     }
 
     /**
-     * Does the same as {@link #connect(int, String...)} and shows a certificate, even if the server does not trust its
-     * issuer.
+     * Like {@link #connect(int, String...)}, but presents a certificate, even if the server does not trust its issuer.
      *
      * @param own a store from {@link KeyStores}
      */
@@ -68,10 +64,7 @@ public final class TlsSocket implements AutoCloseable {
         return shakingHands(port, newContext(new KeyManager[] {new Showing(own)}), protocols);
     }
 
-    /**
-     * Does the same as {@link #connect(int, String...)}, but resumes the previous TLS session if there is one. This is
-     * faster.
-     */
+    /** Like {@link #connect(int, String...)}, but resumes the previous TLS session if there is one, which is faster. */
     public static TlsSocket resuming(int port) throws IOException {
         return shakingHands(port, RESUMING, "TLSv1.2");
     }
@@ -136,8 +129,9 @@ public final class TlsSocket implements AutoCloseable {
     }
 
     /**
-     * Does the same, but ends the output before it reads. With TLSv1.3, the input continues. The JDK takes an end that
-     * arrives before the server has sent its session tickets for an error, so this method waits for them.
+     * Sends a four-letter word, shuts down the output, and then reads the reply, which TLSv1.3 allows. The JDK treats a
+     * shutdown that arrives before the server has sent its session tickets as an error, so this method waits for them
+     * first.
      */
     public String askAndEndOutput(String word) throws IOException {
         int timeout = socket.getSoTimeout();
@@ -174,7 +168,7 @@ public final class TlsSocket implements AutoCloseable {
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String authType) {
-            // trusts each certificate
+            // Trust every certificate.
         }
 
         @Override
@@ -184,8 +178,8 @@ public final class TlsSocket implements AutoCloseable {
     }
 
     /**
-     * A key manager that always shows its certificate. The JDK's key manager shows none if the server does not trust
-     * the issuer.
+     * A key manager that always presents its certificate. The JDK's presents none if the server does not trust the
+     * issuer.
      */
     private static final class Showing extends X509ExtendedKeyManager {
         private final X509KeyManager keys;

@@ -21,8 +21,8 @@ import java.util.Queue;
 import java.util.Set;
 
 /**
- * Records the operations and replies that pass a {@link FaultProxy}. So a test can prove that a client library has
- * really sent an operation. Thread-safe.
+ * Records the operations and replies that pass through a {@link FaultProxy}, so that a test can prove that a client
+ * library really sent an operation. This class is thread-safe.
  */
 public final class WireRecorder {
     private final TrafficRecorder recorder = new TrafficRecorder();
@@ -35,12 +35,12 @@ public final class WireRecorder {
     /** An operation and the error code of its reply. The results inside a multi count separately, too. */
     public record Exchange(OpCode op, ErrorCode error) {}
 
-    /** Returns a proxy to a server that this recorder reads. */
+    /** Returns a proxy to a server, whose traffic this recorder reads. */
     public FaultProxy before(String server) {
         return FaultProxy.to(server, recorder);
     }
 
-    /** Returns all different exchanges so far. A reply is included before the client receives it. */
+    /** Returns the distinct exchanges so far. A reply is recorded before the client receives it. */
     public synchronized Set<Exchange> exchanges() {
         List<TrafficRecorder.Frame> frames = recorder.frames();
         for (TrafficRecorder.Frame frame : frames.subList(seen, frames.size())) {

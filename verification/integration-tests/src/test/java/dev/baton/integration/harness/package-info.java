@@ -1,9 +1,9 @@
 /**
- * Adapts both client libraries to one interface, sends raw frames and runs command lines. The servers come from {@link
- * dev.baton.testing.harness}.
+ * Adapts both client libraries to one interface, sends raw frames and runs command lines. The servers come from
+ * {@link dev.baton.testing.harness}.
  *
- * <p>This package uses both products and no tests. Its methods never sleep for a fixed time: they wait for a condition,
- * with a generous limit.
+ * <p>This package depends on both products, but on no test classes. Its methods never sleep for a fixed time: they wait
+ * for a condition, with a generous limit.
  */
 @NullMarked
 package dev.baton.integration.harness;

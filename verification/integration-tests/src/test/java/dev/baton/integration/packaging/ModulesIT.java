@@ -159,7 +159,7 @@ class ModulesIT {
                 .hasSize(3);
     }
 
-    /** Copies only the probe. The program needs no other class of the tests. */
+    /** Copies only the probe, since the program needs no other test class. */
     private static void copyProbe(Path classes) throws Exception {
         String name = ModuleProbe.class.getName().replace('.', '/') + ".class";
         Path target = classes.resolve(name);

@@ -82,7 +82,7 @@ class BackupIT {
         assertThat(terminal.run("log", "blame", "/missing", "--from", data))
                 .contains("No matching changes. The log begins at 20");
 
-        // The files of a member that is behind do not contain the state of a later moment.
+        // The files of a lagging member do not contain the state at a later time.
         assertThat(run(terminal, "restore", data, "--at", Instant.now().toString(), "--to", home + "/late"))
                 .contains("Warning: The last transaction in these files is 0x");
         String restored = home.resolve("restored").toString();
@@ -113,7 +113,7 @@ class BackupIT {
         assertThat(run(terminal, "ls", "/jobs")).matches("\\[job-0000000004, job-0000000005, job-000000000[67]]\n");
     }
 
-    /** The member can have stopped since the first backup. */
+    /** The member may have stopped since the first backup. */
     private void saveTwice(Terminal terminal, String data) {
         Path backups = home.resolve("backups");
         assertThat(backups.toFile().mkdir()).isTrue();

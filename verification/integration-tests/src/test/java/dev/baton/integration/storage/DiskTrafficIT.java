@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Limits the bytes that a server writes to its disk, as Linux counts them for the process. */
+/** Checks how many bytes a server writes to disk, using Linux's per-process I/O counters. */
 @ExtendWith(ServerLogs.class)
 @Tag("extended")
 class DiskTrafficIT {
@@ -38,7 +38,7 @@ class DiskTrafficIT {
                 RawConnection connection = RawConnection.session(server)) {
             assumeTrue(writtenBytes(server) > 0, "needs a file system with a disk");
 
-            // Linux counts the page of the file's inode again each time that another process has synced the disk.
+            // Linux counts the page with the file's inode again whenever another process has synced the disk.
             assertThat(bytesPerWrite(server, connection, 500, 1))
                     .as("single writes: the record, the zeros of the next file, and two pages for the sync")
                     .isBetween(RECORD_BYTES, 5 * RECORD_BYTES + 2 * PAGE_BYTES);
@@ -74,7 +74,7 @@ class DiskTrafficIT {
         return number("/proc/" + server.pid() + "/io", "write_bytes:");
     }
 
-    /** Returns the number in the first line of a file that begins with a name. */
+    /** Returns the number in the first line of a file that starts with the given name. */
     private static long number(String file, String name) throws IOException {
         return Files.readAllLines(Path.of(file)).stream()
                 .filter(line -> line.startsWith(name))

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class InterchangeIT {
     private static final String FULL = "baton.full";
     private static final int OPERATIONS = 400;
-    /** Enough for one change in each direction. {@code -Dbaton.full=true} runs more. */
+    /** Two rounds are enough to hand the directory over once in each direction. {@code -Dbaton.full=true} runs more. */
     private static final int ROUNDS = Boolean.getBoolean(FULL) ? 6 : 2;
 
     @TempDir
@@ -81,7 +81,10 @@ class InterchangeIT {
         assertThat(files(dataDir, "snapshot.")).hasSizeGreaterThan(2);
     }
 
-    /** Each build reads compressed snapshots. This case would start eight more servers. */
+    /**
+     * Runs only in the full build, because it starts eight more servers and every build already reads compressed
+     * snapshots.
+     */
     @ParameterizedTest
     @EnumSource(ServerProduct.class)
     @EnabledIfSystemProperty(named = FULL, matches = "true")
@@ -111,7 +114,7 @@ class InterchangeIT {
         assertThat(TreeImage.of(reader).nodes()).isEqualTo(written.nodes());
     }
 
-    /** The transactions in the log and the snapshots have another format with these switches. */
+    /** Disabling these features changes the format of the logged transactions and of the snapshots. */
     @ParameterizedTest
     @ValueSource(strings = {"digest.enabled", "closeSessionTxn.enabled"})
     void fromAnApacheServerWithoutAFeature(String feature) {
@@ -213,7 +216,7 @@ class InterchangeIT {
         // Apache's server writes a snapshot when it starts. Baton's server writes one after every second transaction.
         if (newestSnapshot(dataDir) != server.lastZxid()) {
             try (RawConnection connection = RawConnection.session(server)) {
-                await("a snapshot of everything")
+                await("a snapshot that contains all transactions")
                         .atMost(Duration.ofSeconds(60))
                         .pollInterval(Duration.ofMillis(200))
                         .until(() -> {
@@ -226,7 +229,7 @@ class InterchangeIT {
             }
         }
         server.stop();
-        // reads the data again, since the server can have written more after the last check
+        // Read the data again, since the server may have written more after the last check.
         return imageOf(kind, dataDir, compression);
     }
 

@@ -28,7 +28,7 @@ import java.util.TreeMap;
 public record TreeImage(Map<String, String> nodes) {
     private static final int BATCH = 100;
 
-    /** Reads the whole data tree, including the znodes of the system. */
+    /** Reads the whole data tree, including the system znodes. */
     public static TreeImage of(ServerUnderTest server) {
         try (RawConnection connection = RawConnection.session(server)) {
             connection.send(

@@ -5,7 +5,7 @@ import dev.baton.integration.harness.ClientUnderTest;
 import dev.baton.wire.op.OpCode;
 
 /**
- * One result of one operation, which a test causes through a client library.
+ * One possible result of an operation, and how to provoke it through a client library.
  *
  * @param op the operation that the test must see on the wire
  * @param result the error code of the reply
@@ -14,7 +14,7 @@ import dev.baton.wire.op.OpCode;
  * @param act runs the operation once
  */
 record ClientCase(OpCode op, ErrorCode result, String name, Step prepare, Step act) {
-    /** An action of a client below a path. A second client without special permissions is available. */
+    /** An action that a client performs below a path. A second client without special permissions is also available. */
     interface Step {
         void run(ClientUnderTest client, ClientUnderTest stranger, String root);
     }

@@ -16,15 +16,15 @@ import org.junit.jupiter.api.Test;
 class ClientCasesTest {
     /** Operations that a library sends automatically or never. The named suites test them. */
     private static final Set<OpCode> ELSEWHERE = EnumSet.of(
-            OpCode.CREATE, // libraries send create2; wire.AnswersIT
-            OpCode.GET_CHILDREN, // libraries send getChildren2; in multiRead, and wire.AnswersIT
-            OpCode.CHECK_WATCHES, // wire.AnswersIT
-            OpCode.SASL, // wire.ProtocolIT
-            OpCode.AUTH, // AccessIT, wire.ProtocolIT
-            OpCode.PING, // SessionIT, wire.ProtocolIT
-            OpCode.SET_WATCHES, // ReconnectIT, with proof from the wire
-            OpCode.SET_WATCHES2, // ReconnectIT, with proof from the wire
-            OpCode.CLOSE_SESSION); // SessionIT, wire.ProtocolIT
+            OpCode.CREATE, // libraries send create2 instead; tested in wire.AnswersIT
+            OpCode.GET_CHILDREN, // libraries send getChildren2, except in multiRead; tested in wire.AnswersIT
+            OpCode.CHECK_WATCHES, // tested in wire.AnswersIT
+            OpCode.SASL, // tested in wire.ProtocolIT
+            OpCode.AUTH, // tested in AccessIT and wire.ProtocolIT
+            OpCode.PING, // tested in SessionIT and wire.ProtocolIT
+            OpCode.SET_WATCHES, // tested on the wire in ReconnectIT
+            OpCode.SET_WATCHES2, // tested on the wire in ReconnectIT
+            OpCode.CLOSE_SESSION); // tested in SessionIT and wire.ProtocolIT
 
     @Test
     void everyOperationOfALibraryHasASuccess() {

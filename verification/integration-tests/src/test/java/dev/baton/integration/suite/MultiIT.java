@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests transactions of several operations. */
+/** Tests multi-operation transactions. */
 class MultiIT extends PairingSuite {
     static Stream<Pairing> pairings() {
         return Pairing.all();

@@ -92,7 +92,7 @@ abstract class PairingSuite {
         return opened;
     }
 
-    /** Sets limits for the subtree of a node. */
+    /** Sets a quota on a znode's subtree. */
     static void setQuota(ClientUnderTest client, String path, String limits) {
         StringBuilder at = new StringBuilder("/zookeeper/quota");
         for (String name : path.substring(1).split("/")) {
@@ -117,12 +117,12 @@ abstract class PairingSuite {
         } catch (OperationRefusedException e) {
             return e.code();
         } catch (Throwable e) {
-            throw new AssertionError("neither a result nor a refusal", e);
+            throw new AssertionError("the call neither succeeded nor was rejected", e);
         }
     }
 
     /**
-     * Returns when the client's watchers have received all events that the server has sent so far.
+     * Waits until the client's watchers have received all events that the server has sent so far.
      *
      * <p>The method causes one more event on the same connection, which cannot overtake the earlier ones.
      */

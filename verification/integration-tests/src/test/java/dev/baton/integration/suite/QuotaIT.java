@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests limits and statistics of subtrees. The servers under test enforce hard limits. */
+/** Tests quota limits and statistics. The servers under test enforce hard limits. */
 class QuotaIT extends PairingSuite {
     @Test
     void statisticsFollowTheSubtree() {

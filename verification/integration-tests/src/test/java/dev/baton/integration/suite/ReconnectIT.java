@@ -29,8 +29,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Tests broken connections whose session continues: it keeps its id, ephemeral znodes and identities, and its watches
- * report missed changes.
+ * Tests sessions that survive a broken connection: they keep their id, ephemeral znodes and identities, and their
+ * watches report missed changes.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("extended")
@@ -146,7 +146,7 @@ class ReconnectIT extends PairingSuite {
         int before = proxy.acceptedCount();
         proxy.hold();
         proxy.cut();
-        await("the client to come back")
+        await("the client to reconnect")
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> proxy.acceptedCount() > before);

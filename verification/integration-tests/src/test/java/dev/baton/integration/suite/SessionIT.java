@@ -46,7 +46,7 @@ class SessionIT extends PairingSuite {
         FaultProxy proxy = proxy();
         ClientUnderTest silent = closedAfterTest(pairing.client().connect(proxy.connectString(), 1_500));
         silent.awaitConnected();
-        long from = System.nanoTime(); // before the last request, which restarts the timeout
+        long from = System.nanoTime(); // take the time before the last request, which restarts the timeout
         silent.create(root + "/e", new byte[0], CreateMode.EPHEMERAL);
         WatchProbe probe = new WatchProbe();
         client.exists(root + "/e", probe);

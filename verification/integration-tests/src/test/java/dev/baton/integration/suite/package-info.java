@@ -1,6 +1,6 @@
 /**
- * Runs the same tests with two client libraries on two kinds of server, in all four pairings. The tests see what an
- * application sees.
+ * Runs the same tests with two client libraries on two server products, in all four pairings. The tests observe only
+ * what an application can see.
  */
 @NullMarked
 package dev.baton.integration.suite;

@@ -68,7 +68,10 @@ class AuthenticationIT {
                 .withProperty("java.security.auth.login.config", jaas.toString());
     }
 
-    /** Returns the reply to a request that has its own xid, and checks whether the server closes the connection. */
+    /**
+     * Sends a request with a reserved xid, returns the reply's error code, and checks whether the server closes the
+     * connection.
+     */
     private static ErrorCode answer(RawConnection connection, int xid, OpRequest request, boolean ends) {
         connection.send(xid, request.op().code(), RawConnection.bytesOf(request));
         Reply reply = connection.readReply();
@@ -84,7 +87,7 @@ class AuthenticationIT {
         return new Auth.Request(0, scheme, proof.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns the reply to a token after the first one, which no mechanism accepts. */
+    /** Returns the error code for a second SASL token that no mechanism accepts. */
     private static ErrorCode answerToGarbage(RawConnection connection, boolean ends) {
         assertThat(answer(connection, 1, new Sasl.Request(new byte[0]), false)).isEqualTo(ErrorCode.OK);
         return answer(connection, 2, new Sasl.Request(GARBAGE), ends);

@@ -109,7 +109,9 @@ class HandshakeIT extends ServerSuite {
         thief.awaitClosed(10_000);
     }
 
-    /** Apache's server closes the owner's connection before it checks the password. Baton does not copy that. */
+    /**
+     * Apache's server closes the session owner's connection before it checks the password. Baton deliberately does not.
+     */
     @Test
     void aWrongPasswordDoesTheOwnerNoHarm() {
         RawConnection owner = open();

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /** Reads the reply to {@code mntr}, and knows which metrics of Apache ZooKeeper have no meaning in Baton. */
 final class Metrics {
-    /** Summaries have a prefix for each of their values. Some plain metrics begin in the same way. */
+    /** Matches the per-value prefixes of summary metrics. Some plain metrics start with the same prefixes. */
     private static final Pattern SUMMARY = Pattern.compile("zk_(avg|min|max|cnt|sum|p50|p95|p99|p999)_(.+)");
 
     private static final Set<String> PLAIN_NAMES =
@@ -58,7 +58,7 @@ final class Metrics {
         return values;
     }
 
-    /** Returns the keys of Apache ZooKeeper that Baton lacks, although it has the same quantities. */
+    /** Returns the Apache ZooKeeper metrics that Baton lacks although they would apply to it. */
     static SortedSet<String> missing(Map<String, String> apache, Map<String, String> baton) {
         SortedSet<String> missing = new TreeSet<>(apache.keySet());
         missing.removeAll(baton.keySet());

@@ -34,7 +34,7 @@ class MonitoringIT {
             collect(ensemble, found);
             assertThat(ensemble.member(ensemble.leader().orElseThrow()).monitored("zk_synced_followers"))
                     .startsWith("2");
-            // Members 2 and 3 are of different kinds, and one of them leads. The other one is next.
+            // Members 2 and 3 are different products, and one of them leads. Killing it makes the other one the leader.
             ensemble.kill(ensemble.leader().orElseThrow());
             ensemble.awaitServing();
             collect(ensemble, found);

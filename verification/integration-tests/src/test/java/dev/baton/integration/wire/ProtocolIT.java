@@ -50,7 +50,7 @@ class ProtocolIT extends ServerSuite {
         connection.awaitClosed(10_000);
     }
 
-    /** Apache's 3.9.5 still executes both requests. Baton rejects them. */
+    /** Apache ZooKeeper 3.9.5 still executes these server-to-server requests from a client. Baton rejects them. */
     @Test
     void operationsBetweenServersAreRefused() {
         DeleteContainer.Request reap = new DeleteContainer.Request(root.getBytes(StandardCharsets.UTF_8));

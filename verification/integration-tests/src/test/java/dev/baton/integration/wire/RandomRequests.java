@@ -30,7 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Creates random requests that often affect each other: they have few paths and small versions. Some are malformed. */
+/** Creates random requests that often conflict, because they use few paths and small versions. Some are malformed. */
 final class RandomRequests {
     private static final List<Acl> CLOSED = List.of(new Acl(Perms.ALL, new AclId("digest", "nobody:x")));
     private static final List<Acl> READ_WRITE = List.of(new Acl(Perms.READ | Perms.WRITE, AclId.ANYONE));
@@ -114,7 +114,7 @@ final class RandomRequests {
         };
     }
 
-    /** Returns a path that no znode can have, in each of the ways in which a path can be wrong. */
+    /** Returns an invalid path, covering each of the ways in which a path can be invalid. */
     private String invalidPath(String top) {
         return switch (random.nextInt(12)) {
             case 0 -> "";

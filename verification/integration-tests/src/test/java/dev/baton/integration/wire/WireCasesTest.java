@@ -22,17 +22,17 @@ class WireCasesTest {
 
     /** Error codes that the table does not have, each with the reason. */
     private static final Map<ErrorCode, String> ELSEWHERE = new EnumMap<>(Map.ofEntries(
-            Map.entry(ErrorCode.UNIMPLEMENTED, "ProtocolIT: ends the connection"),
-            Map.entry(ErrorCode.AUTH_FAILED, "ProtocolIT: ends the connection"),
-            Map.entry(ErrorCode.RUNTIME_INCONSISTENCY, "ProtocolIT, OperationsIT: stands inside a multi's results"),
-            Map.entry(ErrorCode.SESSION_EXPIRED, "HandshakeIT: stands as a timeout of 0 in the handshake"),
-            Map.entry(ErrorCode.SYSTEM_ERROR, "a server that fails"),
-            Map.entry(ErrorCode.DATA_INCONSISTENCY, "a server that fails"),
+            Map.entry(ErrorCode.UNIMPLEMENTED, "ProtocolIT: closes the connection"),
+            Map.entry(ErrorCode.AUTH_FAILED, "ProtocolIT: closes the connection"),
+            Map.entry(ErrorCode.RUNTIME_INCONSISTENCY, "ProtocolIT, OperationsIT: appears in the results of a multi"),
+            Map.entry(ErrorCode.SESSION_EXPIRED, "HandshakeIT: appears as a timeout of 0 in the handshake"),
+            Map.entry(ErrorCode.SYSTEM_ERROR, "sent only by a failing server"),
+            Map.entry(ErrorCode.DATA_INCONSISTENCY, "sent only by a failing server"),
             Map.entry(ErrorCode.CONNECTION_LOSS, "made by clients"),
             Map.entry(ErrorCode.OPERATION_TIMEOUT, "made by clients"),
             Map.entry(ErrorCode.REQUEST_TIMEOUT, "made by clients"),
             Map.entry(ErrorCode.INVALID_CALLBACK, "made by clients"),
-            Map.entry(ErrorCode.API_ERROR, "a boundary, never sent"),
+            Map.entry(ErrorCode.API_ERROR, "a range marker that is never sent"),
             Map.entry(ErrorCode.UNKNOWN_SESSION, "between servers"),
             Map.entry(ErrorCode.SESSION_MOVED, "ensembles"),
             Map.entry(ErrorCode.NEW_CONFIG_NO_QUORUM, "ensembles"),
@@ -40,7 +40,7 @@ class WireCasesTest {
             Map.entry(ErrorCode.NOT_READ_ONLY, "ensembles"),
             Map.entry(ErrorCode.EPHEMERAL_ON_LOCAL_SESSION, "local sessions"),
             Map.entry(ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH, "SASL"),
-            Map.entry(ErrorCode.THROTTLED_OP, "the throttle of Apache ZooKeeper, off by default")));
+            Map.entry(ErrorCode.THROTTLED_OP, "Apache ZooKeeper's request throttling, off by default")));
 
     @Test
     void everyOperationHasASuccess() {
