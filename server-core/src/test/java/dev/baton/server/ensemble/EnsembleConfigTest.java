@@ -40,7 +40,7 @@ class EnsembleConfigTest {
         assertThat(config.isVoter(4) || config.isObserver(4)).isFalse();
     }
 
-    /** Members compare the configuration of their file with one that they have read from its text. */
+    /** Members compare the configuration in their file with one parsed from its text form, so the two must be equal. */
     @Test
     void configurationsWithTheSameTextAreEqual() {
         EnsembleConfig config = EnsembleConfig.parse("server.1=a:1:2;3\nserver.2=b:1:2\ngroup.1=1:2\nweight.2=3");

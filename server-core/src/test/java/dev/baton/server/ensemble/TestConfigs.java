@@ -6,7 +6,10 @@ import java.util.SortedSet;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/** Makes configurations for tests. Their short form is {@code voters/observers@version}, as in {@code 1,2,3/4@7}. */
+/**
+ * Creates ensemble configurations for tests. Their short form is {@code voters/observers@version}, as in
+ * {@code 1,2,3/4@7}.
+ */
 public final class TestConfigs {
     private TestConfigs() {}
 

@@ -129,7 +129,7 @@ class AccessTest {
                 .isEqualTo(valid ? ErrorCode.NO_NODE : ErrorCode.INVALID_ACL);
     }
 
-    /** Afterwards, no client could read the znode or change its ACL. */
+    /** Such an ACL would leave no client able to read the znode or change its ACL. */
     @ParameterizedTest
     @CsvSource({"sasl, bob", "x509, CN=client", "digest, a:b"})
     void noAclCanNameASchemeThatTheServerLacks(String scheme, String id) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the settings of the operator for the authentication of clients. */
+/** Tests the operator's settings for client authentication. */
 class AuthPolicyTest {
     private static final Exists.Request EXISTS = new Exists.Request("/", false);
 

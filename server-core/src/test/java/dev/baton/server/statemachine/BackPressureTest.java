@@ -22,7 +22,7 @@ class BackPressureTest {
     private static final int SOFT = 10_000;
     private static final int HARD = 40_000;
 
-    /** Limits: 8 requests in flight, 10 and 40 kB outbound, 4 proposals. */
+    /** A server limited to 8 requests in flight, 10 kB (soft) and 40 kB (hard) of outbound data, and 4 proposals. */
     private final TestServer server =
             new TestServer(TestServer.config().withLimits(new ServerLimits(8, SOFT, HARD, 4, 1 << 20, 8, 100)));
 

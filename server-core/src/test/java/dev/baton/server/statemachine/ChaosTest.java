@@ -134,7 +134,7 @@ class ChaosTest {
         }
     }
 
-    /** The client reads, and the driver reports that. */
+    /** Lets the client read its pending output, and reports that to the server as the driver would. */
     private void take(TestClient client) {
         check(client);
         if (!client.closed()) {
@@ -191,7 +191,7 @@ class ChaosTest {
         return client;
     }
 
-    /** Makes everything durable and lets all clients read, until nothing changes any more. */
+    /** Makes everything durable and lets all clients read, until nothing changes anymore. */
     private void quiesce() {
         for (int round = 0; round < 200; round++) {
             server.persist();

@@ -212,7 +212,10 @@ class ChildListCacheTest {
         assertListed("c", "d");
     }
 
-    /** A restore, a snapshot from the leader and a truncated log all replace the tree in this way. */
+    /**
+     * A restore, a snapshot from the leader and a truncated log all rebuild the tree, which must not reuse the old
+     * tree's cached lists.
+     */
     @Test
     void aRebuiltTreeWithTheSameZxidsHasItsOwnLists() {
         createParent("a", "b");

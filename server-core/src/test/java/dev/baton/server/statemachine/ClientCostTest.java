@@ -64,7 +64,7 @@ class ClientCostTest {
         return new Create.Request(path, null, acl, flags);
     }
 
-    /** Returns one of 177,147 texts with the same {@link String#hashCode}. */
+    /** Returns one of 177,147 strings with the same {@link String#hashCode}. */
     private static String colliding(int index) {
         StringBuilder text = new StringBuilder();
         for (int digit = 0, rest = index; digit < 11; digit++, rest /= 3) {
@@ -79,10 +79,10 @@ class ClientCostTest {
         return out.size();
     }
 
-    /** Each of these takes a fraction of a second, but would take many seconds if the work were quadratic. */
+    /** Each of these tests takes a fraction of a second, but would take many seconds if the work were quadratic. */
     @Nested
     class Time {
-        /** Measures processor time, which other load on the machine does not change. */
+        /** Measures CPU time, which is not affected by other load on the machine. */
         private void assertCheap(Runnable work) {
             long before = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
             work.run();

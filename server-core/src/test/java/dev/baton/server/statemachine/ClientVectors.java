@@ -95,8 +95,8 @@ final class ClientVectors {
     }
 
     /**
-     * Returns the wall clock of the captured server when it prepared each transaction, by zxid. The values come from
-     * all stats in a file.
+     * Returns the captured server's wall clock time for each transaction, by zxid. The values are taken from the stats
+     * in the given files.
      */
     static Map<Long, Long> times(String... names) {
         Map<Long, Long> times = new HashMap<>();

@@ -12,7 +12,7 @@ import dev.baton.server.txn.TxnType;
 import dev.baton.server.zab.log.Zxid;
 import org.junit.jupiter.api.Test;
 
-/** A standalone server that has used all 2^32 counters of an epoch. */
+/** Tests a standalone server that has used all 2^32 zxid counter values of an epoch. */
 class CounterUsedUpTest {
     @Test
     void theNextEpochBeginsWithItsFirstNumber() {

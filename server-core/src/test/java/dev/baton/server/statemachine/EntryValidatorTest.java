@@ -32,7 +32,7 @@ class EntryValidatorTest {
     void aServingLearnerDecodesAnEntryOnce() {
         LogEntry beforeService = checked(txn(1, 1000), false);
         LogEntry kept = checked(txn(2, 2000), true);
-        // A second decoding would see these bytes.
+        // Wipe the bytes, so that the test fails if the entry is decoded a second time.
         Arrays.fill(kept.bytes(), (byte) 0);
 
         assertThat(entries.decode(beforeService)).isEqualTo(txn(1, 1000));

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Sends the requests that led to a log of an Apache ZooKeeper server. Then it compares the server's log entries byte
+ * Sends the requests that produced a captured Apache ZooKeeper log, and compares the server's log entries with it byte
  * for byte, including digests. In one run, every write is durable before the next arrives. In the other, all writes are
  * in flight together.
  */

@@ -31,10 +31,10 @@ import org.junit.jupiter.api.Test;
  * their order.
  */
 class GoldenReplayTest {
-    /** The clock from which the captured server made its session ids. */
+    /** The clock value from which the captured server derived its session ids. */
     private static final long ID_CLOCK = 0x178bb5;
 
-    /** {@code super:secret}. */
+    /** The digest of {@code super:secret}. */
     private static final String SUPER_DIGEST = "super:lK75jTNcA+U9vtVEw5vB51mj/w4=";
 
     /** The replies that differ on purpose, with the reasons. */
@@ -46,7 +46,7 @@ class GoldenReplayTest {
             "deleteContainer by a client", "refused with an answer, where Apache closes without a word",
             "createSession (-10) by a client", "refused, where Apache opens another session");
 
-    /** Those of them that use a zxid on the captured server. */
+    /** The deliberately different exchanges that consumed a zxid on the captured server. */
     private static final Set<String> BURNS =
             Set.of("create null path", "multi with read op", "multi mixed", "createSession (-10) by a client");
 
@@ -93,7 +93,7 @@ class GoldenReplayTest {
                 client = server.connect();
             }
             if (exchange.label().equals("exists shows client cversion vs counter")) {
-                // The request before it was not captured, so this test skips its number and uses its zxid.
+                // The preceding request was not captured, so send an equivalent one that consumes its xid and zxid.
                 client.delete("/p/n-0000000011");
             }
             edgeCase(client, exchange);
@@ -334,7 +334,7 @@ class GoldenReplayTest {
                 RequestHeader.read(new WireReader(frame, 4, frame.length - 4)).type());
     }
 
-    /** Uses zxids until {@code zxid} is the last one. */
+    /** Consumes zxids until {@code zxid} is the last one used. */
     private void burnTo(long zxid) {
         while (server.lastAppended() < zxid) {
             burn();

@@ -37,8 +37,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Makes records as a hostile member or client could send them. Their fields have plausible, extreme and random values.
- * It finds the types by reflection, so the tests also cover new messages and operations.
+ * Generates records that a hostile member or client could send, with plausible, extreme and random field values. The
+ * types are found by reflection, so the tests automatically cover new messages and operations.
  */
 public final class HostileRecords {
     private static final List<Class<? extends OpRequest>> WRITES = List.of(
@@ -82,7 +82,7 @@ public final class HostileRecords {
 
     private final Random random;
 
-    /** Numbers that fit the state of the server under test: zxids, sessions, members. */
+    /** Numbers that are meaningful to the server under test: zxids, session ids and member ids. */
     private final List<Long> known = new ArrayList<>(List.of(0L, 1L, 2L, 3L));
 
     public HostileRecords(Random random) {
@@ -119,7 +119,7 @@ public final class HostileRecords {
             try {
                 return type.getDeclaredConstructor(types).newInstance(values);
             } catch (InvocationTargetException e) {
-                // No record can have these values, so neither can a decoded one.
+                // The constructor rejects these values, so they cannot occur in a decoded record either.
                 continue;
             } catch (ReflectiveOperationException e) {
                 throw new AssertionError(e);
@@ -158,7 +158,7 @@ public final class HostileRecords {
         return new LogEntry(zxid, out.toByteArray());
     }
 
-    /** Returns a copy of some bytes in which a few are different, missing or new. */
+    /** Returns a copy of the bytes in which a few are changed, removed or inserted. */
     public byte[] corrupted(byte[] bytes) {
         byte[] copy = Arrays.copyOf(bytes, random.nextInt(4) == 0 ? random.nextInt(bytes.length + 9) : bytes.length);
         for (int i = random.nextInt(4); i > 0 && copy.length > 0; i--) {
@@ -177,7 +177,7 @@ public final class HostileRecords {
         return new TxnEntry(header, body, random.nextBoolean() ? null : any(TxnDigest.class));
     }
 
-    /** Returns a number that fits the state, is near such a number, or is arbitrary. */
+    /** Returns a number that is meaningful to the server, close to such a number, or arbitrary. */
     public long number() {
         long near = known.get(random.nextInt(known.size()));
         return switch (random.nextInt(10)) {
@@ -229,7 +229,7 @@ public final class HostileRecords {
         return any(simple);
     }
 
-    /** Returns an operation of a multi. */
+    /** Returns a random operation for a multi. */
     private Object part(Class<?> type) {
         if (type == OpRequest.class) {
             List<OpCode> allowed = Arrays.stream(OpCode.values())

@@ -10,7 +10,7 @@ import dev.baton.server.zab.election.PeerState;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Durations of a member's steps. All times are in milliseconds. */
+/** Tests how the durations of a member's steps are measured. All times are in milliseconds. */
 class MemberCountersTest {
     private static final long EPOCH = 1L << 32;
 

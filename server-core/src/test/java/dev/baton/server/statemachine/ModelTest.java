@@ -180,7 +180,7 @@ class ModelTest {
         assertThat(Set.copyOf(ephemerals.ephemerals())).isEqualTo(model.ephemerals(client.id()));
     }
 
-    /** Ends a session with writes in flight and opens another. */
+    /** Closes a session that has writes in flight, and opens another. */
     private void replaceClient() {
         int who = random.nextInt(clients.size());
         write();

@@ -228,7 +228,7 @@ class OperationTest {
         assertThat(client.errorOf(new Check.Request("/", 0))).isEqualTo(ErrorCode.UNIMPLEMENTED);
     }
 
-    /** The answers of Apache ZooKeeper 3.9.5 to requests whose path has the length -1. */
+    /** The expected values are Apache ZooKeeper 3.9.5's replies to requests whose path has length -1. */
     @ParameterizedTest
     @CsvSource({
         "EXISTS, 00, MARSHALLING_ERROR",

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The semantics of the tree in the shortest form: a map by path, copied for a multi, without permissions. */
+/** A minimal model of the data tree: a map keyed by path, which is copied for a multi and has no permissions. */
 final class PathMapTree {
     private static final long CONTAINER = Long.MIN_VALUE;
 

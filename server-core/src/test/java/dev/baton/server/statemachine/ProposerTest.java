@@ -10,7 +10,7 @@ import dev.baton.server.txn.TxnType;
 import dev.baton.server.zab.ZabConfig;
 import org.junit.jupiter.api.Test;
 
-/** Tests the queue of a learner, here with requests for sessions. */
+/** Tests a learner's queue of forwarded requests, using session creation requests. */
 class ProposerTest {
     private static final int SELF = 2;
     private static final int REQUEST_BYTES = 260;
@@ -21,7 +21,7 @@ class ProposerTest {
     private final ServerContext context = learner();
     private final ServerOutbox out = context.out;
 
-    /** A learner prepares nothing. */
+    /** There is no preparer, since only a leader prepares transactions. */
     private final Proposer proposer = new Proposer(context, null, new LocalSessions(context));
 
     private static ServerContext learner() {

@@ -76,7 +76,10 @@ class QuotaInFlightTest {
         return late.server.view().serverStats().lastZxid();
     }
 
-    /** Opens new sessions, while the closing of the old ones and their ephemeral znodes stays in flight. */
+    /**
+     * Opens new sessions while the transactions that close the old ones and delete their ephemeral znodes are still in
+     * flight.
+     */
     private void beginNewSessions() {
         late.persist();
         compare();

@@ -158,7 +158,7 @@ class QuotaTest {
         assertThat(lax.events.startingWith("quotaExceeded")).isEmpty();
     }
 
-    /** Sends three requests, with xids from the given one on. */
+    /** Defines a quota with three requests, whose xids start at the given one. */
     private void define(int xid, String path, String limits) {
         String definition = "/zookeeper/quota" + path;
         client.send(xid, TestClient.createRequest(definition, 0));

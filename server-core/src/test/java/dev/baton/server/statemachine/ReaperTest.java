@@ -73,7 +73,7 @@ class ReaperTest {
         assertThat(exists("/t")).isTrue();
         client.set("/t", "renewed");
 
-        // The server uses its clock again after four times the jump.
+        // The server trusts its clock again once four times the length of the jump has passed.
         run(20 * hourMillis);
         assertThat(exists("/t")).isFalse();
         client.ok(new CreateTtl.Request("/later", null, Acl.OPEN, 5, hourMillis));
@@ -118,8 +118,8 @@ class ReaperTest {
     }
 
     /**
-     * Regression: the reaper once skipped a search while it still deleted the last znodes of the previous one. It then
-     * lost every other interval.
+     * Regression: the reaper once skipped a scan while it was still deleting the last znodes of the previous one, and
+     * so lost every other interval.
      */
     @Test
     void manyGoAtTheConfiguredRate() {

@@ -140,7 +140,10 @@ class ReplyMemoryTest {
         assertThat(client.closed()).isFalse();
     }
 
-    /** The reads looked small when the write behind them was proposed, and must be answered before it is applied. */
+    /**
+     * The reads' replies looked small when the following write was proposed, and they must be sent before that write is
+     * applied.
+     */
     @Test
     void aClientCanPipelineReadsOfWhatItHasJustWritten() {
         client.ok(new SetData.Request("/data", null, -1));

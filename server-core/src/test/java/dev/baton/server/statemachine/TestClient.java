@@ -29,7 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** One connection of a test. It sends requests and decodes the frames from the server in order. */
+/** A test's connection to the server. It sends requests and decodes the server's frames in order. */
 final class TestClient {
     /** A reply or an event. */
     record Frame(ReplyHeader header, OpResponse body, WatcherEvent event) {
@@ -67,7 +67,7 @@ final class TestClient {
         return connect(new ConnectRequest(0, 0, timeoutMillis, earlier.sessionId(), earlier.password(), true));
     }
 
-    /** Returns null if there was no reply. */
+    /** Performs the handshake, and returns the reply or null if there was none. */
     ConnectResponse connect(ConnectRequest request) {
         server.step(s -> s.connect(channel, request));
         session = readConnectResponse();
@@ -150,12 +150,12 @@ final class TestClient {
         send(header.xid(), request);
     }
 
-    /** Takes all frames as bytes. */
+    /** Returns and removes all received frames, as raw bytes. */
     List<byte[]> receiveBytes() {
         return new ArrayList<>(rawFrames(Integer.MAX_VALUE));
     }
 
-    /** Takes all frames. */
+    /** Returns and removes all received frames. */
     List<Frame> receive() {
         List<Frame> frames = new ArrayList<>();
         for (byte[] bytes : rawFrames(Integer.MAX_VALUE)) {

@@ -23,7 +23,7 @@ final class TestServer {
     final List<ClientChannel> resumes = new ArrayList<>();
     final RecordedEvents events = new RecordedEvents();
 
-    /** The operations for snapshots, without the bytes of their bodies. */
+    /** The snapshot operations, without their body bytes. */
     final List<StorageOp> snapshotOps = new ArrayList<>();
 
     String halt;
@@ -34,7 +34,7 @@ final class TestServer {
     private long appendedZxid;
     private int laneCount;
 
-    /** The tokens of the operations that bring the disk to a zxid. */
+    /** The tokens of the storage operations that make each zxid durable. */
     private final TreeMap<Long, Long> tokens = new TreeMap<>();
 
     TestServer(ServerConfig config, RecoveredState state) {
@@ -117,7 +117,7 @@ final class TestServer {
         wallMillis += millis;
     }
 
-    /** Advances the time and passes deadlines when they are due. */
+    /** Advances time, firing every deadline along the way. */
     void run(long millis) {
         long end = nowNanos + millis * MILLI;
         while (server.nextDeadlineNanos() <= end && halt == null) {

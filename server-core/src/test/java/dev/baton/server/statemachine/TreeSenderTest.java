@@ -74,7 +74,7 @@ class TreeSenderTest {
         return end;
     }
 
-    /** Both connections are congested, so all old state stays in memory. */
+    /** Both connections are congested, so the old state of every changed znode stays in memory. */
     @Test
     void theFirstLearnerGetsTheTreeAlthoughTheOldStateIsTooMuchForBoth() {
         sender.congestion(1, true);

@@ -11,7 +11,7 @@ import dev.baton.server.txn.TxnHeader;
 import dev.baton.server.txn.TxnType;
 import java.nio.charset.StandardCharsets;
 
-/** A tree with short methods that change it. The time stays at {@link #clock}. */
+/** A data tree with convenience methods for changing it. The time is fixed at {@link #clock}. */
 final class Applied {
     static final long SESSION = 7;
 

@@ -35,7 +35,7 @@ final class Bodies {
         WireWriter out = new WireWriter();
         TreeSnapshotter snapshotter = tree.beginSnapshot();
         while (snapshotter.emitSlice(100, out)) {
-            // The condition writes the body.
+            // Each call in the loop condition writes one slice of the body.
         }
         return out.toByteArray();
     }

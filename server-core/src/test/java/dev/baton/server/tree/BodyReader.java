@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Reads a body without the repairs of the {@link TreeLoader}, and checks the rules of its format. */
+/** Reads a snapshot body without the repairs that {@link TreeLoader} makes, and checks that it is well-formed. */
 final class BodyReader {
     private BodyReader() {}
 

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compares the tables of children with a HashMap while they grow through all their forms and shrink again. */
+/** Compares the child tables with a HashMap while they grow through all their representations and shrink again. */
 class ChildrenTest {
-    /** {@code -Dbaton.full=true} runs 200. */
+    /** The number of random cases. {@code -Dbaton.full=true} raises it to 200. */
     private static final int CASES = Boolean.getBoolean("baton.full") ? 200 : 50;
 
     private final Map<String, Znode> expected = new HashMap<>();
@@ -73,8 +73,7 @@ class ChildrenTest {
 
     @Test
     void namesThatAllHashAlikeAreJustSlow() {
-        // The hash multiplies eight bytes at a time, so an equal state of the seed gives equal hashes. Find such names
-        // by brute force.
+        // Find names whose hashes collide in the low 16 bits by brute force.
         Map<Integer, List<String>> byTag = new HashMap<>();
         for (int i = 0; i < 400_000; i++) {
             String name = Integer.toString(i, 36);

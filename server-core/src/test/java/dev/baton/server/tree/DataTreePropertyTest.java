@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Applies random histories to the tree and to a naive one, and compares all their content. */
 class DataTreePropertyTest {
-    /** {@code -Dbaton.full=true} runs 300. */
+    /** The number of random histories. {@code -Dbaton.full=true} raises it to 300. */
     private static final int CASES = Boolean.getBoolean("baton.full") ? 300 : 75;
 
     static LongStream seeds() {

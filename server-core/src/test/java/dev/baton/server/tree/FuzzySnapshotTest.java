@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * zxid in the file name must produce the correct state.
  */
 class FuzzySnapshotTest {
-    /** {@code -Dbaton.full=true} runs 600. */
+    /** The number of random cases. {@code -Dbaton.full=true} raises it to 600. */
     private static final int CASES = Boolean.getBoolean("baton.full") ? 600 : 150;
 
     static LongStream seeds() {
@@ -82,9 +82,7 @@ class FuzzySnapshotTest {
         assertThat(sessions).isEqualTo(expected.sessions());
     }
 
-    /**
-     * Removes the statistics, since they depend on the time when a quota was defined, and no transaction contains them.
-     */
+    /** Removes the quota statistics, since they depend on when a quota was defined and no transaction contains them. */
     private static Map<String, NodeImage> withoutStatistics(Map<String, NodeImage> nodes) {
         Map<String, NodeImage> kept = new TreeMap<>();
         nodes.forEach((path, node) -> {
@@ -110,7 +108,7 @@ class FuzzySnapshotTest {
             String path = pending.removeLast();
             NaiveTree.Node node = model.nodes.get(path);
             if (node == null) {
-                continue; // deleted since its parent was written
+                continue; // the znode was deleted after its parent was written
             }
             write(path, node, references, out);
             model.nodes.keySet().stream()

@@ -7,7 +7,7 @@ import java.lang.management.MemoryMXBean;
 public final class LiveHeap {
     private LiveHeap() {}
 
-    /** Runs the garbage collector until the figure no longer falls, so that garbage of other tests does not count. */
+    /** Runs the garbage collector until the used heap stops shrinking, so that other tests' garbage is not counted. */
     public static long bytes() {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
         long least = Long.MAX_VALUE;

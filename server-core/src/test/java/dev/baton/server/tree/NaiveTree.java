@@ -31,7 +31,7 @@ import java.util.zip.CRC32;
 
 /** A reference model of the specification: a sorted map of paths, as simple as possible and without derived data. */
 final class NaiveTree {
-    /** One znode. */
+    /** A znode in the model. */
     static final class Node {
         byte[] data;
         List<Acl> acl;

@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Makes transactions one after another, and applies each to a separate {@link NaiveTree}. With {@code wild}, any
- * operation may use any path. Otherwise, the transactions are those that a leader could have prepared.
+ * Generates a sequence of transactions, and applies each to its own {@link NaiveTree}. With {@code wild}, any operation
+ * may use any path. Otherwise it generates only transactions that a leader could have prepared.
  */
 final class RandomHistory {
     private static final String[] NAMES = {
@@ -41,7 +41,7 @@ final class RandomHistory {
     private long zxid;
     private long clock = 1_000;
     private long nextSession = 0x1000;
-    /** The error of the last transaction in the naive tree. */
+    /** The error code that the last transaction produced in the naive tree. */
     int lastErr;
 
     RandomHistory(SplittableRandom random, boolean wild) {
@@ -169,7 +169,7 @@ final class RandomHistory {
         };
     }
 
-    /** Returns the next step towards a quota on some path. */
+    /** Returns the next operation in setting up a quota on some path. */
     private SubTxn quota() {
         String at = "/zookeeper/quota";
         String path = existing();
@@ -192,7 +192,7 @@ final class RandomHistory {
         return sub(TxnType.CREATE, new CreateTxn(at, data(at), Acl.OPEN, false, parent.cversion + 1));
     }
 
-    /** Returns a path. Without {@code wild}, it always exists, otherwise mostly. */
+    /** Returns a random path. It always exists unless {@code wild} is set, in which case it usually does. */
     private String target() {
         if (wild && random.nextInt(10) == 0) {
             return ODD[random.nextInt(ODD.length)];
@@ -210,7 +210,7 @@ final class RandomHistory {
     private String existing() {
         List<String> paths = new ArrayList<>(model.nodes.keySet());
         String path = paths.get(random.nextInt(paths.size()));
-        // Otherwise, half of the history would change the definitions of quotas.
+        // Usually avoid reserved paths, or half of the history would change quota definitions.
         if (isReserved(path) && random.nextInt(3) > 0) {
             path = paths.get(random.nextInt(paths.size()));
         }

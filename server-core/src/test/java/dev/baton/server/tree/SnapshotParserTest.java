@@ -91,7 +91,7 @@ class SnapshotParserTest {
         TreeSnapshotter cursor = tree.beginSnapshot();
         WireWriter out = new WireWriter();
         while (cursor.emitSlice(7, out)) {
-            // until it is complete
+            // Each call in the loop condition writes one slice of the snapshot.
         }
         return out.toByteArray();
     }

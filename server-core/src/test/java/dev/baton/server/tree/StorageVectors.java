@@ -36,7 +36,7 @@ public final class StorageVectors {
         }
     }
 
-    /** Returns the entries of the log without their frames in the file. */
+    /** Returns the log's entries without their file framing. */
     public static List<byte[]> logEntries() {
         List<byte[]> entries = new ArrayList<>();
         for (JsonNode record : listing("log.1").get("records")) {

@@ -22,8 +22,8 @@ class StoredZnodeTest {
 
     private static List<Acl> aclOf(long reference) {
         WireWriter out = new WireWriter();
-        out.writeInt(0); // sessions
-        out.writeInt(0); // ACLs
+        out.writeInt(0); // no sessions
+        out.writeInt(0); // no ACLs
         out.writeString("");
         out.writeBuffer(null);
         out.writeLong(reference);

@@ -25,9 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests that a snapshot taken during changes equals a copy from its beginning. */
+/** Tests that a snapshot taken while the tree changes equals a copy made when the snapshot began. */
 class TreeSnapshotterTest {
-    /** {@code -Dbaton.full=true} runs 400. */
+    /** The number of random cases. {@code -Dbaton.full=true} raises it to 400. */
     private static final int CASES = Boolean.getBoolean("baton.full") ? 400 : 100;
 
     private static final int SNAPSHOTS_PER_CASE = 6;
@@ -84,7 +84,7 @@ class TreeSnapshotterTest {
         return withoutStatistics(nodes);
     }
 
-    /** Removes the statistics, since the loader counts quotas again. */
+    /** Removes the quota statistics, since the loader recomputes them. */
     private static Map<String, NodeImage> withoutStatistics(Map<String, NodeImage> nodes) {
         Map<String, NodeImage> kept = new TreeMap<>(nodes);
         kept.keySet().removeIf(path -> path.startsWith("/zookeeper/quota/") && path.endsWith("/zookeeper_stats"));

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 
-/** Makes transactions with arbitrary content. */
+/** Generates transactions with arbitrary content. */
 final class RandomTxns {
     private static final String[] WORDS = {"", "/", "/a", "/a/b-0000000001", "/é/猫", "world", "anyone", "digest", "u:x="
     };

@@ -25,9 +25,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests the bytes of every transaction: captured ones, encoding and decoding, and damaged ones. */
+/** Tests the encoding of every transaction type with captured bytes, round trips and corrupted bytes. */
 class TxnCodecTest {
-    /** {@code -Dbaton.full=true} runs 400. */
+    /** The number of random cases. {@code -Dbaton.full=true} raises it to 400. */
     private static final int CASES = Boolean.getBoolean("baton.full") ? 400 : 100;
 
     static LongStream seeds() {
@@ -104,8 +104,8 @@ class TxnCodecTest {
     }
 
     /**
-     * If a shortened entry can still be decoded, it is another valid entry: one without its digest, or one in the form
-     * of old servers.
+     * If a truncated entry can still be decoded, it must be another valid entry: one without its digest, or one in the
+     * format of older servers.
      */
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")

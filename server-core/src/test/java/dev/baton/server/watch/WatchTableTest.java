@@ -20,7 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares random registrations with a map of maps. */
 class WatchTableTest {
-    /** {@code -Dbaton.full=true} runs 40,000. One phase of growth and one of shrinkage need 10,000. */
+    /**
+     * The number of random steps. One growth and one shrink phase take 10,000; {@code -Dbaton.full=true} runs 40,000.
+     */
     private static final int STEPS = Boolean.getBoolean("baton.full") ? 40_000 : 10_000;
 
     private record Nobody() implements Watcher.Sink {

@@ -26,7 +26,7 @@ class ConnectToLeaderTest {
         return new PeerMessage.Election(new Notification(PeerState.LOOKING, new Vote(3, LAST, round, 1), ""));
     }
 
-    /** Member 2 does not run, so this member and member 3 elect member 3. */
+    /** Elects member 3 with the votes of this member and member 3. Member 2 is not running. */
     private void elect() {
         probe.persistAll();
         probe.step(zab -> zab.peerUp(3, PeerConnectionType.ELECTION));
@@ -34,7 +34,10 @@ class ConnectToLeaderTest {
         assertThat(probe.take()).endsWith("FOLLOWING DISCOVERY ELECTED", "connect 3");
     }
 
-    /** Earlier, the follower gave up after half a second, and the ensemble had no leader for the whole initLimit. */
+    /**
+     * Regression: the follower used to give up after half a second, leaving the ensemble without a leader for the whole
+     * initLimit.
+     */
     @Test
     void triesAgainWhileTheLeaderIsReachable() {
         elect();
@@ -44,7 +47,7 @@ class ConnectToLeaderTest {
         }
     }
 
-    /** A proxy accepts connections for a closed port. */
+    /** A proxy in front of the leader accepts connections even while the leader's port is closed. */
     @Test
     void triesAgainIfTheConnectionEndsBeforeTheFirstMessage() {
         elect();
@@ -70,8 +73,8 @@ class ConnectToLeaderTest {
     }
 
     /**
-     * The elected member waited for its learners for a short time only, and then began another election. It accepts
-     * connections during an election, so the follower waited for it until initLimit.
+     * Regression: the elected member waited only briefly for its learners, and then started another election. It
+     * accepts connections during an election, so the follower waited for it until initLimit.
      */
     @Test
     void looksForAnotherLeaderAtOnceIfTheMemberBeginsAnotherElection() {
@@ -128,7 +131,10 @@ class ConnectToLeaderTest {
         assertThat(refuseFor(SECOND)).contains("connect 3").noneMatch(line -> line.startsWith("LOOKING"));
     }
 
-    /** Its followers would otherwise wait until initLimit, although they could elect another leader. */
+    /**
+     * An elected member whose disk stalls must disconnect its followers. They would otherwise wait until initLimit,
+     * although they could elect another leader.
+     */
     @Test
     void anElectedMemberWithAStalledDiskSendsItsFollowersAway() {
         ZabProbe elected = new ZabProbe(3, 3, state(1, 1, LAST)).persistAll().elected();

@@ -13,7 +13,7 @@ import dev.baton.server.zab.log.Zxid;
 import dev.baton.server.zab.log.ZxidRanges;
 import org.junit.jupiter.api.Test;
 
-/** Tests which data a member keeps under any leader. */
+/** Tests which data a member must keep, whoever becomes the leader. */
 class EnsembleGuardTest {
     private static final long E1 = Zxid.start(1);
     private static final EnsembleId OWN = new EnsembleId(7, EnsembleId.CONFIRMED);
@@ -50,7 +50,10 @@ class EnsembleGuardTest {
         assertThat(probe.take()).noneMatch(order -> order.startsWith("LEADING"));
     }
 
-    /** For example, the first server of a growing ensemble fails before the others have its data. */
+    /**
+     * Returns a member that has lost contact with the only member with transactions, as when the first server of a
+     * growing ensemble fails before the others have its data.
+     */
     private static ZabProbe afterTheLossOfAMemberWithTransactions() {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty());
         probe.from(1, vote(new Vote(1, 5, 1, 0)));
@@ -75,7 +78,7 @@ class EnsembleGuardTest {
         assertThat(probe.take()).contains("LEADING DISCOVERY ELECTED");
     }
 
-    /** That member begins with its first round again, and no other member has data. */
+    /** The returning voter starts again from its first round, and no other member has data. */
     @Test
     void aMemberThatHasWaitedVotesForTheVoterWithTransactions() {
         ZabProbe probe = afterTheLossOfAMemberWithTransactions().forget();
@@ -85,7 +88,7 @@ class EnsembleGuardTest {
         assertThat(probe.take()).contains("FOLLOWING DISCOVERY ELECTED");
     }
 
-    /** The third member may know that these two have returned with old images. */
+    /** The third member may know that the other two have returned with old disk images. */
     @Test
     void aMemberWithDataWaitsOneTickForAnUnheardVoter() {
         ZabProbe probe = new ZabProbe(3, 3, state(0, 0, 1, 2));
@@ -95,7 +98,10 @@ class EnsembleGuardTest {
         assertThat(probe.warnings()).isEmpty();
     }
 
-    /** The operator has removed three of five members from the files, although they never agreed to that. */
+    /**
+     * The operator has removed three of five members from the configuration files, although those members never agreed
+     * to the change.
+     */
     @Test
     void aMemberWithAnotherListSaysThatItNeedsTheOldOne() {
         EnsembleRecord five =
@@ -144,7 +150,7 @@ class EnsembleGuardTest {
         return probe;
     }
 
-    /** Leaders of Apache ZooKeeper name no ensemble. */
+    /** Apache ZooKeeper leaders send no ensemble identity. */
     @Test
     void whatAServerWroteAloneIsNotReplacedByAnUnknownLeader() {
         EnsembleRecord alone = EnsembleRecord.NONE.asStandalone(0).joining(5, 99);
@@ -158,7 +164,10 @@ class EnsembleGuardTest {
         }
     }
 
-    /** Otherwise this member could not rejoin the others, which choose a different identity while it is offline. */
+    /**
+     * A grown server's ensemble identity stays provisional while no other member knows it. Otherwise it could not
+     * rejoin the others, which choose a different identity while it is offline.
+     */
     @Test
     void theIdentityOfAGrownServerIsNotFinalWhileOnlyThisMemberKnowsIt() {
         EnsembleRecord alone = EnsembleRecord.NONE.asStandalone(0).joining(5, 99);
@@ -182,7 +191,10 @@ class EnsembleGuardTest {
         assertThat(probe.take()).containsExactly("to 2: LEADERINFO 0x100000000 after #1");
     }
 
-    /** Copies from different moments have different identities, although one leader has the transactions of all. */
+    /**
+     * Copies of a standalone server's data taken at different times have different identities, although one leader has
+     * the transactions of all of them.
+     */
     @Test
     void aFollowerOfALeaderWithoutIdentityGivesUpTheIdentityOfItsStandaloneData() {
         EnsembleRecord alone = EnsembleRecord.NONE.asStandalone(0).joining(5, 99);
@@ -192,7 +204,10 @@ class EnsembleGuardTest {
         assertThat(probe.storedEnsemble()).isEqualTo(EnsembleRecord.NONE.named("ours", EnsembleId.NONE, 0));
     }
 
-    /** For example, members of Apache ZooKeeper have used the directory. They do not change the record. */
+    /**
+     * This happens, for example, if Apache ZooKeeper has used the directory, since it does not update the ensemble
+     * record.
+     */
     @Test
     void aLaterEpochShowsThatStandaloneDataBelongToAnEnsembleAgain() {
         EnsembleRecord alone = EnsembleRecord.NONE.withId(OWN).asStandalone(E1 + 5);

@@ -15,11 +15,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Tests members that return with less than they had. Their votes and promises count only if all voters agree. */
+/** Tests members that restart with less data than they had. Their votes and promises count only if all voters agree. */
 class IncompleteVoterTest {
     private static final long E1 = Zxid.start(1);
 
-    /** The time for which a member waits for unheard voters after its start, and before it reports a wait. */
+    /**
+     * How long a member waits after startup for voters it has not heard from, and before it reports that it is waiting.
+     */
     private static final long START_WAIT = 500 * ZabProbe.MILLI;
 
     /** Returns the state of a member that knows how far the other members' histories have reached. */
@@ -51,7 +53,7 @@ class IncompleteVoterTest {
                 .pass(1_000 * ZabProbe.MILLI);
     }
 
-    /** A member of Apache ZooKeeper votes and promises although its disk is new. */
+    /** An Apache ZooKeeper member votes and promises even if its disk is new. */
     @Test
     void theVoteOfAMemberThatHasLostDataDoesNotCount() {
         ZabProbe probe = withMember2OfApache(0);
@@ -97,7 +99,9 @@ class IncompleteVoterTest {
         assertThat(awaited(probe)).isEmpty();
     }
 
-    /** Member 1 may have a write that only this member and member 1 had acknowledged. */
+    /**
+     * A member that has lost data must wait for member 1, which may have a write that only these two had acknowledged.
+     */
     @Test
     void aMemberThatHasLostDataFollowsNoCandidateOfAnIncompleteQuorum() {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty());
@@ -124,14 +128,17 @@ class IncompleteVoterTest {
                 .take();
     }
 
-    /** That leader would count the promise like any other. */
+    /** An Apache ZooKeeper leader would count this member's promise like any other. */
     @Test
     void aMemberThatHasLostDataPromisesToALeaderOfApacheOnlyIfAllVotersAgree() {
         assertThat(replyToALeaderOfApache(false)).anyMatch(order -> order.startsWith("to 1: ACKEPOCH -1 "));
         assertThat(replyToALeaderOfApache(true)).anyMatch(order -> order.startsWith("to 1: ACKEPOCH 1 "));
     }
 
-    /** The others cannot say whether this member had data, so it does not vote if they had a leader before. */
+    /**
+     * The others cannot tell whether a member with a new disk once had data, so it does not vote if they had a leader
+     * before.
+     */
     @Test
     void aNewDiskDoesNotVoteAmongMembersThatReportNothing() {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty());
@@ -166,7 +173,7 @@ class IncompleteVoterTest {
         assertThat(probe.warnings()).anyMatch(text -> text.contains("may lack acknowledged transactions"));
     }
 
-    /** A member of Apache ZooKeeper replaces its first vote, so other members may never receive it. */
+    /** An Apache ZooKeeper member replaces its first vote, so other members may never receive it. */
     @Test
     void aVoterThatVotesForAnotherOneHasReturned() {
         HistoryEnd former = new HistoryEnd(1, E1 + 4);
@@ -180,7 +187,7 @@ class IncompleteVoterTest {
         assertThat(probe.take()).contains("LEADING DISCOVERY ELECTED");
     }
 
-    /** A write must not cost another sync. */
+    /** Storing them more often would cost an additional sync per write. */
     @Test
     void aLeaderStoresTheHistoriesOfTheOthersAtMostEveryFiveSeconds() {
         ZabProbe probe = new ZabProbe(3, 3, state(1, 1, E1 + 1)).serving(1, 2);
@@ -205,7 +212,7 @@ class IncompleteVoterTest {
         assertThat(last.reported().get(1L)).isGreaterThan(first.reported().getOrDefault(1L, HistoryEnd.NONE));
     }
 
-    /** The followers have not noticed yet that their leader has restarted. */
+    /** A leader restarts with a new disk before its followers have noticed. It must not lead again. */
     @Test
     void aFormerLeaderWithANewDiskDoesNotLeadAgain() {
         for (long round = 1; round <= 3; round++) {
@@ -219,7 +226,7 @@ class IncompleteVoterTest {
         }
     }
 
-    /** Member 2 has taken over the vote that this member gave before it lost its disk. */
+    /** Member 2 has adopted the vote that this member cast before it lost its disk. */
     @Test
     void aVoteForDataThatTheCandidateHasLostEndsWithANewRound() {
         ZabProbe probe = new ZabProbe(1, 3, state(1, 1, E1 + 1));
@@ -229,7 +236,7 @@ class IncompleteVoterTest {
                 .noneMatch(order -> order.contains("0x100000004"));
     }
 
-    /** All disks may just not be mounted. */
+    /** The disks may all be empty only because they are not mounted. */
     @Test
     void membersThatMustNotBeginEmptyWaitAlthoughAllVotersAgree() {
         ZabProbe probe = new ZabProbe(

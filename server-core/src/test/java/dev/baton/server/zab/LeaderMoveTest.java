@@ -58,7 +58,10 @@ class LeaderMoveTest {
         assertThat(probe.zab.isServingLeader()).isTrue();
     }
 
-    /** The other member may already be leading, so this one must not commit anything more. */
+    /**
+     * Once a leader has named its successor, that member may already be leading, so the old leader must not commit
+     * anything more.
+     */
     @Test
     void aLeaderThatHasNamedAnotherNeverContinues() {
         ZabProbe probe = moving(leader(), 1).pass(500 * ZabProbe.MILLI);
@@ -66,7 +69,7 @@ class LeaderMoveTest {
                 .contains("not moved to 1: Member 1 did not take over in time.", "LOOKING ELECTION LEADER_MOVED");
     }
 
-    /** Other learners may be silent. They find the next leader by an election. */
+    /** Other learners may be unresponsive. They find the next leader through an election. */
     @Test
     void theFormerLeaderDoesNotWaitLongForTheOthers() {
         ZabProbe probe = moving(leader(), 1).linkDown(1).forget();

@@ -37,7 +37,7 @@ class LeaderTest {
         assertThat(probe.take()).containsExactly("#1 accepted=9 current=1", "to 1: LEADERINFO 0x900000000 after #1");
     }
 
-    /** All steps of the first leader of an empty ensemble. */
+    /** Walks through every step of the first leader of an empty ensemble. */
     @Test
     void fromElectionToService() {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).elected();
@@ -78,7 +78,9 @@ class LeaderTest {
                 .containsExactly("to 1: COMMIT 0x100000001", "to 2: COMMIT 0x100000001", "apply 0x100000001");
     }
 
-    /** Another member leads meanwhile. This member could not store an epoch, so its election would only cost time. */
+    /**
+     * Another member leads in the meantime. This member could not store an epoch, so electing it would only waste time.
+     */
     @Test
     void aLeaderWhoseDiskHangsForSyncLimitStepsDownAndVotesWhenTheDiskAnswers() {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
@@ -208,8 +210,8 @@ class LeaderTest {
     }
 
     /**
-     * The limit for silence can be shorter than the limit for acknowledgements, because a disk may be slower than a
-     * network.
+     * The timeout for silence can be shorter than the timeout for acknowledgements, because a disk may be slower than
+     * the network.
      */
     @Test
     void lessSilenceThanLatenessMayBeTolerated() {
@@ -226,8 +228,8 @@ class LeaderTest {
     }
 
     /**
-     * A learner that has the history sends nothing until it may serve. The slowest member of the quorum determines how
-     * long this takes.
+     * A synchronized learner sends nothing until it may serve, and the slowest member of the quorum determines how long
+     * that takes.
      */
     @Test
     void whoWaitsForTheOthersIsNotSilent() {
@@ -244,7 +246,10 @@ class LeaderTest {
                         "disconnect 1 LEARNER_SILENT", "disconnect 2 LEARNER_SILENT", "LOOKING ELECTION QUORUM_SILENT");
     }
 
-    /** The leader steps down at the limit and not at the next ping, since no client can write until then. */
+    /**
+     * The leader steps down as soon as the timeout expires, not at the next ping, since no client can write in the
+     * meantime.
+     */
     @Test
     void silenceEndsWhenItsLimitPasses() {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
@@ -304,7 +309,8 @@ class LeaderTest {
     }
 
     /**
-     * A member with a full disk halts when it has to store something. The leader must be free to follow another one.
+     * A member with a full disk halts as soon as it has to store something. Its leader must then be free to follow
+     * another leader.
      */
     @Test
     void aLeaderLeavesWhenItsQuorumEndsBeforeItServes() {
@@ -333,7 +339,7 @@ class LeaderTest {
     void aLargeInitLimitAppliesOnlyOnceAQuorumHasPromisedTheEpoch() {
         ZabConfig config = ZabConfig.of(3, TestConfigs.of(3, 0), 2_000 * ZabProbe.MILLI, 30_000, 5);
         ZabProbe probe = new ZabProbe(config, state(1, 1, E1 + 1)).elected();
-        // Member 1 loses power before its promise, which leaves the connection open.
+        // Member 1 loses power before it sends its promise, which leaves the connection open.
         probe.linkUp(1).from(1, probe.info(1, 1)).persistAll().pass(30_000 * ZabProbe.MILLI);
         assertThat(probe.take()).contains("LOOKING ELECTION NO_QUORUM_CAME");
 
@@ -342,7 +348,7 @@ class LeaderTest {
         assertThat(probe.zab.isServingLeader()).isTrue();
     }
 
-    /** The learners of a busy machine can need longer than a tick to connect. */
+    /** On a busy machine, learners can take longer than a tick to connect. */
     @Test
     void aLeaderWaitsForVotersThatStillVoteForIt() {
         ZabProbe probe = new ZabProbe(3, 3, state(1, 1, E1 + 1)).elected().forget();
@@ -354,8 +360,8 @@ class LeaderTest {
     }
 
     /**
-     * The voter may join without a vote. If the leader stepped down for it, a single member could interrupt the whole
-     * ensemble.
+     * A voter with a later epoch may join without a vote. If the leader stepped down for it, a single member could
+     * interrupt the whole ensemble.
      */
     @Test
     void aVoterWithALaterEpochEndsNothing() {
@@ -408,7 +414,7 @@ class LeaderTest {
         assertThat(probe.take()).contains("to 2: UPTODATE").doesNotContain("to 2: SYNC");
     }
 
-    /** The reply to a ping from before the request proves nothing about the time after it. */
+    /** A reply to a ping that was sent before the sync request proves nothing about the time after it. */
     @Test
     void anOlderPongDoesNotConfirm() {
         ZabProbe probe = new ZabProbe(3, 3, PersistentZabState.empty()).serving(1, 2);
@@ -437,8 +443,8 @@ class LeaderTest {
     }
 
     /**
-     * Members of Apache ZooKeeper need a COMMIT for each transaction. This includes entries that they received before
-     * they were slow.
+     * Apache ZooKeeper members need a COMMIT for every transaction, including entries that they received before their
+     * connection became congested.
      */
     @Test
     void aCongestedLearnerThatMissesCommitsComesAnew() {
@@ -464,8 +470,8 @@ class LeaderTest {
     }
 
     /**
-     * Transferring 800 MB at 50 MB/s takes longer than a learner may be silent. Without this rule, it would never
-     * finish.
+     * Transferring 800 MB at 50 MB/s takes longer than a learner may be silent, so the transfer would never finish if
+     * its progress did not count.
      */
     @Test
     void aLearnerMayBeSilentWhileItsConnectionTakesASnapshot() {
@@ -498,7 +504,7 @@ class LeaderTest {
     }
 
     /**
-     * The leader learns only later whether the connection accepts the bytes. Until then, they stay in memory, once per
+     * The leader learns only later whether the connection accepts the bytes. Until then they stay in memory, once per
      * learner.
      */
     @Test
@@ -588,7 +594,10 @@ class LeaderTest {
                 .isInstanceOf(InvariantViolationException.class);
     }
 
-    /** Two such leaders would otherwise wait for the same learner in turn, and neither would follow the other. */
+    /**
+     * A new leader must step down if the snapshot for its only learner fails. Two such leaders would otherwise wait for
+     * the same learner in turn, and neither would follow the other.
+     */
     @Test
     void aNewLeaderLeavesWhenTheSnapshotForItsOnlyLearnerFails() {
         ZabProbe probe = new ZabProbe(3, 3, new PersistentZabState(1, 1, ZxidRanges.startingAt(E1 + 5))).elected();

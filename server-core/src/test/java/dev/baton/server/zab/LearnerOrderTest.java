@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the order in which a learner must act. Each rule is named after the data loss that showed the need for it. */
+/** Tests the order of a learner's steps. Each test is named after the data loss bug that made its rule necessary. */
 class LearnerOrderTest {
     private static final long E1 = Zxid.start(1);
     private static final long E2 = Zxid.start(2);
@@ -173,7 +173,7 @@ class LearnerOrderTest {
                         "LOOKING ELECTION PROTOCOL_VIOLATION");
     }
 
-    /** ZOOKEEPER-5094: a truncation counts from its request, even if the connection then breaks. */
+    /** ZOOKEEPER-5094: a truncation takes effect as soon as it is requested, even if the connection then breaks. */
     @Test
     void zk5094_anInterruptedTruncationLeavesMemoryAndLogEqual() {
         ZabProbe probe = new ZabProbe(1, 3, state(1, 1, E1 + 1, E1 + 2)).follow(3, 2);
@@ -207,8 +207,8 @@ class LearnerOrderTest {
     }
 
     /**
-     * Parts of a snapshot show that the leader is alive. After the last one, this member still has work, and the leader
-     * may be silent.
+     * Each part of a snapshot shows that the leader is alive. After the last part, the learner still has work to do,
+     * and the leader may be silent.
      */
     @Test
     void aLargeSnapshotMayTakeLongerThanInitLimit() {
@@ -242,8 +242,8 @@ class LearnerOrderTest {
     }
 
     /**
-     * A member cannot truncate below its own snapshot, which came from a leader that did not last. It asks the next
-     * leader for another one.
+     * A member cannot truncate below its own snapshot, which it received from a short-lived leader. It asks the next
+     * leader for a new snapshot instead.
      */
     @Test
     void zk4837_aCutBelowTheOwnSnapshotNeedsAnother() {
@@ -357,7 +357,7 @@ class LearnerOrderTest {
         assertThat(probe.take()).isEmpty();
     }
 
-    /** A leader of Apache ZooKeeper cannot be asked for a snapshot, but sends one to a learner without a history. */
+    /** An Apache ZooKeeper leader cannot be asked for a snapshot, but sends one to a learner without a history. */
     @Test
     void aDivergedMemberGivesNoPromiseShowsNoHistoryAndRefusesADiff() {
         ZabProbe probe = new ZabProbe(1, 3, ZabProbe.state(1, 1, Zxid.of(1, 1))).serveUnder(3, 2);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.baton.server.statemachine.ServerOutbox;
 import org.junit.jupiter.api.Test;
 
-/** Tests the messages that wait for the disk. */
+/** Tests messages that are held back until a disk write completes. */
 class ReadyTest {
     private final Ready ready = new ServerOutbox();
 

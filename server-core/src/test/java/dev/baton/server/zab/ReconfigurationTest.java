@@ -96,8 +96,8 @@ class ReconfigurationTest {
     }
 
     /**
-     * Leaders of Apache ZooKeeper send a list without a version. The member must know it after a restart with a new
-     * list in its file. Otherwise it would elect a second leader under the new list alone.
+     * Apache ZooKeeper leaders send a member list without a version. The member must still know that list after
+     * restarting with a new one in its file, or it would elect a second leader under the new list alone.
      */
     @Test
     void aMemberKeepsTheListOfALeaderThatSendsNoVersion() {
@@ -110,7 +110,10 @@ class ReconfigurationTest {
         assertThat(probe.storedEnsemble().active()).isEqualTo(TestConfigs.of("1,2,3/", E1));
     }
 
-    /** Returns member 3 with this list in its file. It has stored the voters 1, 2 and 3, and a pending list. */
+    /**
+     * Returns member 3 with the given list in its configuration file. Its stored state has the voters 1, 2 and 3, and a
+     * pending list.
+     */
     private static ZabProbe interrupted(String file, Source source, String pending) {
         EnsembleRecord stored =
                 EnsembleRecord.NONE.withConfigs(TestConfigs.of("1,2,3/", E1), TestConfigs.of(pending, E2));
@@ -120,7 +123,7 @@ class ReconfigurationTest {
                 new PersistentZabState(2, 2, ZxidRanges.startingAt(0), stored));
     }
 
-    /** Has members 1 and 2 elect the probe, and adopt its history. */
+    /** Makes members 1 and 2 elect the probe and adopt its history. */
     private static void establish(ZabProbe probe, long round) {
         long epoch = probe.zab.currentEpoch();
         probe.persistAll().elected(round).pass(500 * ZabProbe.MILLI);
@@ -335,7 +338,7 @@ class ReconfigurationTest {
         assertThat(probe.take()).singleElement().asString().contains("LearnerInfo[observer=false");
     }
 
-    /** A change must not disturb members that it does not affect. */
+    /** A reconfiguration must not disturb members that it does not affect. */
     @Test
     void aFollowerWhoseLeaderStaysStays() {
         ZabProbe probe = follower(1, "1,2,3/");
@@ -428,7 +431,8 @@ class ReconfigurationTest {
     }
 
     /**
-     * The file of a future member lists only some of the members. They report who votes, and it follows without a vote.
+     * A joining member's file lists only some of the members. They tell it who the voters are, and it follows without a
+     * vote.
      */
     @Test
     void aMemberToBeLearnsTheConfigurationWhileItLooks() {
@@ -470,7 +474,9 @@ class ReconfigurationTest {
         assertThat(probe.take()).containsExactly("disconnect 1 CONFIG_TOO_NEW");
     }
 
-    /** Without the option, a member ignores configurations in messages, and the configuration never changes. */
+    /**
+     * With reconfiguration disabled, a member ignores configurations in messages, so its configuration never changes.
+     */
     @Test
     void withoutTheOptionConfigurationsAreIgnored() {
         ZabProbe probe = new ZabProbe(4, 3, PersistentZabState.empty()).forget();

@@ -82,7 +82,7 @@ final class ZabProbe {
             outputs.add("synced " + sync.cxid());
         }
         while (zab.pollRoleChange() != null) {
-            // The outputs have it already.
+            // Nothing to do: the outputs already record it.
         }
         ready.clear();
         zab.verify();
@@ -130,12 +130,15 @@ final class ZabProbe {
         return forget();
     }
 
-    /** Has the other members report that member 3 leads. */
+    /** Makes the other members report that member 3 leads. */
     ZabProbe elected3() {
         return settle(3, 7);
     }
 
-    /** Has the other members report a leader. The disk completes everything first, since a member votes only then. */
+    /**
+     * Makes the other members report a leader. Pending disk operations complete first, since a member votes only after
+     * that.
+     */
     ZabProbe settle(long leader, long epoch) {
         persistAll();
         for (long voter = 1; voter <= voters; voter++) {
@@ -157,12 +160,12 @@ final class ZabProbe {
         return forget();
     }
 
-    /** Has all other voters elect this member. */
+    /** Makes all other voters elect this member. */
     ZabProbe elected() {
         return elected(1);
     }
 
-    /** Has all other voters elect this member in the given round. */
+    /** Makes all other voters elect this member in the given round. */
     ZabProbe elected(long round) {
         Vote vote = new Vote(self, zab.lastZxid(), round, zab.currentEpoch());
         for (long voter = 1; voter <= voters; voter++) {
@@ -173,7 +176,7 @@ final class ZabProbe {
         return this;
     }
 
-    /** Connects a learner with this history. It promises the epoch of the leader. */
+    /** Connects a learner with this history, which then acknowledges the leader's epoch. */
     ZabProbe promises(long learner, long accepted, long current, long last) {
         linkUp(learner);
         from(learner, info(learner, accepted));
@@ -254,7 +257,10 @@ final class ZabProbe {
                 .toList();
     }
 
-    /** Records the work of the core in the order in which it arises. A message shows the token that it waits for. */
+    /**
+     * Records the core's outputs in the order in which they are produced. Each message includes the token that it waits
+     * for.
+     */
     private final class RecordingReady extends Ready {
         @Override
         public void add(StorageOp op) {

@@ -35,7 +35,7 @@ class AckTrackerTest {
         assertThat(acks.committed()).isEqualTo(QuorumVerifier.NOTHING);
     }
 
-    /** The result for one configuration must not be returned for the next. */
+    /** A result cached for one configuration must not be returned for the next. */
     @Test
     void theConfigurationInForceDecides() {
         acks.onAck(1, 7);

@@ -31,8 +31,8 @@ class PingRoundsTest {
     }
 
     /**
-     * The simulation found this case: after the replacement of its only serving learner, a leader confirmed no sync any
-     * more.
+     * Regression found by the simulator: after its only serving learner was replaced, a leader never confirmed another
+     * sync.
      */
     @Test
     void aRoundBegunWithoutAQuorumIsConfirmedByWhoComesLater() {

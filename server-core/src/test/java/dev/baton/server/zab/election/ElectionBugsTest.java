@@ -2,7 +2,7 @@ package dev.baton.server.zab.election;
 
 import org.junit.jupiter.api.Test;
 
-/** Tests elections that failed in other products. Each test has the name of the report. */
+/** Tests election scenarios that failed in other products. Each test is named after the bug report. */
 class ElectionBugsTest {
     /**
      * One of five members returns while the other four have a leader. Their votes have different zxids and rounds,
@@ -23,7 +23,7 @@ class ElectionBugsTest {
                 """);
     }
 
-    /** These votes have the same round, but different epochs. Members must not count them together. */
+    /** Votes with the same round but different epochs must not be counted together. */
     @Test
     void zk1818_votesForOneLeaderWithDifferentEpochsAreDifferentVotes() {
         ElectionTranscript.play(1, 3, """
@@ -41,7 +41,7 @@ class ElectionBugsTest {
     }
 
     /**
-     * A new member with the highest number and the best zxid must join the existing ensemble. It must not lead a second
+     * A new member with the highest id and the best zxid must join the existing ensemble instead of leading a second
      * one.
      */
     @Test

@@ -2,7 +2,7 @@ package dev.baton.server.zab.election;
 
 import org.junit.jupiter.api.Test;
 
-/** Tests the behaviour of one member in an election, with transcripts. */
+/** Tests one member's behavior in an election, using transcripts. */
 class ElectionTest {
     @Test
     void theBetterHistoryWinsAndAQuorumWaitsForSomethingBetter() {
@@ -84,7 +84,10 @@ class ElectionTest {
                 """);
     }
 
-    /** Member 1 learns of member 3 only through member 2. If it kept deciding early, it would restart every election. */
+    /**
+     * Member 1 learns of member 3 only through member 2. If it kept using the shortcut to decide early, it would
+     * restart every election.
+     */
     @Test
     void afterAFailedElectionTheShortcutIsNotUsedUntilALeaderIsEstablished() {
         ElectionTranscript.play(1, 3, ElectionSettings.DEFAULTS.decidingWhenReachableAgree(), """
@@ -117,7 +120,7 @@ class ElectionTest {
                 """);
     }
 
-    /** If a leader can send but not receive, it would win and never know it. */
+    /** A member that can send but not receive could win the election and never find out. */
     @Test
     void whoDoubtsItsEarsAsksAndStandsForNothingUntilItHears() {
         ElectionTranscript.play(3, 3, """

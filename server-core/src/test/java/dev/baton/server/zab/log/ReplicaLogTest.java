@@ -23,7 +23,9 @@ class ReplicaLogTest {
         log.verify();
     }
 
-    /** When the storage is ready, it passes on a new tree. The old tree is lost, with everything applied to it. */
+    /**
+     * The storage delivers a new tree once it is ready. The old tree is discarded, along with anything applied to it.
+     */
     @Test
     void nothingIsAppliedWhileTheTreeIsMadeAnew() {
         ReplicaLog log = new ReplicaLog(ZxidRanges.startingAt(0), 100, 1 << 20);
@@ -36,7 +38,7 @@ class ReplicaLogTest {
         log.verify();
     }
 
-    /** Learners get entries that have left the window from the log on disk. */
+    /** Learners get entries that were evicted from the in-memory window from the log on disk. */
     @Test
     void theWindowKeepsWhatTheDiskDoesNotHave() {
         ReplicaLog log = new ReplicaLog(ZxidRanges.startingAt(0), 2, 1 << 20);
@@ -69,7 +71,7 @@ class ReplicaLogTest {
         assertThat(log.isBacklogFull()).isFalse();
     }
 
-    /** No proposal with a gap before it may enter the log. */
+    /** A proposal that would leave a gap must not enter the log. */
     @Test
     void zk4925_aGapIsRefused() {
         ReplicaLog log = new ReplicaLog(ZxidRanges.startingAt(E1 + 5), 100, 1 << 20);

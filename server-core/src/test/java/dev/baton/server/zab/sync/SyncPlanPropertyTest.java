@@ -138,8 +138,8 @@ class SyncPlanPropertyTest {
     }
 
     /**
-     * Returns the last zxid that a learner reports. After an epoch without a transaction, this may be the beginning of
-     * that epoch.
+     * Returns the last zxid that a learner reports. After an epoch without transactions, this may be the start of that
+     * epoch.
      */
     private long describe(Member learner) {
         boolean bare = learner.currentEpoch > Zxid.epoch(learner.last()) && random.nextInt(4) == 0;

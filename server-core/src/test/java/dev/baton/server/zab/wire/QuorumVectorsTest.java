@@ -77,7 +77,7 @@ class QuorumVectorsTest {
         assertThat(message).isEqualTo(expected(captured));
     }
 
-    /** Returns the message that matches the fields of an independent decoder. */
+    /** Returns the message that corresponds to the fields that an independent decoder has extracted. */
     private static PeerMessage expected(JsonNode captured) {
         JsonNode payload = captured.path("payload");
         long zxid = number(captured.at("/packet/zxid"));
