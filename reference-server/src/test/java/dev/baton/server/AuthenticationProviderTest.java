@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests authentication providers of applications, also defective ones. */
+/** Tests custom authentication providers, including faulty ones. */
 @Timeout(120)
 class AuthenticationProviderTest {
     private static final CountDownLatch NEVER = new CountDownLatch(1);
@@ -40,7 +40,7 @@ class AuthenticationProviderTest {
     @TempDir
     Path dir;
 
-    /** The credentials tell the provider how to behave. */
+    /** A provider whose behavior is controlled by the credentials that it receives. */
     public static final class Tokens implements AuthenticationProvider {
         @Override
         public String scheme() {
@@ -72,7 +72,7 @@ class AuthenticationProviderTest {
         }
     }
 
-    /** Uses the name of a built-in scheme. */
+    /** A provider that claims the name of a built-in scheme. */
     public static final class Impostor implements AuthenticationProvider {
         @Override
         public String scheme() {
@@ -102,7 +102,7 @@ class AuthenticationProviderTest {
         try (BatonServer server = BatonServer.start(options(Tokens.class.getName()));
                 RawClient red = RawClient.session(server.clientPort());
                 RawClient blue = RawClient.session(server.clientPort())) {
-            // The server must not handle the write before it knows the result for the credentials.
+            // The server must not process the write before it has finished checking the credentials.
             List<Acl> acl = List.of(
                     new Acl(Perms.ALL, new AclId("token", "user-red")),
                     new Acl(Perms.READ, new AclId("token", "team")));

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks what {@code srvr}, from which {@code baton status} judges a member, says while the member does not serve. */
+/**
+ * Checks the output of {@code srvr} while a member is not serving. {@code baton status} relies on it to assess the
+ * member.
+ */
 @Tag("extended")
 class CatchingUpTest {
     @TempDir

@@ -35,7 +35,7 @@ public final class ChangingEnsemble implements AutoCloseable {
     static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Duration TICK = Duration.ofMillis(200);
 
-    /** Ten seconds. A pause of a busy machine must not cost a member its leader. */
+    /** A syncLimit of ten seconds, so that a stall on a busy machine does not make a member lose its leader. */
     private static final int SYNC_LIMIT_TICKS = 50;
 
     private static final int SESSION_MILLIS_MAX = 60_000;
@@ -50,7 +50,7 @@ public final class ChangingEnsemble implements AutoCloseable {
         this.dir = dir;
     }
 
-    /** Starts the members 1 to 3, each with a port for HTTP. */
+    /** Starts members 1 to 3, each with an HTTP port. */
     public static ChangingEnsemble withHttp(Path dir, UnaryOperator<ServerOptions> settings) {
         ChangingEnsemble ensemble = new ChangingEnsemble(dir);
         for (long id = 1; id <= 3; id++) {
@@ -75,7 +75,7 @@ public final class ChangingEnsemble implements AutoCloseable {
                 unknown -> EnsembleMember.of(id, "127.0.0.1", port(), port()).withClientAddress("127.0.0.1", port()));
     }
 
-    /** Gives a member another address. Existing lists keep the old one. */
+    /** Assigns a new address to a member. Existing member lists keep the old one. */
     void move(long id) {
         members.remove(id);
     }
@@ -117,7 +117,7 @@ public final class ChangingEnsemble implements AutoCloseable {
         start(id, list(listed), options -> options);
     }
 
-    /** Starts a server with the list of its last start. */
+    /** Starts a server with the member list that it last used. */
     void startWithFormerList(long id) {
         start(id, lists.get(id), options -> options);
     }
@@ -152,7 +152,7 @@ public final class ChangingEnsemble implements AutoCloseable {
         copy(dataDir(id), target);
     }
 
-    /** Replaces the data of a stopped member by an earlier copy. */
+    /** Replaces the data of a stopped member with an earlier copy. */
     void restoreData(long id, Path source) {
         deleteData(id);
         copy(source, dataDir(id));

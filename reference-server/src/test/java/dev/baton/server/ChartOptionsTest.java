@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The options that the Helm chart relies on. Members start and stop in the order that a StatefulSet uses. */
+/** Tests the options that the Helm chart relies on. Members start and stop in the order that a StatefulSet uses. */
 @Timeout(300)
 class ChartOptionsTest {
     @TempDir
@@ -78,7 +78,7 @@ class ChartOptionsTest {
         ensemble.create(1, "/written");
     }
 
-    /** Adds or removes the last members, and then restarts the others from the highest number down. */
+    /** Adds or removes the last members, and then restarts the others from the highest id down. */
     private void resize(int from, int to) {
         start(to, ids(from + 1, to));
         ensemble.stop(ids(to + 1, from));
@@ -133,7 +133,7 @@ class ChartOptionsTest {
     @CsvSource({"1, 3", "3, 7"})
     void aNewMemberRefusesToGrowTooFast(int from, int to) throws Exception {
         install(from);
-        // Kubernetes restarts the container, whose volume now has the list.
+        // Kubernetes restarts the container, whose volume now contains the member list.
         for (int attempt = 0; attempt < 2; attempt++) {
             assertRefusesToJoin(to, to);
         }

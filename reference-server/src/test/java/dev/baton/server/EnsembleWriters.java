@@ -17,11 +17,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Clients that write again {@link #PAUSE_MILLIS} after each reply, each through one member. They connect again when
+ * Clients that each write through one member, pausing for {@link #PAUSE_MILLIS} after every reply. They reconnect when
  * their member restarts.
  */
 final class EnsembleWriters {
-    /** Without pauses, writes would keep all processors busy. {@code -Dbaton.full=true} writes more often. */
+    /**
+     * The pause between writes, without which they would keep all processors busy. {@code -Dbaton.full=true} shortens
+     * it.
+     */
     static final long PAUSE_MILLIS = Boolean.getBoolean("baton.full") ? 2 : 10;
 
     static final long RETRY_MILLIS = 10;

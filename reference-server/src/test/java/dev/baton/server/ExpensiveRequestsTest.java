@@ -81,10 +81,13 @@ class ExpensiveRequestsTest {
     private static final String DEEP_PATH = "/x".repeat(500_000);
     private static final int LONG_NAMES = 17;
 
-    /** Nearly as many as {@code maxClientCnxns} admits by default. */
+    /** The number of connections, nearly as many as {@code maxClientCnxns} allows by default. */
     private static final int MANY = 50;
 
-    /** Only the last entry grants anything to the clients of this test, and all ids have the same hash code. */
+    /**
+     * A long ACL in which only the last entry grants anything to this test's clients, and all other ids have the same
+     * hash code.
+     */
     private static final List<Acl> LONG_ACL = listOf(
             16_384, i -> new Acl(Perms.ALL, i < 16_383 ? new AclId("digest", colliding(i) + ":x") : AclId.ANYONE));
 
@@ -99,7 +102,7 @@ class ExpensiveRequestsTest {
     private Path log;
     private int port;
 
-    /** The scheduler's statistics of the server's event loop. Only Linux has them. */
+    /** The scheduler statistics of the server's event loop thread, available only on Linux. */
     private Optional<Path> schedulerStats = Optional.empty();
 
     @BeforeAll
@@ -313,7 +316,8 @@ class ExpensiveRequestsTest {
 
             if (attack.silentCount() > 0) {
                 attackers.stream().skip(1).forEach(silent -> threads.execute(() -> send(silent, frames, false)));
-                // Clients that read nothing never learn how far the server has got, so this part has a fixed length.
+                // Clients that read nothing never learn how far the server has progressed, so this phase has a fixed
+                // duration.
                 longest = Collections.max(List.of(longest, longestWriteUntil(witness, after(TICK))));
             }
             // Cleaning up after the attackers takes time too.
@@ -386,7 +390,7 @@ class ExpensiveRequestsTest {
                 .join();
     }
 
-    /** Encodes a repeated request only once. The server does not mind that its xid repeats. */
+    /** Encodes a repeated request only once. The server accepts the repeated xid. */
     private static List<byte[]> encode(RawClient client, List<OpRequest> requests) {
         List<byte[]> frames = new ArrayList<>();
         for (int i = 0; i < requests.size(); i++) {
@@ -441,7 +445,7 @@ class ExpensiveRequestsTest {
         return IntStream.range(0, count).mapToObj(element).toList();
     }
 
-    /** Returns one of 177,147 texts with the same {@link String#hashCode}. */
+    /** Returns one of 177,147 strings with the same {@link String#hashCode}. */
     private static String colliding(int index) {
         StringBuilder text = new StringBuilder();
         for (int digit = 0, rest = index; digit < 11; digit++, rest /= 3) {

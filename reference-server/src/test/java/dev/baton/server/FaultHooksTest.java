@@ -19,7 +19,7 @@ class FaultHooksTest {
     @TempDir
     Path dir;
 
-    /** A killed process reads nothing that arrived while it was paused. */
+    /** A killed process must not read anything that arrived while it was paused. */
     @RepeatedTest(20)
     @Timeout(60)
     void aServerThatIsKilledInAPauseReadsNothingMore() throws IOException {

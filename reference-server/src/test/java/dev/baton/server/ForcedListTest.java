@@ -94,7 +94,7 @@ class ForcedListTest {
         }
     }
 
-    /** @param reconfigEnabled whether transactions may change the members again later */
+    /** @param reconfigEnabled whether the membership can be reconfigured again later */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aMemberThatIsRebuiltShowsTheForcedList(boolean reconfigEnabled) {
@@ -139,7 +139,7 @@ class ForcedListTest {
         awaitAgreement(1, 2, 3);
     }
 
-    /** The forced list has a version like each other one, so later changes follow it. */
+    /** The forced list has a version like any other, so later reconfigurations build on it. */
     @Test
     void transactionsCanChangeAForcedList() {
         start(reconfigurable(true), 1, 2, 3);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Makes a standalone server a member of three. No acknowledged write is lost. */
+/** Tests growing a standalone server into a three-member ensemble without losing an acknowledged write. */
 @Timeout(300)
 class GrowFromOneTest {
     private static final List<String> DATA = List.of("a0", "a1", "a2", "a3", "a4");
@@ -39,8 +39,8 @@ class GrowFromOneTest {
     }
 
     /**
-     * Starts members that wait 20 seconds for the one with data. In other tests they wait for two seconds, and a busy
-     * machine can need longer for a start.
+     * Starts members that wait 20 seconds for the member with the data. The two seconds used in other tests may be too
+     * short for a start on a busy machine.
      */
     private void startPatient(int... order) {
         for (int id : order) {

@@ -77,7 +77,7 @@ class LostHistoryTest {
         assertTheWriteReturnsWithMember1();
     }
 
-    /** Members 2 and 3 cannot know whether another member has more. */
+    /** Members 2 and 3 cannot know whether another member has more data. */
     @Test
     void theOperatorCanContinueWithoutTheWrites() {
         writeWithoutMember2();
@@ -93,7 +93,7 @@ class LostHistoryTest {
         ensemble.awaitServing(2, 3);
     }
 
-    /** No member can have more than those that have returned. */
+    /** All members are present, so there is no other member that could have more data. */
     @Test
     void allMembersContinueWithTheOnlyDataThatRemain() {
         writeWithoutMember2();
@@ -117,7 +117,7 @@ class LostHistoryTest {
         assertThat(ensemble.children(2)).containsExactly("alone");
     }
 
-    /** A member that has never had data lacks nothing. */
+    /** A member that has never had any data cannot have lost any. */
     @Test
     void aMemberHelpsToElectALeaderAtItsFirstStart() {
         ensemble.stop(1, 2, 3);

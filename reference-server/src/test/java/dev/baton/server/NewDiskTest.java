@@ -82,7 +82,7 @@ class NewDiskTest {
         assertThat(ensemble.children(3)).containsExactly("kept");
     }
 
-    /** The disks may just not be mounted. */
+    /** The disks may be empty only because they are not mounted. */
     @Test
     void membersThatAreAllEmptyBeginNoEnsembleAndSayWhy() throws IOException {
         ensemble.stop(1, 2);

@@ -5,7 +5,7 @@ import dev.baton.server.options.ServerOption;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** The reference page lists all options of {@link OptionTable}. */
+/** Checks that the reference page lists all options of {@link OptionTable}. */
 class OptionsPageTest {
     @Test
     void listsEveryOption() throws IOException {

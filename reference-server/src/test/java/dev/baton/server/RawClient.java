@@ -15,7 +15,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
 
-/** A client that sends and receives frames over a socket, as a test needs them. */
+/** A minimal test client that sends and receives raw frames over a socket. */
 public final class RawClient implements AutoCloseable {
     private static final int READ_MILLIS_MAX = 60_000;
     private static final Duration AWAIT = Duration.ofSeconds(90);

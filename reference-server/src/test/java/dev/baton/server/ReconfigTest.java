@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes the members of ensembles in this JVM, and checks weighted votes, with real sockets and files. */
 @Timeout(300)
-@Order(2) // This class takes long, so it starts early.
+@Order(2) // This class is slow, so it starts early.
 class ReconfigTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String CONFIG = "/zookeeper/config";
@@ -139,7 +139,10 @@ class ReconfigTest {
         assertThat(client.reply().header().err()).isZero();
     }
 
-    /** If the member's leader changes, the connection breaks and the reply is lost. The change still happens. */
+    /**
+     * Reconfigures the ensemble. If the member's leader changes, the connection breaks and the reply is lost, but the
+     * change still takes effect.
+     */
     private void reconfigure(long through, Reconfig.Request request, long... voters) throws Exception {
         try (RawClient client = connect(through)) {
             becomeSuper(client);
@@ -181,7 +184,7 @@ class ReconfigTest {
         return LongStream.of(ids).mapToObj(id -> member(id).toString()).collect(Collectors.joining(","));
     }
 
-    /** Writes all the time through any member that serves clients, and records the acknowledged writes. */
+    /** Writes continuously through any member that serves clients, and records the acknowledged writes. */
     private final class Load implements AutoCloseable {
         private final ConcurrentLinkedQueue<String> acknowledged = new ConcurrentLinkedQueue<>();
         private final CountDownLatch stopped = new CountDownLatch(1);
@@ -271,7 +274,7 @@ class ReconfigTest {
             kill(other);
             load.awaitProgress();
 
-            // Its options name the first three members. Its files name the current ones.
+            // This member's options list the first three members, while its stored files list the current ones.
             long again = stay.get(0);
             kill(again);
             load.awaitProgress();
@@ -306,7 +309,10 @@ class ReconfigTest {
         }
     }
 
-    /** The server cannot write beside a read-only zoo.cfg, and a tool of the operator can restore former files. */
+    /**
+     * The server cannot write next to a read-only zoo.cfg, and configuration management tools may restore earlier
+     * files.
+     */
     @Test
     void membersWithoutConfigurationFilesKnowTheLastMembers() throws Exception {
         for (long id = 1; id <= 3; id++) {
@@ -331,7 +337,7 @@ class ReconfigTest {
         awaitVoters(3, 4, 5);
     }
 
-    /** Changes all ports of a member, whether it runs or not, and returns its former entry. */
+    /** Changes all ports of a member, running or not, and returns its previous entry. */
     private EnsembleMember move(long id, long through) throws IOException {
         EnsembleMember before = member(id);
         EnsembleMember after = somewhere(id);
@@ -433,7 +439,10 @@ class ReconfigTest {
         awaitVoters(1, 2, 3);
     }
 
-    /** The first member has three of four votes and is a quorum alone. The third one has no vote and never leads. */
+    /**
+     * The first member has three of the four votes, so it is a quorum by itself. The third has weight 0 and never
+     * leads.
+     */
     @Test
     void weightsDetermineTheQuorum() throws IOException {
         EnsembleConfig weighted = of(1, 2, 3)

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Deletes all znodes of an ensemble, and restores the moment before in a second one while the first one runs. */
+/**
+ * Deletes all znodes of an ensemble, and restores the state from just before into a second ensemble while the first is
+ * still running.
+ */
 @Timeout(300)
 class RestoredEnsembleTest {
     private static final UnaryOperator<ServerOptions> RECONFIGURABLE =
@@ -119,7 +122,7 @@ class RestoredEnsembleTest {
         }
     }
 
-    /** Counts connections to a port of the live ensemble, which has stopped. */
+    /** Listens on a port that the original ensemble used before it stopped, and counts the connections to it. */
     private void trap(int port, AtomicInteger packets) throws IOException {
         ServerSocket socket = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
         traps.add(socket);

@@ -13,9 +13,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Starts a member whose old data the other members do not have. */
+/** Tests a returning member that has old data that the other members lack. */
 @Timeout(300)
-@Order(2) // This class takes long, so it starts early.
+@Order(2) // This class is slow, so it starts early.
 class ReturningMemberTest {
     private static final int EARLIER_STARTS = 3;
 

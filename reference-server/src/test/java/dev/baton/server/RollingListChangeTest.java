@@ -25,8 +25,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Changes the member lists in the files. The test restarts the members one by one with the new lists while clients
- * write. No acknowledged write is lost.
+ * Tests changing the member lists in the configuration files, by restarting the members one by one while clients write.
+ * No acknowledged write may be lost.
  */
 @Timeout(300)
 @Order(1) // This class takes the longest, so it starts first.
@@ -109,12 +109,15 @@ class RollingListChangeTest {
         nothingIsLost(FIVE);
     }
 
-    /** An old member starts first, then a new one. {@code -Dbaton.full=true} runs six orders. */
+    /**
+     * Returns the seeds for the restart order: one in which an old member starts first, and one in which a new member
+     * does. {@code -Dbaton.full=true} runs six.
+     */
     static LongStream orders() {
         return LongStream.rangeClosed(1, Boolean.getBoolean("baton.full") ? 6 : 2);
     }
 
-    /** Neither the new nor the old members wait for each other. */
+    /** The members restart in any order, without waiting for each other. */
     @ParameterizedTest
     @MethodSource("orders")
     void fromThreeToFiveInAnyOrderWithoutWaiting(long seed) throws Exception {
@@ -154,7 +157,8 @@ class RollingListChangeTest {
         start(THREE);
         writers.awaitProgress();
         writers.stop();
-        writers.assertNothingLost(1); // It follows the leader, so it can be behind the other two.
+        // Member 1 is a follower and may lag, so make sure that it has all writes before the others stop.
+        writers.assertNothingLost(1);
         ensemble.stop(THREE);
         long[] replaced = {1, 4, 5};
         for (long id : replaced) {
@@ -173,8 +177,8 @@ class RollingListChangeTest {
     }
 
     /**
-     * The members first change by transactions. Their files then replace one member, and later transactions may change
-     * the members again. The replaced member never returns.
+     * The membership is first changed by reconfiguration. Edited files then replace one member, which never returns,
+     * and reconfiguration is allowed again afterwards.
      */
     @Test
     void aListOfFilesStaysInForceWhenTransactionsMayChangeItAgain() throws Exception {
@@ -197,7 +201,10 @@ class RollingListChangeTest {
         writers.assertNothingLost(5);
     }
 
-    /** Two of three members are lost forever. The option {@code reconfigEnabled} stays as it is. */
+    /**
+     * Two of three members are lost forever, and the operator forces a new list without disabling
+     * {@code reconfigEnabled}.
+     */
     @Test
     void anOperatorCanForceANewListWhereTransactionsChangeIt() throws Exception {
         startDynamic(THREE);
@@ -217,7 +224,7 @@ class RollingListChangeTest {
         ensemble.awaitServing(replaced);
     }
 
-    /** Starts members whose list changes by transactions, and stops the writers after some writes. */
+    /** Starts members with dynamic reconfiguration enabled, and stops the writers after a few writes. */
     private void startDynamic(long... ids) throws InterruptedException {
         for (long id : ids) {
             ensemble.start(id, ensemble.list(ids), options -> options.with(OptionTable.RECONFIG_ENABLED, true));

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 @Isolated("It reads the log of all servers.")
 @Timeout(120)
 class SecretsTest {
-    /** Each planted secret contains this text. */
+    /** A marker that every planted secret contains. */
     private static final String MARK = "Canary7Fq";
 
     private static final String SASL = "org.apache.zookeeper.server.auth.SASLAuthenticationProvider";
@@ -44,7 +44,7 @@ class SecretsTest {
     @TempDir
     Path dir;
 
-    /** An option with a new secret needs a type that hides its value. */
+    /** Any new option that holds a secret must use a type that hides its value. */
     @Test
     void optionsHideTheirSecrets() {
         List<ServerOption<?>> secrets = OptionTable.rows().stream()

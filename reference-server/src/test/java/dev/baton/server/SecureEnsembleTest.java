@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests ensembles whose members use TLS and SASL with each other. */
 @ResourceLock("log of refused members")
 @Timeout(300)
-@Order(2) // This class takes long, so it starts early.
+@Order(2) // This class is slow, so it starts early.
 class SecureEnsembleTest {
     private static final long[] ALL = {1, 2, 3};
     private static final Path FILES = Path.of("src/test/resources/tls");
@@ -100,7 +100,7 @@ class SecureEnsembleTest {
                                 options -> withSasl(options, true, true))));
     }
 
-    /** Restarts each member for each step, while clients write through all members. */
+    /** Restarts every member at each step of the migration, while clients write through all members. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("changes")
     @Tag("extended")

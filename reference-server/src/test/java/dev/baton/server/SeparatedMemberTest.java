@@ -60,7 +60,9 @@ class SeparatedMemberTest {
         assertThat(ensemble.children(1)).hasSize(6).contains("alone");
     }
 
-    /** Without further transactions, such a member returns to the others. It must then keep their identity. */
+    /**
+     * Such a member can rejoin the others if it has written no transactions. It must then keep their ensemble identity.
+     */
     @Test
     void membersThatWereAloneKeepTheIdentityOfTheirEnsemble() {
         for (long id = 1; id <= 2; id++) {

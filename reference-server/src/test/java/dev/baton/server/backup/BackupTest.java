@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backs up a running server, which begins new logs and snapshots all the time. */
+/** Backs up a running server that constantly rolls its log and takes snapshots. */
 @Timeout(300)
 class BackupTest {
     private static final Instant NOW = Instant.parse("2026-12-20T12:30:00Z");
@@ -75,7 +75,7 @@ class BackupTest {
         port.close();
     }
 
-    /** Sets the data of the znode to these numbers. Returns the last transaction. */
+    /** Sets the znode's data to each number in the range, and returns the zxid of the last write. */
     private long write(int first, int last) throws IOException {
         long zxid = 0;
         for (int i = first; i <= last; i++) {
@@ -176,7 +176,7 @@ class BackupTest {
         assertThat(backups).isDirectoryNotContaining("glob:**.tmp");
     }
 
-    /** Such a backup would lack all transactions after the last snapshot, without any sign of it. */
+    /** Such a backup would silently lack all transactions after the last snapshot. */
     @Test
     void aBackupWithoutTheDirectoryOfTheLogsIsRefused() throws IOException {
         write(0, 9);
@@ -247,7 +247,8 @@ class BackupTest {
             damaged[at] ^= 1;
             Files.write(file, damaged);
             try {
-                // The archive repeats names and times at its end, and nothing reads them there.
+                // The archive repeats file names and times in its trailer, which is never read, so damage there is
+                // harmless.
                 assertThat(dataOf(Backup.verify(file))).as("byte %d", at).isEqualTo("100");
             } catch (StorageException e) {
                 refused++;
@@ -280,7 +281,7 @@ class BackupTest {
         }
     }
 
-    /** The result would be an empty tree. An operator can mistake the time zone. */
+    /** The result would be an empty tree, and an operator can easily get the time zone wrong. */
     @Test
     void aTimeBeforeTheFirstStateIsRefused() throws IOException {
         write(1, 10);

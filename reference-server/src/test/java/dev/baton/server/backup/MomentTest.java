@@ -20,7 +20,7 @@ class MomentTest {
         assertThat(at(5, 10, 20, 30).zxid()).isZero();
     }
 
-    /** The clocks of two leaders never agree completely. */
+    /** The clocks of two leaders never agree exactly, so transaction times can step back slightly. */
     @Test
     void aSmallStepBackAddsNoLaterChanges() {
         Moment moment = at(25, 10, 20, 30, 22, 40);
@@ -28,7 +28,7 @@ class MomentTest {
         assertThat(moment.again()).isZero();
     }
 
-    /** A restore would otherwise leave out all changes after a clock was an hour ahead for a moment. */
+    /** If a clock was briefly an hour ahead, a restore must not silently leave out all later changes. */
     @Test
     void aClockThatWasWrongLeavesTwoStates() {
         Moment moment = at(25, 10, 3_620, 22, 24, 40);

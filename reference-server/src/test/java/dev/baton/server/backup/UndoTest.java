@@ -17,7 +17,7 @@ class UndoTest {
         return new TreeMap<>(Map.of("/a", new ZnodeState("/a", bytes, List.of(), stat, 0)));
     }
 
-    /** The versions of both znodes are 0, so a request would overwrite the new one. */
+    /** The old and the recreated znode both have version 0, so a version check alone would overwrite the new one. */
     @Test
     void aZnodeThatAnotherClientHasCreatedAgainIsFound() {
         List<Difference> steps = Undo.steps(tree(5, "wrong"), tree(3, "good"));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that the variables of the official image have the same effect as there. */
+/** Checks that the environment variables of the official ZooKeeper image have the same effect here. */
 class ContainerEnvironmentTest {
     @TempDir
     Path dir;

@@ -33,7 +33,7 @@ class LimitsPageTest {
         return ConfigLoader.load(file, new Properties(), true).warnings();
     }
 
-    /** The values are from the administrator's guide of ZooKeeper 3.9: keys of the file and system properties. */
+    /** The configuration keys and system properties come from the ZooKeeper 3.9 administrator's guide. */
     @ParameterizedTest
     @ValueSource(
             strings = {

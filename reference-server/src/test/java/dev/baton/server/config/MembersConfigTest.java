@@ -52,7 +52,8 @@ class MembersConfigTest {
     }
 
     /**
-     * Windows editors write such files. If the mark corrupted the dataDir key, the server would start without its data.
+     * Windows editors write such files. If the byte order mark corrupted the dataDir key, the server would start
+     * without its data.
      */
     @Test
     void readsFilesThatBeginWithAByteOrderMark() throws IOException {
@@ -68,7 +69,7 @@ class MembersConfigTest {
         assertThat(loaded.warnings()).isEmpty();
     }
 
-    /** Three machines with such a file would each serve alone. */
+    /** Three machines with such a file would each run as a standalone server. */
     @Test
     void refusesRepeatedEntriesOfMembersAndNamesTheirLines() {
         assertRefused(

@@ -39,7 +39,7 @@ class SystemPropertiesTest {
     /** Strings that only look like properties, and a property that only a removed tool reads. */
     private static final Set<String> OTHERS = Set.of("zookeeper.version", "zookeeper.configuration");
 
-    /** Names without the prefix that the JDK defines. */
+    /** The prefixes of the properties that the JDK defines. */
     private static final List<String> OF_THE_JDK = List.of("java.", "jdk.", "os.", "sun.", "user.", "line.");
 
     @Test
@@ -92,7 +92,7 @@ class SystemPropertiesTest {
         return names;
     }
 
-    /** Returns the properties whose names the TLS classes build at run time. Each has a getter. */
+    /** Returns the TLS properties, whose names are built at run time and must be obtained from their getters. */
     private static List<String> namesOfTls(X509Util util) {
         List<String> names = new ArrayList<>();
         try (util) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A configuration with which Apache ZooKeeper starts must not stop the start of this server. */
+/** Tests that Baton starts with any configuration that Apache ZooKeeper starts with. */
 class ZooKeeperValuesTest {
     @TempDir
     Path dir;
@@ -38,7 +38,7 @@ class ZooKeeperValuesTest {
                 .orElseThrow();
     }
 
-    /** The last column is the value in use. */
+    /** The last column is the value that takes effect. */
     @ParameterizedTest
     @CsvSource({
         "jute.maxbuffer, 0x9fffff, 10485759",
@@ -61,7 +61,7 @@ class ZooKeeperValuesTest {
         assertThat(loaded.warnings()).noneMatch(warning -> warning.contains("is invalid"));
     }
 
-    /** The last column is the nearest sensible value. */
+    /** These values are invalid or out of range. The last column is the sensible value that is used instead. */
     @ParameterizedTest
     @CsvSource({
         "autopurge.snapRetainCount, 2, 3",
@@ -91,7 +91,10 @@ class ZooKeeperValuesTest {
                         + "' is invalid, so the server uses " + used + ". Expected "));
     }
 
-    /** Apache ZooKeeper interprets these values as the safe setting, so Baton must not read them as the opposite. */
+    /**
+     * Apache ZooKeeper interprets other words for yes and no as the safe setting, so Baton must not read them as the
+     * opposite.
+     */
     @Test
     void otherWordsForYesAndNoMeanTheSame() throws IOException {
         LoadedConfig loaded = load("forceSync=false", "skipACL=true", "enforceQuota=yes", "extendedTypesEnabled=1");

@@ -111,7 +111,7 @@ class ServerDriverTest {
 
         @Override
         public void close() {
-            // nothing is open
+            // There is nothing to close.
         }
     }
 
@@ -202,7 +202,7 @@ class ServerDriverTest {
         assertThat(lane.flushes).endsWith(20, 20);
     }
 
-    /** The storage reports twice in one turn. The first report begins a snapshot, and the second one cancels it. */
+    /** The storage reports twice in one turn. The first report starts a snapshot, and the second one cancels it. */
     @Test
     void afterASnapshotThatBeginsAndEndsInOneTurnTheNextOneIsComplete() throws Exception {
         TestLane lane = open(1);
@@ -238,7 +238,7 @@ class ServerDriverTest {
                     }
                 })
                 .get(60, TimeUnit.SECONDS);
-        // The end of the turn is a later task of the executor.
+        // The turn is completed by a later task on the executor, so wait for that too.
         executor.submit(() -> {}).get(60, TimeUnit.SECONDS);
     }
 
@@ -267,7 +267,7 @@ class ServerDriverTest {
         assertThat(halts.get(0).reason()).contains("disk gone");
     }
 
-    /** The event loop may lack the memory to report the error. */
+    /** A storage error must be reported directly, since the event loop may lack the memory to report it. */
     @Test
     void anErrorOfTheStorageDoesNotTakeTheWayOverTheLoop() {
         OutOfMemoryError error = new OutOfMemoryError("made by the test");

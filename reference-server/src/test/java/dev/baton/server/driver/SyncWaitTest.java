@@ -6,7 +6,7 @@ import dev.baton.server.zab.StorageOp;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Checks when the event loop stays awake for the disk. */
+/** Checks when the event loop spins instead of sleeping while it waits for the disk. */
 class SyncWaitTest {
     private static final long FAST = SyncWait.NANOS_MAX / 2;
 
@@ -51,7 +51,7 @@ class SyncWaitTest {
         assertThat(write(FAST)).isTrue();
     }
 
-    /** Returns whether the loop stays awake for a write that takes this time. */
+    /** Returns whether the loop spins for a write that takes the given time. */
     private boolean write(long nanos) {
         wait.submitted(List.of(append()), now);
         boolean awake = wait.endsSoon(now);

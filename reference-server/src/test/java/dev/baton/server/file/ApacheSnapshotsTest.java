@@ -39,7 +39,10 @@ class ApacheSnapshotsTest {
         SnapStream.setStreamMode(StreamMode.DEFAULT_MODE);
     }
 
-    /** Versions before 3.6 wrote neither digest nor last zxid, and versions before 3.9 no last zxid. */
+    /**
+     * Versions before 3.6 wrote neither a digest nor the last zxid, and versions before 3.9 did not write the last
+     * zxid.
+     */
     @ParameterizedTest
     @CsvSource({
         "true, true, CHECKED",
@@ -69,7 +72,10 @@ class ApacheSnapshotsTest {
         }
     }
 
-    /** {@code baton doctor --for apache} reports this. */
+    /**
+     * Apache ZooKeeper rejects a snapshot with a digest that it does not expect, which
+     * {@code baton doctor --for apache} reports.
+     */
     @Test
     void apacheRefusesADigestThatItDoesNotExpect() throws Exception {
         Path copy = dir.resolve("copy");

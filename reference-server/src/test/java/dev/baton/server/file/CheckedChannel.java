@@ -9,8 +9,8 @@ import java.nio.channels.ReadableByteChannel;
 import java.nio.channels.WritableByteChannel;
 
 /**
- * A file that asks a simulated disk before each write and each sync. Tests use it for disks that are full, hang or
- * fail.
+ * A file channel that consults a simulated disk before each write and sync. Tests use it for disks that are full, hang
+ * or fail.
  */
 final class CheckedChannel extends FileChannel {
     private final FileChannel real;

@@ -25,7 +25,7 @@ final class CrashingFiles implements FileOpener {
         this.durable = durable;
     }
 
-    /** Crashes instead of the step after this number of steps. */
+    /** Lets the given number of steps succeed, and crashes at the next one. */
     synchronized void crashAfter(int steps) {
         copy(root, durable);
         armed = true;
@@ -75,7 +75,7 @@ final class CrashingFiles implements FileOpener {
         }
     }
 
-    /** Replaces the content of the second directory by a copy of the first. */
+    /** Replaces the contents of the second directory with a copy of the first. */
     static void copy(Path from, Path to) {
         try {
             if (Files.exists(to)) {

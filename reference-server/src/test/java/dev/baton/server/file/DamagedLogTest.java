@@ -99,7 +99,7 @@ class DamagedLogTest {
         Path file = Disks.versionDir(other).resolve("log.1");
         byte[] damaged = Files.readAllBytes(file);
         if (!marked) {
-            // Apache's server writes no mark
+            // Apache's server writes no end-of-batch marker.
             damaged = Arrays.copyOf(damaged, damaged.length - BatchEnd.BYTES);
         }
         damaged[LogFormat.HEADER_BYTES + LogFormat.RECORD_HEADER_BYTES + 40] ^= 1;
@@ -110,7 +110,7 @@ class DamagedLogTest {
                 .hasMessageContaining("log.1 is damaged at byte 16");
     }
 
-    /** What else indicates that a write was interrupted. */
+    /** Additional evidence that a write was interrupted by a crash. */
     enum CrashEvidence {
         NONE,
         INCOMPLETE_LAST_RECORD,
@@ -118,7 +118,10 @@ class DamagedLogTest {
         MEMBER_LOG_WITHOUT_MARK
     }
 
-    /** The zeros of the lost sector merge with zeros of the record on both sides, so they begin at no border. */
+    /**
+     * The lost sector's zeros merge with zeros in the record on both sides, so the run of zeros does not start at a
+     * sector boundary.
+     */
     @ParameterizedTest
     @CsvSource({
         "3, NONE, true",
@@ -167,7 +170,7 @@ class DamagedLogTest {
         }
     }
 
-    /** A power cut has taken one sector and the mark of a batch whose transactions lie minutes apart. */
+    /** A power cut has lost one sector and the end marker of a batch whose transactions are minutes apart. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void onlyAMemberCanHaveBeenCatchingUp(boolean member, @TempDir Path other) throws IOException {
@@ -215,7 +218,7 @@ class DamagedLogTest {
                 refused++;
             }
         }
-        // only the unused part of the header can change without harm
+        // Only the unused part of the header can be corrupted without being detected.
         assertThat(refused).isGreaterThan(CASES * 9 / 10);
     }
 

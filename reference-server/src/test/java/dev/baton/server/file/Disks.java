@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** Common steps of the storage tests. */
+/** Helper methods for the storage tests. */
 final class Disks {
     private static final Path VECTORS = Path.of("src/test/resources/vectors/storage");
     private static final long PREALLOC_BYTES = 64 << 10;

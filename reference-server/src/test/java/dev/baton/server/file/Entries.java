@@ -10,7 +10,7 @@ import dev.baton.server.txn.TxnType;
 import dev.baton.wire.io.WireWriter;
 import java.util.List;
 
-/** Creates log entries for tests. Each entry creates {@code /n<zxid>}. By default its data contain no zero byte. */
+/** Creates log entries for tests. Each entry creates {@code /n<zxid>}. By default its data contains no zero bytes. */
 final class Entries {
     static final long TIME = 1_700_000_000_000L;
 

@@ -11,7 +11,7 @@ class FaultyDisk implements CheckedChannel.Disk {
     final AtomicInteger syncsUntilFailure = new AtomicInteger(Integer.MAX_VALUE);
     final AtomicInteger syncs = new AtomicInteger();
 
-    /** The error that the next write throws, once. */
+    /** An error that the next write throws, once. */
     final AtomicReference<Error> error = new AtomicReference<>();
 
     @Override

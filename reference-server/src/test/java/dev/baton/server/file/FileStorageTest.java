@@ -82,7 +82,10 @@ class FileStorageTest {
         storage.close();
     }
 
-    /** A member that catches up submits many entries together. Without progress, its disk would seem to fail. */
+    /**
+     * A member that is catching up submits many entries at once. Without progress reports, its disk would appear to
+     * hang.
+     */
     @Test
     void progressIsReportedWhileMuchIsWritten() {
         FileStorage storage = new FileStorage(Disks.options(dir), recorder);
@@ -97,7 +100,7 @@ class FileStorageTest {
         assertThat(recorder.persisted).containsExactly(4L, 8L, 12L);
     }
 
-    /** After the crash of a process, only the memory of the machine can have the last entries. */
+    /** After a process crash, the last entries may exist only in the page cache. */
     @Test
     void recoverySyncsTheFilesThatItHasRead() throws IOException {
         Disks.write(dir, 3);
@@ -258,7 +261,7 @@ class FileStorageTest {
         assertThat(Disks.recover(dir).lastZxid()).isEqualTo(5);
     }
 
-    /** Otherwise, the log would continue after a gap when the server starts again. */
+    /** If a snapshot that is ahead of the log were published, the log would have a gap after the next restart. */
     @Test
     void aSnapshotThatIsNewerThanTheLogIsNotPublished() throws IOException {
         FaultyDisk disk = new FaultyDisk();
@@ -419,7 +422,10 @@ class FileStorageTest {
         assertThat(Disks.recover(dir).lastZxid()).isEqualTo(50);
     }
 
-    /** Otherwise a purge would leave only files from which the server cannot recover. */
+    /**
+     * If a purge counted the snapshots that recovery has rejected, it could leave only files from which the server
+     * cannot recover.
+     */
     @Test
     void aPurgeDoesNotCountTheSnapshotsThatRecoveryHasRefused() throws IOException {
         FileStorage storage = new FileStorage(Disks.options(dir), recorder);

@@ -81,7 +81,7 @@ class HistoryRewriterTest {
         TreeSnapshotter cursor = tree.beginSnapshot();
         WireWriter body = new WireWriter();
         while (cursor.emitSlice(100, body)) {
-            // until it is whole
+            // Each call in the loop condition writes one slice of the snapshot.
         }
         return body.toByteArray();
     }
@@ -106,7 +106,7 @@ class HistoryRewriterTest {
         }
     }
 
-    // Cutting
+    // ---- truncation ----
 
     @Test
     void aCutLeavesWhatTheLeaderHasAndTheLogGoesOnBehindIt() throws IOException {
@@ -213,7 +213,7 @@ class HistoryRewriterTest {
                 recovered -> assertThat(recovered.lastZxid()).isEqualTo(5));
     }
 
-    // Installing
+    // ---- snapshot installation ----
 
     @Test
     void aSnapshotOfAnotherMemberTakesThePlaceOfEverything() throws IOException {
@@ -295,7 +295,7 @@ class HistoryRewriterTest {
         assertThat(Disks.recover(dir).lastZxid()).isEqualTo(OTHER + 1);
     }
 
-    // Epochs
+    // ---- epochs ----
 
     @Test
     void epochsAreStoredInTheFilesOfApacheZooKeeper() throws IOException {
@@ -368,7 +368,7 @@ class HistoryRewriterTest {
                 recovered -> assertThat(recovered.currentEpoch()).isEqualTo(2));
     }
 
-    // Reading
+    // ---- reading ----
 
     private static List<Long> read(FileStorage storage, long after, long upTo) {
         List<Long> zxids = new ArrayList<>();

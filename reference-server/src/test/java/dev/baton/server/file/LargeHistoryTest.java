@@ -48,7 +48,7 @@ class LargeHistoryTest {
     private final List<Process> servers = new ArrayList<>();
     private final List<PortReservation> ports = new ArrayList<>();
 
-    /** Writes the directory of a member. */
+    /** Writes a member's data directory. */
     private final class History implements AutoCloseable {
         private final Recorder recorder = new Recorder();
         private final FileStorage storage;
@@ -176,7 +176,7 @@ class LargeHistoryTest {
         assertThat(catchUp(150)).contains("by=" + by);
     }
 
-    /** An earlier version could log such a transaction, which its followers then refused forever. */
+    /** An earlier version could log an oversized transaction, which its followers then rejected forever. */
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"DIFF", "SNAP"})
     void anEnsembleWithAnOversizedTransactionRecovers(String by) throws IOException {

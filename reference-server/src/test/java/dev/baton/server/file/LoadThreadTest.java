@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Recovers files that are large enough for several batches on the second thread. */
+/** Tests recovery from files that are large enough to be loaded in several batches on a second thread. */
 class LoadThreadTest {
     private static final int DATA_BYTES = 1000;
     private static final int ZNODES = 4 * LoadThread.BATCH_BYTES / DATA_BYTES;

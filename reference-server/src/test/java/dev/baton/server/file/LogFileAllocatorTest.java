@@ -82,7 +82,7 @@ class LogFileAllocatorTest {
         }
     }
 
-    /** An earlier version never created files in advance again after one failure. */
+    /** Regression: after a single failure, the allocator never preallocated a file again. */
     @Test
     void filesAreMadeAheadAgainAfterTheDiskWasFull() throws Exception {
         assertThat(next()).isEqualTo(MIB);

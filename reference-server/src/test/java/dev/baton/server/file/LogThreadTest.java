@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests which times the log thread reports as those of the disk. */
+/** Tests which durations the log thread reports as disk latency. */
 class LogThreadTest {
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(2);
 

@@ -16,9 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks which files recovery accepts, cuts off or rejects. */
+/** Checks which files recovery accepts, truncates or rejects. */
 class RecoveryTest {
-    /** {@code -Dbaton.full=true} damages each byte. Each third byte reaches each part of a record. */
+    /** Corrupting every third byte reaches every field of a record. {@code -Dbaton.full=true} corrupts every byte. */
     private static final int BYTES_STEP = Boolean.getBoolean("baton.full") ? 1 : 3;
 
     private static final int SECTOR = 512;
@@ -230,7 +230,9 @@ class RecoveryTest {
                 .isEqualTo(3);
     }
 
-    /** With such files, a member could vote for a leader without data, which then cuts the history of the others. */
+    /**
+     * With such files, a member could vote for a leader without data, which would then truncate the others' histories.
+     */
     @Test
     void anEpochWithoutASnapshotIsRefused() throws IOException {
         Disks.write(dir, 0);

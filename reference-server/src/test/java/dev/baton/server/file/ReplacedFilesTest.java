@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the replaced files of a history, and the stored identity of an ensemble. */
+/** Checks the files that are kept when a history is replaced, and the stored ensemble identity. */
 class ReplacedFilesTest {
     @TempDir
     Path dir;
@@ -71,7 +71,7 @@ class ReplacedFilesTest {
 
             @Override
             public void beforeSync() {
-                // The disk is not full and does not hang.
+                // This disk is never full and never hangs.
             }
         };
         try (FileChannel channel = FileChannel.open(log, StandardOpenOption.WRITE)) {

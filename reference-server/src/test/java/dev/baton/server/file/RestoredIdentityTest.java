@@ -28,7 +28,10 @@ class RestoredIdentityTest {
         return DirectoryOwner.check(options, Disks.recover(dataDir)).ensemble().id();
     }
 
-    /** Otherwise a single restored member would win the next election of the old ensemble, and replace its data. */
+    /**
+     * Each restore needs a new identity, or a single restored member would win the old ensemble's next election and
+     * replace its data.
+     */
     @Test
     void eachRestoreGetsAnotherIdentity() throws IOException {
         assertThat(identityAfter(SECOND, "prod")).isNotEqualTo(identityAfter(FIRST, "prod"));

@@ -38,13 +38,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the states in random histories with those that a model recorded. */
 class StoredHistoryTest {
-    /** {@code -Dbaton.full=true} checks a thousand. */
+    /** The number of random histories. {@code -Dbaton.full=true} raises it to 1,000. */
     private static final int HISTORIES = Boolean.getBoolean("baton.full") ? 1_000 : 50;
 
     private static final long SEED = Long.getLong("baton.seed", 1);
     private static final int TXNS_MAX = 60;
 
-    /** Writes snapshots without syncs. */
+    /** A file opener that skips syncs, to write snapshots faster. */
     private static final FileOpener QUICK = new FileOpener() {
         @Override
         public FileChannel open(Path path, OpenOption... options) throws IOException {

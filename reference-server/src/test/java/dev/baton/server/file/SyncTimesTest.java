@@ -10,7 +10,7 @@ class SyncTimesTest {
 
     private final SyncTimes times = new SyncTimes(0);
 
-    /** Before, a disk that became slow after a million syncs never changed the percentiles. */
+    /** Regression: a disk that became slow after a million syncs never changed the percentiles. */
     @Test
     void thePercentilesShowADiskThatHasBecomeSlow() {
         for (int i = 0; i < 100_000; i++) {

@@ -72,7 +72,7 @@ class BatonServerMainTest {
                 .contains("\nRestart=always\n", "\nRestartPreventExitStatus=2 4\n");
     }
 
-    /** systemd does not restart a server that exited with 4. */
+    /** A full disk must not cause exit code 4, since systemd does not restart a server that exits with it. */
     @Test
     void aStartOnAFullDiskExitsWithOne() {
         IOException full = new IOException("No space left on device");
@@ -98,7 +98,10 @@ class BatonServerMainTest {
         }
     }
 
-    /** Otherwise the main thread could exit a failed server with 0 before another thread exits with 1. */
+    /**
+     * The main thread must wait until the failure is handled, or it could exit with 0 before another thread exits with
+     * 1.
+     */
     @Test
     void theMainThreadWaitsUntilTheReasonIsHandled() throws InterruptedException {
         CountDownLatch returned = new CountDownLatch(1);

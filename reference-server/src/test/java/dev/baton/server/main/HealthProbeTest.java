@@ -75,7 +75,7 @@ class HealthProbeTest {
             socket.getInputStream().readNBytes(4);
             socket.getOutputStream().write("HTTP/1.1 400".getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
-            // the probe has not waited, or the test is over
+            // The probe did not wait for the reply, or the test is over.
         }
     }
 

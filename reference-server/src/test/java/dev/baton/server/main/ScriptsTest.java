@@ -38,7 +38,7 @@ class ScriptsTest {
     private static final Duration LIMIT = Duration.ofSeconds(120);
     private static final String FLAG = "-Dzookeeper.sessionRequireClientSASLAuth=true";
 
-    /** When started in the background, it runs until it is stopped. */
+    /** A stand-in for the java executable. When started in the background, it runs until it is stopped. */
     private static final String JAVA = """
             #!/bin/sh
             printf '%s\\n' "$@"
@@ -70,7 +70,7 @@ class ScriptsTest {
         conf = Files.createDirectories(home.resolve("conf"));
         data = dir.resolve("the data");
         Files.createDirectories(home.resolve("bin"));
-        // The command line's zkCli.sh replaces the small one, as in the archive.
+        // The CLI's zkCli.sh replaces the image's minimal one, as it does in the distribution archive.
         for (String source : List.of("image/bin", "../tools/cli/bin")) {
             try (Stream<Path> files = Files.list(Path.of(source))) {
                 for (Path file : files.toList()) {
@@ -136,7 +136,7 @@ class ScriptsTest {
         return found.get();
     }
 
-    /** Leaves the scripts with only busybox, as in a small base image. */
+    /** Restricts the scripts to busybox tools, as in a minimal base image. */
     private void useOnlyBusybox() throws IOException {
         Path busybox = require("busybox");
         Path tools = Files.createDirectory(dir.resolve("tools"));

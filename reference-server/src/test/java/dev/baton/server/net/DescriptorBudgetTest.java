@@ -42,7 +42,9 @@ class DescriptorBudgetTest {
         assertThat(accept()).isTrue();
     }
 
-    /** Accepts a connection. It has a descriptor before the budget decides, and releases it after a refusal. */
+    /**
+     * Accepts a connection. It takes a file descriptor before the budget is checked, and releases it if it is rejected.
+     */
     private boolean accept() {
         free--;
         boolean stays = budget.admits();

@@ -36,7 +36,7 @@ class ListeningSocketTest {
     private static final String HOST = "127.0.0.1";
     private static final int RETRY_MILLIS = 250;
 
-    /** An address for documentation that no machine has. */
+    /** An address reserved for documentation, which no machine has. */
     private static final String NOT_HERE = "192.0.2.1";
 
     private final List<AutoCloseable> open = new ArrayList<>();

@@ -86,7 +86,7 @@ class NameLookupTest {
         assertThat(find("member").get(30, TimeUnit.SECONDS)).isEqualTo(new InetSocketAddress("127.0.0.1", 7));
     }
 
-    /** Otherwise the members could elect no leader while no name server works. */
+    /** Otherwise the members could not elect a leader during a DNS outage. */
     @Test
     void aKnownHostIsReachedWhileNoNameServerWorks() {
         InetSocketAddress last = new InetSocketAddress("127.0.0.1", 7);
@@ -103,7 +103,7 @@ class NameLookupTest {
         awaitAddress("member", null);
     }
 
-    /** The lookup returns the last address if the resolver needs too long, as it can on a busy machine. */
+    /** A lookup returns the previous address if the resolver takes too long, which can happen on a busy machine. */
     @Test
     void eachLookupAsksAnew() {
         addresses.put("member", "127.0.0.1");

@@ -18,7 +18,7 @@ class RefusalLogLimiterTest {
         return limiter.tryPass(reason, new InetSocketAddress(host, port), TimeUnit.SECONDS.toNanos(second));
     }
 
-    /** A load balancer can send its health checks for years. */
+    /** A load balancer may keep sending health checks for years, which must not flood the log. */
     @Test
     void aHostThatKeepsTryingGetsOneLineInTenMinutes() {
         assertThat(tryPass(Reason.BAD_LENGTH, "10.0.0.1", 1, 0)).isTrue();
@@ -30,7 +30,7 @@ class RefusalLogLimiterTest {
         assertThat(tryPass(Reason.BAD_LENGTH, "10.0.0.1", 1, 600)).isTrue();
     }
 
-    /** Otherwise the log would name only one of two hosts that try at the same times. */
+    /** Otherwise, if two hosts always connected at the same time, the log would only ever name one of them. */
     @Test
     void aHostWithoutALineGetsItInALaterSecond() {
         assertThat(tryPass(Reason.BAD_LENGTH, "10.0.0.1", 1, 0)).isTrue();

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks which configuration a start uses: the given one or the stored one. */
+/** Checks whether a server starts with the given configuration or with the stored one. */
 class OptionMapperTest {
     @TempDir
     Path dir;

@@ -23,9 +23,9 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A command changes nothing after its sender has stopped waiting for the answer. */
+/** Tests that a command changes nothing once its sender has stopped waiting for the response. */
 class AbandonedRequestsTest {
-    /** The tasks of the event loop. */
+    /** The tasks queued on the event loop. */
     private final Queue<Runnable> eventLoop = new ArrayDeque<>();
 
     private final Server server =
@@ -109,7 +109,7 @@ class AbandonedRequestsTest {
         }
     }
 
-    /** The event loop can hang for longer than the client waits. */
+    /** The event loop can hang for longer than the client waits, and a queued command must not start after that. */
     @Test
     void noCommandBeginsAfterItsClientHasLeft() {
         CompletableFuture<CommandAnswer> answer = send("restore");
@@ -121,7 +121,7 @@ class AbandonedRequestsTest {
         assertThat(server.out().storageOps()).isEmpty();
     }
 
-    /** The disk can need longer to check the snapshot than the client waits. */
+    /** Checking the snapshot on disk can take longer than the client waits. */
     @Test
     void aRestoreWhoseClientHasLeftKeepsTheData() {
         CompletableFuture<CommandAnswer> answer = send("restore");
@@ -141,7 +141,7 @@ class AbandonedRequestsTest {
         assertThat(server.out().storageOps()).singleElement().isInstanceOf(StorageOp.InstallSnapshot.class);
     }
 
-    /** Otherwise a burst of requests would keep clients waiting. */
+    /** The event loop must serve clients between two admin requests, or a burst of them would keep clients waiting. */
     @Test
     void theEventLoopServesClientsBetweenTwoRequests() {
         AdminCommands commands = new AdminCommands(List.of(), eventLoop::add, view, info);

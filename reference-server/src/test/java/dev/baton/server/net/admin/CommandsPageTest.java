@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** The reference page describes each command with its aliases. */
+/** Checks that the reference page describes each command and its aliases. */
 class CommandsPageTest {
     @Test
     void describesEveryCommand() throws IOException {

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 @Timeout(120)
-@Order(2) // This class takes long, so it starts early.
+@Order(2) // This class is slow, so it starts early.
 class AdminHttpServerTest {
     private static final int OK = 200;
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -176,7 +176,7 @@ class AdminHttpServerTest {
         assertThat(HttpCalls.post(port, path, ANYBODY, "Origin: http://attacker.example")
                         .status())
                 .isEqualTo(403);
-        // The page reaches the server under a host name of its site.
+        // Simulates DNS rebinding: a web page reaches the server through a host name of its own site.
         String host = "attacker.example:" + port;
         assertThat(HttpCalls.post(port, path, ANYBODY, "Host: " + host, "Origin: http://" + host)
                         .status())
@@ -203,7 +203,10 @@ class AdminHttpServerTest {
         assertThat(HttpCalls.get(server.metricsPort(), "/").status()).isEqualTo(404);
     }
 
-    /** Counts the files without the libraries. {@code ConsoleIT} measures all that the first view loads. */
+    /**
+     * Counts only the console's own files, not its libraries. {@code ConsoleIT} measures everything that the first view
+     * loads.
+     */
     @Test
     void theConsoleIsSmall() throws IOException {
         try (Stream<Path> files = Files.walk(Path.of("src/main/resources/dev/baton/server/console"))) {
@@ -336,7 +339,7 @@ class AdminHttpServerTest {
         assertThat(HttpCalls.get(port, "/commands/ruok").status()).isEqualTo(OK);
     }
 
-    /** An orchestrator restarts a member that does not respond. */
+    /** Health checks must keep working, since an orchestrator restarts a member that does not respond. */
     @Test
     void healthChecksWorkBesideAnyNumberOfIdleConnections() throws IOException {
         List<Socket> idle = new ArrayList<>();

@@ -139,7 +139,7 @@ class AdminSecurityTest {
             String method = command.access().isCritical() ? "POST" : "GET";
             String uri = "/commands/" + command.name() + "?path=/";
             boolean open = command.access() == AdminCommand.Access.OPEN;
-            // The scheme ip accepts every proof, but it is not the one that this server requires.
+            // The ip scheme accepts any credentials, but it is not the scheme that this server requires.
             for (String header : List.of("Accept: */*", "Authorization: ip 127.0.0.1")) {
                 int status = HttpCalls.call(port, method, uri, header, "Content-Length: 0")
                         .status();
@@ -168,7 +168,7 @@ class AdminSecurityTest {
         }
     }
 
-    /** Sends a command as a proxy on this machine does for another one. */
+    /** Sends a command as a local proxy would on behalf of another machine. */
     private HttpCalls.Reply fromElsewhere(AdminCommand<?> command, String identity) throws IOException {
         String method = command.access().isCritical() ? "POST" : "GET";
         return HttpCalls.call(
@@ -230,7 +230,7 @@ class AdminSecurityTest {
         }
     }
 
-    /** A link or an image in a web page causes a GET. */
+    /** A link or an image in any web page can trigger a GET request. */
     @Test
     void noCommandThatChangesSomethingAcceptsGet() throws IOException {
         for (AdminCommand<?> command : CommandTable.all()) {

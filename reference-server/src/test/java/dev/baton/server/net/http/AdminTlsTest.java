@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests TLS on the port for operators, with the options of Apache ZooKeeper. */
+/** Tests TLS on the admin port, configured with Apache ZooKeeper's options. */
 @Timeout(120)
 class AdminTlsTest {
     private static final String KEY = "member.pem";

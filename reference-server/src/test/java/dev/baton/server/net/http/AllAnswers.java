@@ -16,8 +16,8 @@ public final class AllAnswers {
     private AllAnswers() {}
 
     /**
-     * Returns the answers to all commands and four-letter words, and the metrics. A snapshot contains all data, so the
-     * server does not send it here.
+     * Returns the answers to all commands and four-letter words, and the metrics. The snapshot command is called
+     * without streaming, since a snapshot contains all data.
      *
      * @param header an HTTP header for the requests
      */

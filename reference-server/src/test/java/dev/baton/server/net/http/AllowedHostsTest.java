@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The option {@code admin.allowedHosts} admits the names of a Service or an Ingress, and no others. */
+/** Tests that {@code admin.allowedHosts} admits the host names of a Service or an Ingress, and no others. */
 class AllowedHostsTest {
     @ParameterizedTest
     @CsvSource({

@@ -42,7 +42,7 @@ class ApacheAnswersTest {
     /** The series that this server does not have, as regular expressions, with the reasons. */
     private static final Map<String, String> MISSING_SERIES = missingSeries();
 
-    /** Members that this server does not have, with the reason. */
+    /** JSON fields that this server does not have, with the reasons. */
     private static final Map<String, String> MISSING_MEMBERS = Map.of(
             "server_stats.non_mtlsremote_conn_count", "It does not count connections by their kind of TLS.",
             "server_stats.non_mtlslocal_conn_count", "It does not count connections by their kind of TLS.");
@@ -105,7 +105,7 @@ class ApacheAnswersTest {
         } else {
             expected.keySet().removeAll(MISSING_MEMBERS.keySet());
         }
-        // An empty list or object says nothing about its members.
+        // An empty list or object reveals nothing about its fields.
         expected.keySet().removeIf(name -> isInEmpty(name, actual));
         actual.keySet().removeIf(name -> isInEmpty(name, expected));
         expected.replaceAll((name, type) -> type.replace(EMPTY, ""));
@@ -134,7 +134,7 @@ class ApacheAnswersTest {
                 node.forEach(element -> describe(name + "[]", element, types));
             }
         } else {
-            // A quantile of no durations is the text NaN.
+            // A quantile without any samples is reported as the string NaN.
             types.put(
                     name,
                     node.asText().equals("NaN") ? "NUMBER" : node.getNodeType().toString());

@@ -71,7 +71,7 @@ class HistoryCommandsTest {
         server.close();
     }
 
-    /** Returns the transaction. */
+    /** Sends a write and returns the zxid of its transaction. */
     private String call(OpRequest request) throws IOException {
         RawClient.Reply reply = client.call(request);
         assertThat(reply.header().err()).as(request.toString()).isZero();
@@ -127,7 +127,7 @@ class HistoryCommandsTest {
         assertThat(HttpCalls.get(port, "/commands/history").status()).isEqualTo(400);
     }
 
-    /** Otherwise everyone who can connect keeps the disk busy. */
+    /** Otherwise anyone who can connect could keep the disk busy. */
     @Test
     void aSearchOfLongFilesNeedsCredentials() throws IOException {
         create("/a", "1");
@@ -268,7 +268,7 @@ class HistoryCommandsTest {
         assertThat(data("/a")).isEqualTo("1");
     }
 
-    /** The ids of sessions can reveal their passwords. */
+    /** A session's id can reveal its password. */
     @Test
     void anOperatorWithoutAllRightsSeesNoSessions() throws IOException {
         create("/a", "1");

@@ -14,7 +14,7 @@ final class HttpCalls {
 
     private HttpCalls() {}
 
-    /** A response with its status and its parts. */
+    /** An HTTP response. */
     record Reply(int status, String headers, String body) {
         JsonNode json() throws IOException {
             return JSON.readTree(body);

@@ -29,7 +29,7 @@ class MonitoringFilesTest {
     private static final Path FILES = Path.of("monitoring");
     private static final Path ALERT_TESTS = Path.of("src/test/resources/alerts-test.yml");
 
-    /** A name that is not a function, with what must be removed before the search. */
+    /** Matches a name that is not a function call. Apply it after removing everything that {@link #NO_NAME} matches. */
     private static final Pattern NAME = Pattern.compile("\\b[a-z][a-z_]+\\b(?!\\()");
 
     private static final Pattern NO_NAME =

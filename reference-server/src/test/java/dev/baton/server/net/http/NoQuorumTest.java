@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Operators need answers most while the ensemble has no quorum. */
+/** Tests the admin API without a quorum, which is when operators need it most. */
 @Timeout(180)
 class NoQuorumTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Downloads snapshots and restores them over HTTP. A request that cannot succeed leaves the data as they are. */
+/** Tests downloading and restoring snapshots over HTTP. A request that cannot succeed leaves the data unchanged. */
 @Timeout(180)
 class SnapshotTransferTest {
     private static final int NO_NODE = -101;
@@ -170,7 +170,7 @@ class SnapshotTransferTest {
         }
     }
 
-    /** Otherwise the members would have different data. */
+    /** Restoring a snapshot on one member of an ensemble must be refused, or the members would have different data. */
     @Test
     void aMemberOfAnEnsembleKeepsItsData() throws IOException, InterruptedException {
         byte[] snapshot = get(server, "snapshot").body();

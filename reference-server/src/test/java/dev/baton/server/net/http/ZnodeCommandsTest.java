@@ -82,7 +82,7 @@ class ZnodeCommandsTest {
         assertThat(HttpCalls.get(port, "/commands/znode").status()).isEqualTo(400);
     }
 
-    /** A longer list would stop the server for too long. */
+    /** Building a longer list would block the server for too long. */
     @Test
     void aLongListOfChildrenComesInParts() throws IOException {
         create("/a", "", Acl.OPEN, 0);

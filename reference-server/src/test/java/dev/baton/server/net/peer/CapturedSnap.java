@@ -13,9 +13,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * The messages that a leader of Apache ZooKeeper sent to a learner while it synchronized the learner with a snapshot.
- */
+/** The captured messages with which an Apache ZooKeeper leader synchronized a learner by snapshot. */
 final class CapturedSnap {
     private static final Path FILE =
             Path.of("../server-core/src/test/resources/vectors/quorum/02-follower3-leader2-snap.json");
@@ -40,7 +38,7 @@ final class CapturedSnap {
         }
     }
 
-    /** Returns all bytes of the leader. */
+    /** Returns all bytes that the leader sent. */
     static byte[] leaderBytes() {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         pieces().forEach(all::writeBytes);

@@ -58,7 +58,7 @@ class ElectionConnectionsTest extends PeerSuite {
         }
     }
 
-    /** Each connection is open for a moment. An earlier version then tried again without a delay. */
+    /** Each connection stays open only briefly. An earlier version then retried without backing off. */
     @Test
     void aMemberThatOthersDoNotListCallsThemLessAndLessOften() throws IOException {
         SortedMap<Long, EnsembleMember> without3 = new TreeMap<>(members);
@@ -94,7 +94,7 @@ class ElectionConnectionsTest extends PeerSuite {
         two.awaitTold(down(1, PeerConnectionType.ELECTION));
     }
 
-    /** The member calls both addresses until the peer sends its listed address again. */
+    /** The member dials both addresses until the peer announces its listed address again. */
     @Test
     void whoSaysThatItIsElsewhereIsCalledThereToo() throws IOException {
         PeerSettings settings = new PeerSettings(
@@ -125,7 +125,7 @@ class ElectionConnectionsTest extends PeerSuite {
         }
     }
 
-    /** Otherwise each client of the port could stop the member. */
+    /** Otherwise anyone who can connect to the port could stop the member. */
     @Test
     void anImpossiblePortInAHelloIsIgnored() throws IOException {
         PeerSettings settings = new PeerSettings(
@@ -234,7 +234,7 @@ class ElectionConnectionsTest extends PeerSuite {
         two.awaitTold(told -> told.stream().anyMatch(event -> event.is("duplicated")));
     }
 
-    /** Asks for four connections as member 1, one after the other, and closes none of them. */
+    /** Acting as member 1, requests four connections in a row and closes none of them. */
     private void requestConnections(TestPeer two, boolean votes) throws IOException {
         ServerSocket one = played(members.get(1L).electionPort());
         for (int count = 1; count <= 4; count++) {
@@ -251,7 +251,7 @@ class ElectionConnectionsTest extends PeerSuite {
         }
     }
 
-    /** Opens four connections as member 3, one after the other. */
+    /** Acting as member 3, opens four connections in a row. */
     private void replaceConnections(TestPeer one, boolean closesOld) throws IOException {
         Socket old = null;
         for (int count = 1; count <= 4; count++) {
@@ -267,7 +267,10 @@ class ElectionConnectionsTest extends PeerSuite {
         }
     }
 
-    /** The votes of an earlier election do not count, although the peer had no reason to reply to the last of them. */
+    /**
+     * Unanswered votes from an earlier election must not count against the connection, since the peer had no reason to
+     * reply to the last of them.
+     */
     @Test
     void aConnectionWithoutRepliesToVotesEndsInTheNextElection() throws IOException {
         int replyMillis = 100;

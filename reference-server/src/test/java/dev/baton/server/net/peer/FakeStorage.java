@@ -13,8 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 
 /**
- * A storage with the functions that the network needs. It generates the entries of its log and keeps snapshots in
- * memory.
+ * A storage that supports only what the peer network needs. It generates its log entries and keeps snapshots in memory.
  */
 final class FakeStorage implements Storage {
     private static final int ENTRY_BYTES = 2_000;

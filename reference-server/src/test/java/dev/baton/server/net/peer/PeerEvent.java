@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A call of a {@link PeerListener} as a value, which a test can compare. */
+/** A call to a {@link PeerListener}, represented as a value that a test can compare. */
 record PeerEvent(String method, List<Object> arguments) {
-    /** Returns the call that a function makes. */
+    /** Returns the call that the given function makes on a listener. */
     static PeerEvent event(Consumer<PeerListener> call) {
         List<PeerEvent> calls = new ArrayList<>();
         call.accept((PeerListener) Proxy.newProxyInstance(

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PeerSettingsTest {
-    /** The members 1 and 1001 are listed. The last byte of 1001 is 233. */
+    /** Members 1 and 1001 are listed. The low byte of 1001 is 233. */
     @ParameterizedTest
     @CsvSource({
         "2, true",

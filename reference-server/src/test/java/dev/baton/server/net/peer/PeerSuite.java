@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 
-/** The common tools of the tests that check members 1 to 3 with real sockets. */
+/** Base class for tests that connect members 1 to 3 over real sockets. */
 @Timeout(120)
 abstract class PeerSuite {
     static final Duration LIMIT = Duration.ofSeconds(30);

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the connections between a leader and its learners. For some members, the test writes and reads the bytes itself. */
 class QuorumConnectionsTest extends PeerSuite {
-    // Leader and learner
+    // ---- leader and learner ----
 
     private record Pair(TestPeer leader, TestPeer learner) {}
 
@@ -212,7 +212,7 @@ class QuorumConnectionsTest extends PeerSuite {
         three.awaitTold(event(listener -> listener.congested(1, false)));
     }
 
-    // Snapshots
+    // ---- snapshots ----
 
     @Test
     void aSnapshotIsStreamedBetweenPackets() throws IOException {
@@ -294,7 +294,7 @@ class QuorumConnectionsTest extends PeerSuite {
         assertThat(pair.learner.storage.transfers.get(0).aborted).isTrue();
     }
 
-    /** Otherwise a learner could fill the disk of its leader. */
+    /** A snapshot sent by a learner must not reach the storage, or a learner could fill its leader's disk. */
     @Test
     void aSnapshotFromALearnerDoesNotReachTheStorage() throws IOException {
         Pair pair = pair();

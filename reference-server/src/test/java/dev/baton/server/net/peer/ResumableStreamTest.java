@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ResumableStreamTest {
-    /** One end, with the bytes that are on their way from it. */
+    /** One end of the stream, with the bytes that it has sent and that are still in flight. */
     private static final class End {
         final ResumableStream stream = new ResumableStream(1);
         final ByteArrayOutputStream sent = new ByteArrayOutputStream();

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks TLS and SASL on the connections between members 1 to 3. */
 @ResourceLock("log of refused members")
-@Order(2) // This class takes long, so it starts early.
+@Order(2) // This class is slow, so it starts early.
 class SecureConnectionsTest extends PeerSuite {
     private static final Path FILES = Path.of("src/test/resources/tls");
     private static final PeerSecurity.Sasl LOGIN = sasl("secret", true);
@@ -101,7 +101,10 @@ class SecureConnectionsTest extends PeerSuite {
         assertConnected(member(1, both).started(), member(3, both).started());
     }
 
-    /** Member 2 follows member 3. Member 1 is an observer, which tries it without TLS, without a login, and with both. */
+    /**
+     * Member 2 follows member 3. Member 1 is an observer, which connects without TLS, then without SASL, and then with
+     * both.
+     */
     @Test
     void thePortForObserversNeedsTlsAndSaslToo() throws IOException {
         EnsembleMember own = members.get(1L);
@@ -148,7 +151,7 @@ class SecureConnectionsTest extends PeerSuite {
         assertConnected(member(1, login).started(), member(3, login).started());
     }
 
-    /** The steps of a change from no TLS to TLS: each pair of neighbouring steps can be in the ensemble together. */
+    /** During a migration to TLS, members at any two adjacent steps must be able to work together. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void neighbouringStepsOfTheChangeToTlsWorkTogether(int step) throws IOException {
@@ -162,7 +165,10 @@ class SecureConnectionsTest extends PeerSuite {
                 member(3, steps.get(step + 1)).started());
     }
 
-    /** The same for SASL: it is known, then each member logs in, then each member requires it. */
+    /**
+     * During a migration to SASL, members at any two adjacent steps must be able to work together. SASL is first
+     * enabled, then used by each member, and finally required.
+     */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void neighbouringStepsOfTheChangeToSaslWorkTogether(int step) throws IOException {
@@ -304,7 +310,7 @@ class SecureConnectionsTest extends PeerSuite {
                 .isEqualTo(objection.isEmpty() ? "" : "principal " + principal + " " + objection);
     }
 
-    /** A login can take as long as Kerberos needs. Meanwhile the peer can open the connection itself. */
+    /** A login can take arbitrarily long with Kerberos. Meanwhile the peer may open the connection itself. */
     @Test
     void aMemberEndsItsLoginWhenThePeerHasConnected() throws IOException {
         ServerSocket three = played(members.get(3L).electionPort());
@@ -316,7 +322,7 @@ class SecureConnectionsTest extends PeerSuite {
         awaitEnd(login);
     }
 
-    /** Waits until the member closes a connection. It resets one whose bytes it has not read. */
+    /** Waits until the member closes a connection, or resets it because of unread bytes. */
     private static void awaitEnd(Socket socket) throws IOException {
         try {
             socket.getInputStream().readAllBytes();
@@ -325,7 +331,7 @@ class SecureConnectionsTest extends PeerSuite {
         }
     }
 
-    /** Each test sends these bytes in place of a login, after the hello message or as the first packet. */
+    /** Each case sends these bytes in place of a login, after the hello message or as the first packet. */
     @ParameterizedTest
     @ValueSource(
             strings = {

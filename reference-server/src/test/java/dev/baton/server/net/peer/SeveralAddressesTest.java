@@ -35,7 +35,7 @@ class SeveralAddressesTest extends PeerSuite {
     private static final PeerMessage.LearnerInfo RESUMABLE = new PeerMessage.LearnerInfo(
             false, 0, 1, PeerMessage.LearnerInfo.PROTOCOL_VERSION, 0, PeerFeatures.RESUMABLE);
 
-    /** A route to the leader. Its connections can silently drop all further bytes, and the close too. */
+    /** A network route to the leader. Its connections can silently drop all further data, including the close. */
     private final class Network {
         final ServerSocket entrance = kept(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
         final List<Socket> working = new CopyOnWriteArrayList<>();
@@ -190,7 +190,7 @@ class SeveralAddressesTest extends PeerSuite {
         learner.getOutputStream().write(packet(RESUMABLE));
         long id = StreamPacket.read(new WireReader(learner.getInputStream().readNBytes(STREAM_PACKET_BYTES)))
                 .streamId();
-        // Without the answer of the learner, the leader cannot know which bytes came before the frames.
+        // Without the learner's response, the leader cannot know which bytes preceded the frames.
         assertRefused(new StreamPacket(id, 1));
         learner.getOutputStream().write(bytesOf(new StreamPacket(id, 1)));
         assertRefused(new StreamPacket(id + 1, 1));
@@ -240,7 +240,7 @@ class SeveralAddressesTest extends PeerSuite {
     @Test
     void aSilentAddressDoesNotHideThatAnotherOneRefuses() throws IOException {
         ServerSocket full = kept(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        // The system gives no answer while the queue of the socket is full.
+        // The operating system does not answer connection attempts while the socket's backlog is full.
         assertThatIOException().isThrownBy(() -> {
             while (true) {
                 kept(new Socket()).connect(full.getLocalSocketAddress(), REPLY_MILLIS);

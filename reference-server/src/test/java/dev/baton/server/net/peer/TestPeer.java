@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
-/** A network with a separate event loop. It records the events that the network reports. */
+/** A peer network with its own event loop, which records the events that the network reports. */
 final class TestPeer implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -46,7 +46,7 @@ final class TestPeer implements AutoCloseable {
                 .join();
     }
 
-    /** Accepts connections, but opens none. */
+    /** Makes the peer accept connections without opening any itself. */
     TestPeer accepting() {
         run(network::accept);
         return this;
@@ -78,7 +78,7 @@ final class TestPeer implements AutoCloseable {
         }
     }
 
-    /** Returns when the timers of the event loop have reached this time. */
+    /** Waits until the event loop's timers have advanced by this time. */
     void passMillis(int millis) {
         try {
             eventLoop

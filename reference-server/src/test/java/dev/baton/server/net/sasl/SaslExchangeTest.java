@@ -118,7 +118,7 @@ class SaslExchangeTest {
         assertThat(users).hasToString("SaslUsers[bob, super]");
     }
 
-    /** The server does not start with such a section. */
+    /** The server refuses to start with such a JAAS section. */
     @Test
     void aMemberWithoutAKeyOfItsPrincipalIsReported() throws IOException {
         Path file = Files.writeString(
