@@ -22,7 +22,7 @@ import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.testkit.engine.EngineExecutionResults;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
-/** Runs whole test classes with the extension, also classes that must fail. */
+/** Runs whole test classes with the extension, including classes that must fail. */
 @Timeout(120)
 @Execution(ExecutionMode.SAME_THREAD)
 class BatonExtensionTest {

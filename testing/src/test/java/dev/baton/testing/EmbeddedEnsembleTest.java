@@ -12,12 +12,12 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Checks several servers through the interface of one. */
+/** Tests an embedded ensemble through the same interface as a single server. */
 @Timeout(240)
 class EmbeddedEnsembleTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
-    /** Ten seconds. A pause of a busy machine must not cost a member its leader. */
+    /** A syncLimit of ten seconds, so that a stall on a busy machine does not make a member lose its leader. */
     static final UnaryOperator<ServerOptions> PATIENT = options -> options.with(OptionTable.SYNC_LIMIT, 20);
 
     @Test

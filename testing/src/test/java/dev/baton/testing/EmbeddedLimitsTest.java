@@ -33,7 +33,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 @Timeout(300)
 class EmbeddedLimitsTest {
-    /** {@code -Dbaton.full=true} measures more starts, and runs more ensembles side by side. */
+    /** Whether to measure more starts and run more ensembles side by side, which {@code -Dbaton.full=true} enables. */
     private static final boolean FULL = Boolean.getBoolean("baton.full");
 
     private static final int ROUNDS = FULL ? 9 : 1;

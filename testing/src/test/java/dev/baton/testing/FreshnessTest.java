@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Checks the freshness of a copy while its connection is lost and restored. The copy reports {@code STALE}, then
- * {@code RESYNCING} until the replies have arrived, and then {@code LIVE}. A live copy shows the changes of the
- * meantime.
+ * {@code RESYNCING} until the replies have arrived, and then {@code LIVE}. A live copy includes the changes that were
+ * made in the meantime.
  */
 @Timeout(120)
 class FreshnessTest {
@@ -112,7 +112,7 @@ class FreshnessTest {
      */
     private record Look(Level level, boolean current) {}
 
-    /** Returns the levels without repetitions. */
+    /** Returns the levels, without consecutive duplicates. */
     private static List<Level> levels(List<Look> looks) {
         List<Level> levels = new ArrayList<>();
         for (Look look : looks) {

@@ -27,7 +27,7 @@ class GrowingTokensTest {
         try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1)) {
             takeToken(ensemble);
             holdElections(ensemble);
-            takeTokenFromNewServer(); // while the ensemble still runs
+            takeTokenFromNewServer(); // start a new server while the ensemble is still running
         }
         try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1)) {
             holdElections(ensemble);
@@ -86,7 +86,7 @@ class GrowingTokensTest {
         }
     }
 
-    /** Holds elections, each of which begins a new epoch, and takes a token. */
+    /** Forces several elections, each of which starts a new epoch, and then obtains a fencing token. */
     private void holdElections(EmbeddedEnsemble ensemble) {
         for (int i = 0; i < 3; i++) {
             ensemble.member(1).restart();
@@ -105,7 +105,7 @@ class GrowingTokensTest {
         tokens.add(tokenOf(servers));
     }
 
-    /** A fencing token is the zxid of a write. */
+    /** Returns the zxid of a new write, which is what a fencing token is. */
     private static long tokenOf(TestEnsemble servers) {
         try (BatonClient client = BatonClient.connect(servers.connectString())) {
             return client.setData("/", null).mzxid();

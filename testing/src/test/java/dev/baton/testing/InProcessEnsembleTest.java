@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 class InProcessEnsembleTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
-    /** Ten seconds. A pause of a busy machine must not cost a member its leader. */
+    /** A syncLimit of ten seconds, so that a stall on a busy machine does not make a member lose its leader. */
     private static final UnaryOperator<ServerOptions> PATIENT = options -> options.with(OptionTable.SYNC_LIMIT, 20);
 
     private InProcessEnsemble ensemble = InProcessEnsemble.start(3, 0, PATIENT);
@@ -49,7 +49,7 @@ class InProcessEnsembleTest {
         return BatonClient.connect(ClientOptions.of(ensemble.connectString(id)).withOperationTimeout(LIMIT));
     }
 
-    /** Tries again if the connection breaks, since the members can elect another leader at any time. */
+    /** Retries if the connection breaks, since the members may elect another leader at any time. */
     private static <T> T unlessTheConnectionBreaks(Callable<T> call) {
         return await().atMost(LIMIT)
                 .pollDelay(Duration.ZERO)
@@ -81,7 +81,7 @@ class InProcessEnsembleTest {
                 .orElseThrow();
     }
 
-    /** Starts an ensemble that soon replaces a member from which it hears nothing. */
+    /** Starts an ensemble with short timeouts, so that an unresponsive member is replaced quickly. */
     private void startImpatient() {
         ensemble.close();
         ensemble = InProcessEnsemble.start(3);

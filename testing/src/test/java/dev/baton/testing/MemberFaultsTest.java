@@ -99,9 +99,7 @@ class MemberFaultsTest {
         void run() throws InterruptedException;
     }
 
-    /**
-     * Repeats a scenario if the leader has lost its role. A pause of a busy machine can cause that, but not each time.
-     */
+    /** Repeats a scenario if the leader changed. A stall on a busy machine can cause that, but not on every attempt. */
     private void leaderStays(Scenario scenario) {
         await().atMost(LIMIT).pollDelay(Duration.ZERO).until(() -> {
             servers.heal();

@@ -12,7 +12,7 @@ import java.net.SocketTimeoutException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Uses two plain sockets as members. */
+/** Tests the proxies between members, using two plain sockets in place of the members. */
 class PeerFaultProxiesTest {
     private static final int QUIET_MILLIS = 200;
     private static final int LIMIT_MILLIS = 30_000;

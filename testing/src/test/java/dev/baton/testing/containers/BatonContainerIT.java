@@ -11,7 +11,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.containers.ContainerLaunchException;
 
-/** Runs the suite with the image from Baton's Dockerfile, and checks what only this image does. */
+/** Runs the suite with the image built from Baton's Dockerfile, and checks the features specific to that image. */
 class BatonContainerIT extends ContainerSuite {
     private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
 

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class BatonImageTest {
-    /** A new dependency of the server must be in the image, too. Otherwise the server fails when it loads a class. */
+    /** Any new dependency of the server must also be added to the image, or the server fails when it loads a class. */
     @Test
     void theImageHasAllLibrariesThatTheServerRequires() {
         ModuleFinder image = ModuleFinder.of(BatonImage.libraries().toArray(Path[]::new));

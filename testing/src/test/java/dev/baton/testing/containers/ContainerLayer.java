@@ -9,13 +9,13 @@ import org.slf4j.LoggerFactory;
 import org.testcontainers.DockerClientFactory;
 
 /**
- * Says whether tests with containers can run here. They need a Docker engine, and either the public images of the
- * Dockerfile or the local image that {@code -Dbaton.test.baseImage} names.
+ * Determines whether container tests can run on this machine. They need a Docker engine, and either the Dockerfile's
+ * public base images or the local image that {@code -Dbaton.test.baseImage} names.
  */
 final class ContainerLayer {
     private static final int PULL_MINUTES_MAX = 10;
 
-    /** Asks the engine at the first use, and only once. */
+    /** Queries the Docker engine lazily, and only once. */
     private static final class Here {
         static final ContainerLayer LAYER = new ContainerLayer(
                 Optional.ofNullable(System.getProperty(BatonImage.BASE_PROPERTY)),

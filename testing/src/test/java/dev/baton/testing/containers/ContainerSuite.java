@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
-/** Checks a server in a container, for each kind of server. All tests of a class share one container. */
+/** Tests a containerized server, with one subclass per server product. All tests of a class share one container. */
 @NeedsContainers
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
@@ -27,7 +27,7 @@ abstract class ContainerSuite {
     static final int SIGTERM_EXIT_CODE = 143;
     static final Duration LIMIT = Duration.ofSeconds(120);
 
-    /** A session must outlast the longest start that the tests tolerate. */
+    /** The session timeout, which must outlast the longest startup that the tests tolerate. */
     private static final Duration SESSION_TIMEOUT = LIMIT;
 
     private static final byte[] DATA = "kept".getBytes(StandardCharsets.UTF_8);
@@ -81,7 +81,7 @@ abstract class ContainerSuite {
         }
     }
 
-    /** Uses the interface that embedded servers have too. */
+    /** Uses only the interface that containers share with embedded servers. */
     @Test
     void keepsDataAddressAndSessionsAfterAKill() {
         TestEnsemble ensemble = container.asEnsemble();

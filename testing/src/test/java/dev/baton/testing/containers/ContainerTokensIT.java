@@ -10,7 +10,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Test classes that share a fenced database need growing tokens, whichever servers they use. */
+/**
+ * Tests that fencing tokens keep increasing across servers of any kind, as test classes that share a fenced database
+ * require.
+ */
 @NeedsContainers
 @Timeout(600)
 class ContainerTokensIT {
@@ -32,7 +35,7 @@ class ContainerTokensIT {
         return ensemble;
     }
 
-    /** Closes the servers, and returns the zxid of a write, which is what a fencing token is. */
+    /** Returns the zxid of a new write, which is what a fencing token is, and closes the servers. */
     private static long tokenOf(TestEnsemble servers) {
         try (servers;
                 BatonClient client = BatonClient.connect(servers.connectString())) {

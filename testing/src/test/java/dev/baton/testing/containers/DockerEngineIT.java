@@ -23,7 +23,7 @@ import org.testcontainers.images.builder.ImageFromDockerfile;
 class DockerEngineIT {
     private static final String OUTPUT = "the result is ";
 
-    /** Keeps the attempts to pull an image short. */
+    /** Sets a short timeout for pulling images. */
     private final Map<String, String> environment = new TreeMap<>(Map.of("TESTCONTAINERS_PULL_TIMEOUT", "1"));
 
     @TempDir
@@ -48,7 +48,7 @@ class DockerEngineIT {
     static final class RunsTinyImage {
         public static void main(String[] none) {
             try {
-                // Within a container, this call needs the image already.
+                // When running inside a container, even this call needs the image.
                 DockerClientFactory.instance().client();
                 String ran = DockerClientFactory.instance().runInsideDocker(command -> {}, (client, id) -> "it ran");
                 System.out.println(OUTPUT + ran);
@@ -69,7 +69,7 @@ class DockerEngineIT {
         }
     }
 
-    /** Runs a class in a JVM that has its own project directory. Returns its result. */
+    /** Runs a class in a JVM that has its own project directory, and returns its result. */
     private String run(Class<?> main, String baseImage, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -129,7 +129,7 @@ class DockerEngineIT {
     void theImageForANewClassPathReplacesTheOldOne() throws IOException, InterruptedException {
         DockerClient docker = DockerClientFactory.lazyClient();
         String process = String.valueOf(ProcessHandle.current().pid());
-        String base = "baton-base:" + process; // a new name leads to a new image
+        String base = "baton-base:" + process; // a new base name forces a new image
         docker.tagImageCmd(ContainerLayer.here().baseImage(), "baton-base", process)
                 .exec();
         String old = new ImageFromDockerfile("baton:old-" + process, false)

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Injects each fault into a member of Baton and into one of Apache ZooKeeper, and checks that it has an effect. */
+/** Injects each fault into a Baton member and an Apache ZooKeeper member, and checks that it takes effect. */
 @NeedsContainers
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(300)
@@ -65,7 +65,7 @@ class EnsembleFaultsIT {
         return BatonClient.connect(ClientOptions.of(connectString).withOperationTimeout(LIMIT));
     }
 
-    /** Returns whether the server itself says that it serves clients. */
+    /** Returns whether the server itself reports that it serves clients. */
     private boolean serves(int member) {
         try {
             return servers.container(member).srvr().serves();
@@ -128,7 +128,7 @@ class EnsembleFaultsIT {
         assertThat(answers(servers.member(id))).isTrue();
     }
 
-    /** The follower still receives the new znode, until the leader gives the silent follower up. */
+    /** The follower still receives the new znode, until the leader drops it for being silent. */
     @Test
     void messagesCanGetLostInOneDirection() {
         TestMember leader = servers.leader();

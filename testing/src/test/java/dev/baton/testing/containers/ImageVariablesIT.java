@@ -10,14 +10,16 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.images.builder.Transferable;
 
-/** Starts Baton's image with its own command, and with variables that the official ZooKeeper image knows. */
+/**
+ * Starts Baton's image with its default command, and with the environment variables of the official ZooKeeper image.
+ */
 @NeedsContainers
 @Timeout(300)
 class ImageVariablesIT {
     private static final String CONFIG = "dataDir=/data\ndataLogDir=/datalog\nclientPort=2181\n"
             + "standaloneEnabled=false\n4lw.commands.whitelist=*\nserver.2=localhost:2888:3888\n";
 
-    /** Earlier, the server did not start, since it ignored the variable with its id. */
+    /** Regression: with a mounted configuration, the server ignored the variable with its id and failed to start. */
     @Test
     void aMountedConfigurationStillGetsTheIdAndTheOptionsOfTheJvm() throws IOException, InterruptedException {
         try (GenericContainer<?> server = new GenericContainer<>(TestImages.baton())

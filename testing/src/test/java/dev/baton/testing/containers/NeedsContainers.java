@@ -25,7 +25,7 @@ public @interface NeedsContainers {
             ConditionEvaluationResult result =
                     decide(ContainerLayer.here(), context.getTestMethod().isPresent());
             if (result.isDisabled()) {
-                // The report has the reason too, but few people read it.
+                // The test report contains the reason too, but it is easy to miss there.
                 System.out.println(context.getRequiredTestClass().getSimpleName() + "." + context.getDisplayName()
                         + " not run: " + result.getReason().orElse(""));
             }

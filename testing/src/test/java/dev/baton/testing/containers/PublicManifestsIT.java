@@ -39,8 +39,8 @@ class PublicManifestsIT {
     /**
      * Returns a pod that has not started yet.
      *
-     * @param user the number of {@code runAsUser}
-     * @param command the manifest's {@code command}, or nothing for that of the image
+     * @param user the user id from {@code runAsUser}
+     * @param command the manifest's {@code command}, or nothing to use the image's default
      */
     private GenericContainer<?> pod(String name, String user, String... command) {
         GenericContainer<?> pod = new GenericContainer<>(TestImages.baton())

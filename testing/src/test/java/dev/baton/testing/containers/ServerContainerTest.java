@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.utility.DockerImageName;
 
-/** Checks what containers do without a Docker engine. */
+/** Checks the container behavior that needs no Docker engine. */
 class ServerContainerTest {
     @Test
     void acceptsOnlyItsImage() {

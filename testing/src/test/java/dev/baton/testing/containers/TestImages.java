@@ -40,7 +40,7 @@ public final class TestImages {
         return NextBaton.IMAGE;
     }
 
-    /** Returns an image with the server jar of Apache ZooKeeper, which a script of the tests starts. */
+    /** Returns an image with the Apache ZooKeeper server jar and a test script that starts it. */
     public static DockerImageName zookeeper() {
         return Zookeeper.IMAGE;
     }
@@ -57,7 +57,7 @@ public final class TestImages {
                 ContainerLayer.here().localImage().map(TestImages::withBash));
     }
 
-    /** Adds the bash of this machine to a local image, since the public base image has one. */
+    /** Adds this machine's bash to a local image, since the public base image includes bash. */
     private static String withBash(String localImage) {
         return build(bash(), Optional.of(localImage)).asCanonicalNameString();
     }
@@ -113,12 +113,13 @@ public final class TestImages {
                 "no server's Dockerfile above " + Path.of("").toAbsolutePath());
     }
 
-    /** Builds an image. Without a base, the Dockerfile chooses it. */
+    /** Builds an image. If no base image is given, the Dockerfile's default applies. */
     private static DockerImageName build(ImageFromDockerfile image, Optional<String> base) {
         base.ifPresent(given -> image.withBuildArg("JDK", given).withBuildArg("BASE", given));
         image.withBuildImageCmdModifier(command -> command.withLabels(SessionRecorder.recordLabel()));
         String name = image.get();
-        // Testcontainers would use another container for this, whose image is missing on machines without a registry.
+        // Remove the image ourselves: Testcontainers would use a helper container, whose image is unavailable without a
+        // registry.
         Runtime.getRuntime().addShutdownHook(new Thread(() -> remove(name)));
         return DockerImageName.parse(name);
     }

@@ -1,6 +1,6 @@
 package dev.baton.testing.containers;
 
-/** Runs the suite with the published server of Apache ZooKeeper. */
+/** Runs the suite with the released Apache ZooKeeper server. */
 class ZookeeperContainerIT extends ContainerSuite {
     @Override
     ServerContainer<?> newContainer() {

@@ -7,13 +7,13 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Kills leaders of Apache ZooKeeper. */
+/** Tests failover by killing Apache ZooKeeper leaders. */
 @NeedsContainers
 @Timeout(300)
 class ZookeeperFailoverIT {
     /**
-     * If a follower cannot reach the new leader immediately, the next election begins after 10 s, the
-     * {@code initLimit}.
+     * The limit for a failover. If a follower cannot reach the new leader immediately, the next election starts only
+     * after {@code initLimit}, which is 10 s.
      */
     private static final Duration FAILOVER_MAX = Duration.ofSeconds(8);
 

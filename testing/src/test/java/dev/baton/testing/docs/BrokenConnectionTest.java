@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples of the manual with a proxy. */
+/** Runs the documentation's examples that use a fault proxy. */
 @BatonTest
 class BrokenConnectionTest {
     @Test

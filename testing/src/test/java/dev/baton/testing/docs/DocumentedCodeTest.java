@@ -12,8 +12,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares each Java block of the page about tests with a file of this package, or of its counterparts for recipes
- * and Spring. The build compiles these files and, except for containers, runs them. {@code ReleaseIT} compiles the blocks themselves.
+ * Compares each Java code block of the testing guide with a file in this package, or in its counterparts for recipes
+ * and Spring. The build compiles these files and, except for the container examples, runs them. {@code ReleaseIT}
+ * compiles the blocks themselves.
  */
 class DocumentedCodeTest {
     private static final List<Path> SOURCES = List.of(

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.testcontainers.DockerClientFactory;
 
-/** Runs the example of an ensemble in containers, and checks the time to its first write and what remains of it. */
+/**
+ * Runs the containerized ensemble example, and checks the time to its first write and that it leaves nothing behind.
+ */
 @NeedsContainers
 @Timeout(300)
 class EnsembleExampleIT {
@@ -27,7 +29,7 @@ class EnsembleExampleIT {
     }
 
     /**
-     * The goal is 12 s. Other builds can use the machine too, so only the long run requires it, and repeats the
+     * The goal is 12 s. Since other builds may share the machine, only the long run enforces it, and repeats the
      * measurement.
      */
     @Test

@@ -6,7 +6,7 @@ import dev.baton.client.BatonClient;
 import dev.baton.testing.containers.BatonEnsemble;
 import org.junit.jupiter.api.Test;
 
-/** An example of the manual. {@code EnsembleExampleIT} runs it if there is a Docker engine. */
+/** An example from the documentation. {@code EnsembleExampleIT} runs it if a Docker engine is available. */
 class EnsembleInContainersTest {
     @Test
     void ordersSurviveTheLeader() {

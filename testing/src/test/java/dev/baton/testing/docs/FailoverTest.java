@@ -8,7 +8,7 @@ import dev.baton.testing.TestEnsemble;
 import dev.baton.testing.TestMember;
 import org.junit.jupiter.api.Test;
 
-/** Runs an example of the manual. */
+/** Runs an example from the documentation. */
 @BatonTest(members = 3)
 class FailoverTest {
     @Test

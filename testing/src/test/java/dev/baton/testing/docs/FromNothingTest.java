@@ -8,7 +8,7 @@ import dev.baton.testing.ConnectString;
 import dev.baton.testing.TestEnsemble;
 import org.junit.jupiter.api.Test;
 
-/** Runs an example of the manual. */
+/** Runs an example from the documentation. */
 @BatonTest(scope = BatonTest.Scope.METHOD, sessionTimeoutMillis = 2_000)
 class FromNothingTest {
     @Test

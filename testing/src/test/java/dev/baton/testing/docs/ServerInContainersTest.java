@@ -9,7 +9,10 @@ import dev.baton.testing.containers.ZookeeperContainer;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.utility.DockerImageName;
 
-/** The examples of the manual with one container, which the build compiles. The tests of the containers do the same. */
+/**
+ * The documentation's single-container examples. The build only compiles them; the container tests cover the same
+ * behavior.
+ */
 class ServerInContainersTest {
     @Test
     void baton() {

@@ -8,7 +8,7 @@ import dev.baton.testing.history.History;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** Runs an example of the manual. */
+/** Runs an example from the documentation. */
 @BatonTest(members = 3)
 class ShopTest {
     @Test

@@ -10,7 +10,7 @@ import dev.baton.testing.TestEnsemble;
 import dev.baton.testing.TestMember;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples of the manual with embedded servers. */
+/** Runs the documentation's examples that use embedded servers. */
 class WithoutExtensionTest {
     @Test
     void oneServer() {

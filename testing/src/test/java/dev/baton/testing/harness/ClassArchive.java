@@ -19,7 +19,7 @@ public final class ClassArchive {
 
     private ClassArchive() {}
 
-    /** Returns the archive for a kind of server. The first call starts a server that writes it. */
+    /** Returns the archive for a server product. The first call starts a server to write it. */
     public static synchronized Path of(ServerProduct kind) {
         return READY.computeIfAbsent(kind, ClassArchive::write);
     }

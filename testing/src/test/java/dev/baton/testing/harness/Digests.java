@@ -9,7 +9,7 @@ import java.util.Base64;
 public final class Digests {
     private Digests() {}
 
-    /** Returns the id that an ACL has for {@code user:password}. */
+    /** Returns the ACL id for {@code user:password}. */
     public static String idOf(String userAndPassword) {
         try {
             byte[] hash = MessageDigest.getInstance("SHA-1").digest(userAndPassword.getBytes(StandardCharsets.UTF_8));

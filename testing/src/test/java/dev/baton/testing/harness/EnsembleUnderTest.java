@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class EnsembleUnderTest implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
-    /** The kind and the role of a member. */
+    /** A member's server product and role. */
     public enum Part {
         APACHE(ServerProduct.APACHE, false),
         BATON(ServerProduct.BATON, false),
@@ -221,7 +221,7 @@ public final class EnsembleUnderTest implements AutoCloseable {
         return "127.0.0.1:" + links.quorumPort(viewer, member) + ":" + election;
     }
 
-    /** Returns an ensemble with the default test settings. The test must start it. */
+    /** Returns an unstarted ensemble with the default test settings. */
     public static EnsembleUnderTest of(Part... parts) {
         return new EnsembleUnderTest(List.of(parts), settings -> settings, false, null);
     }
@@ -277,7 +277,7 @@ public final class EnsembleUnderTest implements AutoCloseable {
         }
     }
 
-    /** Starts all members and returns when all of them serve. */
+    /** Starts all members and waits until all of them serve. */
     public EnsembleUnderTest start() {
         servers.forEach(ServerUnderTest::spawn);
         await("start of " + this)
@@ -292,9 +292,9 @@ public final class EnsembleUnderTest implements AutoCloseable {
     }
 
     /**
-     * Returns when all running members serve, one of them as the leader. Stopped and frozen members do not count.
+     * Waits until all running members serve, one of them as the leader. Stopped and frozen members do not count.
      *
-     * @throws IllegalStateException if this takes too long; the message has the output of the members
+     * @throws IllegalStateException if this takes too long; the message includes the members' output
      */
     public void awaitServing() {
         try {
@@ -378,7 +378,7 @@ public final class EnsembleUnderTest implements AutoCloseable {
         frozen.remove(id);
     }
 
-    /** Starts a killed member, and returns when all members serve. */
+    /** Restarts a killed member, and waits until all members serve. */
     public void restart(int id) {
         member(id).spawn();
         awaitServing();
@@ -407,7 +407,7 @@ public final class EnsembleUnderTest implements AutoCloseable {
         writeId(settings.get(id - 1), id);
     }
 
-    /** Returns whether the log of a member says that it synchronised with its leader in this way. */
+    /** Returns whether a member's log shows that it synchronized with its leader in the given way. */
     public boolean wasSynchronised(int id, String by) {
         String log = member(id).log();
         if (member(id).kind() == ServerProduct.BATON) {

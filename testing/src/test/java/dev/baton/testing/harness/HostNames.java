@@ -37,7 +37,7 @@ public final class HostNames implements AutoCloseable {
         return "member" + member + ".test";
     }
 
-    /** Returns settings with which a member uses its resolver. */
+    /** Returns settings that make a member use its own resolver. */
     ServerSettings usedBy(int member, ServerSettings settings) {
         return settings.withProperty(PROPERTY, file(member).toString());
     }
@@ -52,7 +52,7 @@ public final class HostNames implements AutoCloseable {
         answer();
     }
 
-    /** Deletes the name of a member. */
+    /** Removes a member's host name, so that it no longer resolves. */
     public void forget(int member) {
         addresses.remove(member);
         answer();

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /** Tells {@code .ci/remove-leftovers} about the resources that would outlive this JVM if it were killed. */
 public final class Leftovers {
-    /** Empty unless {@code .ci/extended} runs the tests. */
+    /** The directory in which resources are recorded. Empty unless {@code .ci/extended} runs the tests. */
     private static final Optional<Path> STATE =
             Optional.ofNullable(System.getenv("BATON_TEST_STATE")).map(Path::of);
 

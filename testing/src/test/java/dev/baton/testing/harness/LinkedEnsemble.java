@@ -23,7 +23,7 @@ public final class LinkedEnsemble implements AutoCloseable {
 
     private final List<ServerUnderTest> members = new ArrayList<>();
 
-    /** The links, by the connecting member and then by the other member; null on the diagonal. */
+    /** The links, indexed by connecting member and then by accepting member; null on the diagonal. */
     private final FaultProxy[][] links;
 
     /** A second proxy behind each link, which can hide a disconnect from the member that accepted the connection. */

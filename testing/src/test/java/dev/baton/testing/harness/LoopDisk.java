@@ -19,7 +19,7 @@ public final class LoopDisk implements AutoCloseable {
         this.directory = directory;
     }
 
-    /** Returns a mounted file system, or nothing if this machine does not permit it. */
+    /** Returns a mounted file system, or empty if this machine does not permit mounting one. */
     public static Optional<LoopDisk> mount(int megabytes) {
         try {
             Path image = Files.createTempFile(Leftovers.diskDirectory(), "baton-disk-", ".img");

@@ -32,7 +32,9 @@ import org.junit.jupiter.params.support.ParameterDeclarations;
 @ArgumentsSource(OnBackEnds.Selection.class)
 @ExtendWith(OnBackEnds.Interceptor.class)
 public @interface OnBackEnds {
-    /** Whether {@code -Dbaton.full=true} also runs the test on both real ensembles. One quick test per recipe does. */
+    /**
+     * Whether {@code -Dbaton.full=true} also runs the test on both real ensembles. One quick test per recipe sets this.
+     */
     boolean ensembles() default false;
 
     /** Whether to skip Apache ZooKeeper, because the test mostly waits or does not depend on the kind of server. */

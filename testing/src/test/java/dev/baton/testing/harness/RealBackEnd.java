@@ -19,16 +19,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Each starts when a test first needs it. All suites in this JVM share it, so a test must not stop it.
  */
 public enum RealBackEnd implements BackEnd {
-    /** One server of Apache ZooKeeper. */
+    /** A standalone Apache ZooKeeper server. */
     APACHE,
-    /** One server of Baton. */
+    /** A standalone Baton server. */
     BATON,
-    /** Three servers of Apache ZooKeeper, each in a separate process. */
+    /** Three Apache ZooKeeper servers, each in a separate process. */
     APACHE_ENSEMBLE,
-    /** Three servers of Baton in this process, with their logs on disk. */
+    /** Three Baton servers in this process, with their logs on disk. */
     BATON_ENSEMBLE;
 
-    /** The secret from which Baton's ensemble derives the passwords of sessions. */
+    /** The secret from which the Baton ensemble derives session passwords. */
     private static final String SECRET = "known to all members and to the tests";
 
     private static final List<AutoCloseable> RUNNING = new ArrayList<>();
@@ -37,7 +37,7 @@ public enum RealBackEnd implements BackEnd {
         Runtime.getRuntime().addShutdownHook(new Thread(RealBackEnd::closeAll));
     }
 
-    // guarded by the class
+    // Guarded by the class's monitor.
     private @Nullable String connectString;
 
     @Override

@@ -43,7 +43,7 @@ record ServerProcess(Process process, Path outputFile) implements RunningServer 
         try {
             Runtime.getRuntime().removeShutdownHook(killer);
         } catch (IllegalStateException alreadyGoingDown) {
-            // the shutdown hook already runs, so the JVM rejects its removal
+            // The JVM is already shutting down, so the hook can no longer be removed.
         }
     }
 

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * starts it.
  */
 public enum ServerProduct {
-    /** The published server jar of Apache ZooKeeper, which defines the expected behaviour. */
+    /** The released Apache ZooKeeper server jar, which defines the expected behavior. */
     APACHE {
         @Override
         List<String> launch(Path config) {
@@ -92,11 +92,12 @@ public enum ServerProduct {
     }
 
     /**
-     * Returns Baton's runnable jar if this build has already created it. Then the class path has the module's own jar,
-     * and both are in one folder.
+     * Returns Baton's runnable jar if this build has already created it. In that case the class path contains the
+     * module's own jar, and both are in the same directory.
      *
-     * <p>If the class path has classes instead, a jar there comes from an earlier build and is outdated.
-     * {@code -Dbaton.server.jar=FILE} tests another build, for example to see a new test fail with the previous version.
+     * <p>If the class path contains classes instead, any jar there is a stale one from an earlier build.
+     * {@code -Dbaton.server.jar=FILE} tests another build, for example to see a new test fail with the previous
+     * version.
      */
     private static Optional<Path> runnableJar() {
         String other = System.getProperty("baton.server.jar");

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param config the lines of zoo.cfg except dataDir and clientPort
  * @param properties the system properties, as operators set them with -D
  * @param heapMegabytes the maximum heap of a separate process
- * @param ownProcess whether a server of Baton is a separate process, as Apache's servers always are
+ * @param ownProcess whether a Baton server runs in a separate process, as Apache's servers always do
  * @param jar the runnable jar of another build of Baton, or null for the server of this build
  */
 public record ServerSettings(
@@ -33,13 +33,13 @@ public record ServerSettings(
     /** Base64(SHA-1({@link #SUPER})). */
     private static final String SUPER_DIGEST = Digests.idOf(SUPER);
 
-    /** The interval at which the servers of the suites check container and TTL znodes. */
+    /** The interval at which the test servers check for expired container and TTL znodes. */
     static final long CONTAINER_CHECK_MILLIS = 300;
 
-    /** The shortest session timeout that the servers of the suites grant. */
+    /** The minimum session timeout that the test servers grant. */
     public static final int SESSION_TIMEOUT_MILLIS_MIN = 1_000;
 
-    /** The longest session timeout that the servers of the suites grant. */
+    /** The maximum session timeout that the test servers grant. */
     public static final int SESSION_TIMEOUT_MILLIS_MAX = 60_000;
 
     public ServerSettings {
@@ -110,7 +110,9 @@ public record ServerSettings(
         return new ServerSettings(dataDir, config, properties, heapMegabytes, true, jar);
     }
 
-    /** Returns these settings for a separate process of another build of Baton, or of this build for null. */
+    /**
+     * Returns these settings for a separate process that runs another build of Baton, or this build if the jar is null.
+     */
     public ServerSettings withJar(@Nullable Path runnableJar) {
         return new ServerSettings(dataDir, config, properties, heapMegabytes, true, runnableJar);
     }

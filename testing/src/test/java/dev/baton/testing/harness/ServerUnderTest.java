@@ -47,7 +47,10 @@ public final class ServerUnderTest implements AutoCloseable {
         }
     }
 
-    /** Returns a server of another kind with the port and the directory of this one, which must be stopped. */
+    /**
+     * Returns a server of another product that takes over this server's port and directory. This server must be
+     * stopped.
+     */
     ServerUnderTest as(ServerProduct other) {
         return successor(other, settings);
     }
@@ -92,7 +95,7 @@ public final class ServerUnderTest implements AutoCloseable {
         return host + ":" + port;
     }
 
-    /** Returns the main configuration file. Each start writes it. */
+    /** Returns the main configuration file, which is rewritten on each start. */
     public Path configFile() {
         return home.resolve("zoo.cfg");
     }
@@ -106,16 +109,13 @@ public final class ServerUnderTest implements AutoCloseable {
         return settings.dataDir().resolve("version-2");
     }
 
-    /** Starts the server and returns when it serves. */
+    /** Starts the server and waits until it serves. */
     public ServerUnderTest start() {
         spawn();
         return awaitServing();
     }
 
-    /**
-     * Starts the process with a limit for its open files and connections, as after {@code ulimit -n}, and returns when
-     * it serves.
-     */
+    /** Starts the process with a file descriptor limit, as {@code ulimit -n} would set, and waits until it serves. */
     public ServerUnderTest startWithDescriptors(int countMax) {
         spawn(List.of("sh", "-c", "ulimit -n " + countMax + " && exec \"$0\" \"$@\""), useArchive());
         return awaitServing();
@@ -132,7 +132,7 @@ public final class ServerUnderTest implements AutoCloseable {
         return this;
     }
 
-    /** Starts the server and returns before it serves. */
+    /** Starts the server without waiting for it to serve. */
     public void spawn() {
         if (kind == ServerProduct.APACHE || settings.ownProcess()) {
             spawn(launcher, useArchive());

@@ -45,7 +45,7 @@ class HistoryExtensionTest {
                 .assertStatistics(counts -> counts.started(1).succeeded(1));
     }
 
-    /** Runs only inside of the tests above. */
+    /** A fixture that is run only by the enclosing class's tests. */
     @ExtendWith(HistoryExtension.class)
     static class Shared {
         private static History ofTheClass;
@@ -61,7 +61,7 @@ class HistoryExtensionTest {
         }
     }
 
-    /** Runs only inside of the tests above. */
+    /** A fixture that is run only by the enclosing class's tests. */
     @ExtendWith(HistoryExtension.class)
     static class Example {
         @BeforeEach

@@ -16,7 +16,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Tests that each check accepts correct results and reports a planted error with the calls that prove it. */
+/**
+ * Tests that each check accepts correct results, and reports an injected error together with the calls that prove it.
+ */
 class HistoryTest {
     private final History history = new History();
 
@@ -179,7 +181,7 @@ class HistoryTest {
                           TIME  main  first leads     |--->""");
     }
 
-    /** A resource with random holders: the check must agree with a comparison of all pairs of changes. */
+    /** With random holders, the fencing check must agree with a brute-force comparison of all pairs of changes. */
     @Test
     void fencingDecidesAsAComparisonOfAllPairsDoes() {
         int violations = 0;

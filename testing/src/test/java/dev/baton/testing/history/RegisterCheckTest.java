@@ -11,16 +11,18 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Compares the check with a search through all orders, and runs it on long histories of a correct register. */
+/**
+ * Compares the check with a brute-force search through all orders, and runs it on long histories of a correct register.
+ */
 class RegisterCheckTest {
-    /** {@code -Dbaton.full=true} checks four times as many histories. */
+    /** Whether to check four times as many histories, which {@code -Dbaton.full=true} enables. */
     private static final boolean FULL = Boolean.getBoolean("baton.full");
 
     private static final int SMALL_HISTORIES = FULL ? 20_000 : 5_000;
     private static final int LONG_HISTORIES = FULL ? 200 : 50;
     private static final int EVIDENCE_MAX = 6;
 
-    /** A test writes each value once; value 0 is from before the test. */
+    /** Each value is written only once, and 0 is the register's initial value. */
     @Test
     void decidesAsASearchThroughAllOrdersDoes() {
         int[] verdicts = new int[2];
@@ -77,7 +79,7 @@ class RegisterCheckTest {
         return new Operation(kind, "register", value, "client", called, called, answered);
     }
 
-    /** Returns whether an order of the remaining operations explains their results. */
+    /** Returns whether some order of the remaining operations explains their results. */
     private static boolean isPossible(List<Operation> remaining, int value) {
         List<Operation> answered =
                 remaining.stream().filter(Operation::isAnswered).toList();
@@ -93,8 +95,8 @@ class RegisterCheckTest {
     }
 
     /**
-     * Returns a history of clients that use a correct register. Each operation takes effect at one instant; the call and
-     * the reply lie up to eight operations before and after it.
+     * Returns a history of clients that use a correct register. Each operation takes effect at one instant; its call
+     * may be up to eight operations earlier, and its reply up to eight later.
      */
     private static List<Operation> correctHistory(Random random, int size) {
         List<Operation> history = new ArrayList<>();

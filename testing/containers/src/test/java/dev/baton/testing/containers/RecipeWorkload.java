@@ -33,7 +33,7 @@ final class RecipeWorkload {
     private static final Duration CALL_LIMIT = Duration.ofSeconds(5);
     private static final int CLIENTS = 3;
 
-    /** Without a pause, the clients would take the processor time that members need to start. */
+    /** Without a pause, the clients would use the CPU time that members need to start. */
     private static final int PAUSE_MILLIS = 50;
 
     /** The queue has room for 10,000 items, and {@link #finish} takes them one by one. */
@@ -98,7 +98,9 @@ final class RecipeWorkload {
         }
     }
 
-    /** The resource behind the lock. It rejects the token of an earlier holder, and each token counts once. */
+    /**
+     * Acts as the resource that the lock guards: rejects the token of an earlier holder, and counts each token once.
+     */
     private synchronized void acceptChange(long token) {
         if (token < newestToken) {
             throw new StaleTokenException();
@@ -149,7 +151,7 @@ final class RecipeWorkload {
     void awaitProgress() {
         for (int i = 0; i < CLIENTS; i++) {
             int client = i;
-            // The current round can have begun before the fault.
+            // Wait for two rounds, since the current one may have started before the fault.
             long target = rounds.get(client) + 2;
             await("progress of client " + i).atMost(LIMIT).until(() -> rounds.get(client) >= target || hasFailed());
         }
