@@ -30,7 +30,7 @@ class ApiTest {
         assertThat(operations(BatonClient.class)).hasSizeGreaterThanOrEqualTo(27);
     }
 
-    /** Returns the type of the result for each signature. For a future, this is the type of its value. */
+    /** Returns the result type of each method signature. For a future, this is the type of its value. */
     private static Map<String, Type> operations(Class<?> type) {
         Map<String, Type> found = new TreeMap<>();
         for (Method method : type.getDeclaredMethods()) {

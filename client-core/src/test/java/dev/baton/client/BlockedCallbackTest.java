@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Checks that a callback which blocks delays only other callbacks. */
+/** Checks that a blocking callback delays only other callbacks. */
 @Timeout(60)
 class BlockedCallbackTest {
     private static final Duration SECONDS_30 = Duration.ofSeconds(30);
@@ -50,7 +50,7 @@ class BlockedCallbackTest {
     void blockingCallsReturnAtOnce() throws InterruptedException {
         try (FakeServer server = new FakeServer(FakeServer::wellBehaved);
                 BatonClient client = connect(server)) {
-            client.getData("/x"); // connects, so that no change of the state waits for the callback
+            client.getData("/x"); // connect first, so that no state change is queued behind the callback
             client.addConnectionStateListener(state -> block());
             blocked.await();
             long start = System.nanoTime();
@@ -60,7 +60,7 @@ class BlockedCallbackTest {
         }
     }
 
-    /** The first call waits for the watcher, whose event the result can reflect. */
+    /** The first call waits for the watcher, because its result may reflect the change that the watcher is handling. */
     @Test
     void onlyOneBlockingCallWaitsUntilItsTimeoutForAWatcherThatBlocks() throws InterruptedException {
         FakeServer.Script withEvent = connection -> {
@@ -109,7 +109,7 @@ class BlockedCallbackTest {
         }
     }
 
-    /** The results that wait for the callback thread use up the limit of requests in flight. */
+    /** Results that are queued for the callback thread count towards the application's limit of requests in flight. */
     @Test
     void theRequestsOfRecipesHaveTheirOwnLimit() {
         try (FakeServer server = new FakeServer(FakeServer.wellBehavedAfter(asked));

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Checks that the event loop wakes threads that wait for a reply, if no callbacks wait for the callback thread.
- * Otherwise the order of the server decides.
+ * Checks that the event loop directly wakes a thread that waits for a reply, provided that no callbacks are queued.
+ * Otherwise replies and events are delivered in the order in which the server sent them.
  */
 @Timeout(120)
 class BlockingPathTest {
@@ -48,7 +48,7 @@ class BlockingPathTest {
                 }))) {
             client.getDataAsync("/x").join();
             await().atMost(SECONDS_30).until(() -> {
-                // The callback thread may still finish earlier callbacks.
+                // The callback thread may still be finishing earlier callbacks.
                 client.getData("/x");
                 int used = tasks.get();
                 for (int i = 0; i < 100; i++) {
@@ -131,8 +131,8 @@ class BlockingPathTest {
     }
 
     /**
-     * With such a server, the client pauses reading to combine replies. It must still read the last reply, and replies
-     * to pings.
+     * With such a server, the client pauses reading in order to batch replies. It must still read the last reply, and
+     * replies to pings.
      */
     @Test
     void answersOfAServerThatSendsThemOneByOneAllArriveInOrder() throws Exception {

@@ -311,8 +311,8 @@ class ClientDriverTest {
         List<String> told = new CopyOnWriteArrayList<>();
         CompletableFuture<Void> asked = new CompletableFuture<>();
         FakeServer.Script once = connection -> {
-            // otherwise the listeners could receive the event before they are closed, and the reply could arrive before
-            // a thread waits for it
+            // Wait, or the listeners could receive the event before they are closed, and the reply could arrive before
+            // a thread waits for it.
             asked.join();
             connection.handshake();
             connection.serveOne();

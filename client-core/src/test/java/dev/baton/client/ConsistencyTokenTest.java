@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 class ConsistencyTokenTest {
     private final List<Integer> asked = new CopyOnWriteArrayList<>();
 
-    /** Replies with 5 as the last zxid. */
+    /** Serves a connection, reporting 5 as the last zxid. */
     private void serve(FakeServer.Connection connection) throws java.io.IOException {
         connection.handshake();
         long zxid = 5;

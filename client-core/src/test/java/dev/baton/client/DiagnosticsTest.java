@@ -65,7 +65,7 @@ class DiagnosticsTest {
         }
     }
 
-    /** A server with TLS also replies like this to a client without it. */
+    /** A TLS server responds in the same way to a plaintext client. */
     @Test
     void theDiagnosticsSayThatThePortBelongsToAnotherProtocol() {
         FakeServer.Script http = connection ->

@@ -12,8 +12,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * A name server on loopback. It answers each question with the same SRV records, or with "no such name" if there are
- * none.
+ * A DNS server on the loopback interface. It answers each query with the same SRV records, or with "no such name" if
+ * there are none.
  */
 final class FakeDns implements AutoCloseable {
     private static final int HEADER_BYTES = 12;

@@ -35,7 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import javax.net.ServerSocketFactory;
 
-/** A server on loopback. It runs a script for each connection, on a separate thread. */
+/** A fake server on the loopback interface, which runs a script for each connection on a separate thread. */
 public final class FakeServer implements AutoCloseable {
     public static final Stat STAT = new Stat(1, 1, 0, 0, 0, 0, 0, 0, 0, 0, 1);
 
@@ -46,7 +46,7 @@ public final class FakeServer implements AutoCloseable {
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     public final AtomicInteger accepted = new AtomicInteger();
 
-    /** The behaviour for one connection. */
+    /** The server's behavior on one connection. */
     @FunctionalInterface
     public interface Script {
         void serve(Connection connection) throws IOException;
@@ -56,7 +56,7 @@ public final class FakeServer implements AutoCloseable {
         this(script, ServerSocketFactory.getDefault());
     }
 
-    /** Creates a server with other sockets, for example for TLS. */
+    /** Creates a server with a custom socket factory, for example for TLS. */
     public FakeServer(Script script, ServerSocketFactory sockets) {
         this.script = script;
         try {
@@ -136,7 +136,7 @@ public final class FakeServer implements AutoCloseable {
         };
     }
 
-    /** One connection of a client. */
+    /** One client connection. */
     public static final class Connection {
         private final DataInputStream in;
         private final OutputStream out;
@@ -156,7 +156,10 @@ public final class FakeServer implements AutoCloseable {
             return new WireReader(frame);
         }
 
-        /** Opens a session so long that no pause of a busy machine costs its connection or causes a ping. */
+        /**
+         * Opens a session with a timeout so long that a stall on a busy machine neither drops the connection nor causes
+         * a ping.
+         */
         public ConnectRequest handshake() throws IOException {
             return handshake(LONG_TIMEOUT_MILLIS);
         }
@@ -190,21 +193,21 @@ public final class FakeServer implements AutoCloseable {
             return false;
         }
 
-        /** Waits without a reply until the client closes the connection. */
+        /** Sends no replies, and waits until the client closes the connection. */
         public void silence() throws IOException {
             while (in.read() >= 0) {
-                // the server does not reply
+                // Discard requests without replying.
             }
         }
 
-        /** Sets the data of the znodes. */
+        /** Sets the function that supplies each znode's data. */
         public void data(Function<String, byte[]> newDataOf) {
             dataOf = newDataOf;
         }
 
         public void serveReads() throws IOException {
             while (serveOne()) {
-                // until the session is closed
+                // Keep serving until the session is closed.
             }
         }
 

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Checks the requests of a create in a namespace. The test looks at the requests, since a stat does not show whether a
- * znode is a container.
+ * Checks the requests that a create in a namespace sends. The test inspects the requests because a stat does not show
+ * whether a znode is a container.
  */
 @Timeout(120)
 class NamespaceTest {

@@ -15,14 +15,17 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Checks that callbacks on the event loop do not need the callback thread, and that calls they pass on run there. */
+/**
+ * Checks that callbacks on the event loop do not need the callback thread, and that the calls they hand off do run on
+ * it.
+ */
 @Timeout(120)
 class OnEventLoopTest {
     private static final Duration SECONDS_30 = Duration.ofSeconds(30);
 
     private final CompletableFuture<Void> asked = new CompletableFuture<>();
 
-    /** Serves after all clients wait for it. */
+    /** A server script that holds back its replies until the test has made its calls. */
     private final FakeServer.Script patient = FakeServer.wellBehavedAfter(asked);
 
     private static ClientOptions options(FakeServer server) {

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 class OptionalPartsTest {
     private static final Duration SECONDS_30 = Duration.ofSeconds(30);
 
-    /** Loads the client again, in a runtime that {@code jlink} has built without the flight recorder. */
+    /** Reloads the client as if in a runtime that {@code jlink} has built without the flight recorder. */
     private static final class WithoutFlightRecorder extends ClassLoader {
         private final AtomicInteger refused = new AtomicInteger();
 

@@ -134,7 +134,7 @@ class ParentCreatorTest {
         assertThatThrownBy(result::join).hasCauseInstanceOf(NoAuthException.class);
     }
 
-    /** A server checks the right to create a znode before it looks whether the znode exists. */
+    /** A server checks the permission to create a znode before it checks whether the znode exists. */
     @Test
     void anExistingParentNeedsNoRightToCreateIt() {
         nodes.add("/a");

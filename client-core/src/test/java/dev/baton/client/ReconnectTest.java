@@ -21,15 +21,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Checks how a client reconnects: quickly, with new addresses of a name, despite hosts that drop packets, and to
- * servers found at run time.
+ * Checks how a client reconnects: quickly, to a host name's new addresses, despite hosts that drop packets, and to
+ * servers discovered at run time.
  */
 @Timeout(120)
 class ReconnectTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     /**
-     * The limit for the median. A quiet machine stays below 150 ms. The default allows for a busy one, and is still
-     * half of the 2.1 s that other clients need.
+     * The limit for the median reconnection time. An idle machine stays below 150 ms. The default allows for a busy
+     * one, and is still half of the 2.1 s that other clients need.
      */
     private static final long MEDIAN_MILLIS_MAX = Long.getLong("baton.reconnect.median.millis", 1_000);
 
@@ -194,7 +194,7 @@ class ReconnectTest {
             }
             boolean resumed = connection.handshake().sessionId() == 77;
             while (!electing.get() && connection.serveOne()) {
-                // until the leader has stopped or the session has expired
+                // Keep serving until the leader has stopped or the session has expired.
             }
             ended.addAndGet(resumed && !electing.get() ? 1 : 0);
         };

@@ -21,7 +21,7 @@ import javax.security.sasl.SaslException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Checks SASL with mechanisms of the application. Tests with real servers check DIGEST-MD5. */
+/** Checks SASL with custom mechanisms. DIGEST-MD5 is covered by the tests with real servers. */
 @Timeout(120)
 class SaslTest {
     private static final SaslOptions PLAIN = SaslOptions.of(
@@ -57,7 +57,7 @@ class SaslTest {
         }
     }
 
-    /** A server without a configuration for SASL replies with an empty token. */
+    /** A server without a SASL configuration replies with an empty token. */
     @Test
     void aServerWithoutSaslIsNamedAsTheCause() {
         FakeServer.Script withoutSasl = connection -> {

@@ -34,7 +34,7 @@ class ThreadsTest {
         assertThat(shortestNanos).isLessThan(NANOS_MAX);
     }
 
-    /** Many programs close their client right after the start, for example because of a wrong argument. */
+    /** Many programs close their client right after startup, for example because of an invalid argument. */
     @Test
     void aClientThatClosesDuringTheLookUpOfANameLogsNoWarning() throws InterruptedException {
         awaitEnd("the threads of other tests");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the TLS of the client with a TLS server of the JDK. The test creates the certificates. */
+/** Checks the client's TLS support against a JDK TLS server, with certificates that the test generates. */
 @Timeout(120)
 class TlsTest {
     private static TestCertificates server;

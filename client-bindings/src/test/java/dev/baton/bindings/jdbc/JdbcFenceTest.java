@@ -127,7 +127,7 @@ class JdbcFenceTest {
             case JOB_RUN ->
                 DistributedScheduler.on(client, root, "instance").schedule("job", Duration.ofSeconds(1), run -> {
                     lease.complete(run);
-                    new CountDownLatch(1).await(); // until the run is cancelled
+                    new CountDownLatch(1).await(); // block until the run is cancelled
                 });
             case QUEUE_ITEM -> {
                 WorkQueue<String> queue = WorkQueue.on(client, root, DataCodec.utf8());
@@ -162,7 +162,7 @@ class JdbcFenceTest {
         raise(former);
         raise(former);
         server.expireSession(first.sessionId());
-        first.close(); // or its recipes would compete again with the next session
+        first.close(); // otherwise its recipes would compete again in a new session
 
         FencedLease current = acquire(kind, connect(""));
         raise(current);
@@ -308,7 +308,7 @@ class JdbcFenceTest {
     void recognizesARebuiltEnsembleAndNamesARemedyThatWorks() throws Exception {
         FencedLease lock = acquire(Kind.MUTEX, connect(""));
         raise(lock);
-        execute("UPDATE baton_fence SET token = 4000000000000"); // from the ensemble before
+        execute("UPDATE baton_fence SET token = 4000000000000"); // a token from a previous ensemble
 
         assertThatThrownBy(() -> raise(lock))
                 .isInstanceOf(TokensRestartedException.class)

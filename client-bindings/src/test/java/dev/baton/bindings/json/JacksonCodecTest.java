@@ -18,13 +18,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The codecs for both versions of Jackson behave alike. */
+/** Tests that the codecs for both Jackson versions behave alike. */
 @ParameterizedClass
 @ValueSource(ints = {2, 3})
 class JacksonCodecTest {
     private static final ObjectMapper MAPPER_2 = new ObjectMapper();
 
-    /** Has the two defaults of Jackson 2 that matter here. */
+    /** A Jackson 3 mapper, configured with the two Jackson 2 defaults that matter here. */
     private static final JsonMapper MAPPER_3 = JsonMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The dashboard for applications queries only series, labels and values of labels that Prometheus receives. */
+/** Checks that the application dashboard queries only series, labels and label values that Prometheus receives. */
 class DashboardTest {
     /** Prometheus adds these labels itself. */
     private static final List<String> TARGET_LABELS = List.of("job", "instance");

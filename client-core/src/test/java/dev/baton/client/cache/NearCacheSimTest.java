@@ -35,11 +35,11 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks the near cache with a model of a client and a server, and random choices from a seed. Changes happen at any
- * time. Replies and events come in the order of the server. Connections can break at any step, and sessions can end.
+ * Checks the near cache against a model of a client and a server, with seeded random choices. Changes can happen at any
+ * time, replies and events arrive in the server's order, connections can break at any step, and sessions can expire.
  *
- * <p>A result never shows an older state of a znode than an earlier result did. If no request is in flight, a hit shows
- * the state of the tree. At the end, the cache is equal to the tree.
+ * <p>A result must never show an older state of a znode than an earlier result did. While no request is in flight, a
+ * hit must match the tree. At the end, the cache must equal the tree.
  */
 class NearCacheSimTest {
     private static final int SEEDS = Integer.getInteger("baton.near.seeds", 200);
@@ -89,7 +89,7 @@ class NearCacheSimTest {
         final Random random;
         final Totals totals;
         final TreeMap<String, Node> tree = new TreeMap<>();
-        /** The states of each path in order: an mzxid, or the mark for an absent znode. */
+        /** The successive states of each path: an mzxid, or the marker for an absent znode. */
         final Map<String, List<Long>> history = new HashMap<>();
         /** The index in the history of the newest state that a read has returned. */
         final Map<String, Integer> shown = new HashMap<>();

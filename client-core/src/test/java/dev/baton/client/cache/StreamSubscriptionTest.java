@@ -14,7 +14,7 @@ class StreamSubscriptionTest {
     private final Flow.Subscriber<StreamItem> subscriber = new Flow.Subscriber<>() {
         @Override
         public void onSubscribe(Flow.Subscription subscription) {
-            // the test requests the items
+            // The test requests the items itself.
         }
 
         @Override

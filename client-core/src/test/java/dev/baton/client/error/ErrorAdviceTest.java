@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Checks that each error has a unique number, a cause and a remedy, and that the page about errors lists them. */
+/** Checks that each error has a unique number, a cause and a remedy, and that the error reference lists all of them. */
 class ErrorAdviceTest {
     private static final Path PAGE = Path.of("..", "docs", "errors.md");
 

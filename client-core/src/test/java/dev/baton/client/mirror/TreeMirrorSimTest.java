@@ -28,12 +28,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Checks the mirror with a model of a server, and random choices from a seed. Changes happen at any time. Replies and
- * events come in the order of the server. Connections can break at any step, sessions can end, and replies of former
- * connections can come late.
+ * Checks the mirror against a model of a server, with seeded random choices. Changes can happen at any time, replies
+ * and events arrive in the server's order, connections can break at any step, sessions can expire, and replies from
+ * earlier connections can arrive late.
  *
- * <p>At the end, the copy is equal to the tree. No znode returns to an earlier state. The mirror reports each change
- * once, or reports a gap that contains it.
+ * <p>At the end, the copy must equal the tree. No znode may return to an earlier state, and the mirror must report each
+ * change exactly once or report a gap that covers it.
  */
 class TreeMirrorSimTest {
     private static final int SEEDS = Integer.getInteger("baton.mirror.seeds", 200);
@@ -60,7 +60,7 @@ class TreeMirrorSimTest {
         // The test is useful only if the runs reach the difficult cases.
         assertThat(gaps).isGreaterThan(SEEDS);
         assertThat(resyncs).isGreaterThan(SEEDS);
-        assertThat(changes).isGreaterThan((scope.isChildren() ? 3 : 10) * SEEDS); // most changes are deeper
+        assertThat(changes).isGreaterThan((scope.isChildren() ? 3 : 10) * SEEDS); // most are out of scope
     }
 
     private record Done(long zxid, ChangeType type, String path) {}
@@ -127,7 +127,7 @@ class TreeMirrorSimTest {
             if (scope.isChildren()) {
                 checkChangesLeadToTheCopy();
             }
-            if (scope != TreeMirror.Scope.CHILD_NAMES) { // names have no zxids
+            if (scope != TreeMirror.Scope.CHILD_NAMES) { // a list of names carries no zxids
                 checkNothingMissed();
             }
         }
@@ -273,7 +273,7 @@ class TreeMirrorSimTest {
         }
 
         void deliver() {
-            if (yields > 0 && random.nextInt(8) == 0) { // rarely, so that events overtake the rest of a listing
+            if (yields > 0 && random.nextInt(8) == 0) { // Resume rarely, so that events overtake the rest of a listing.
                 yields--;
                 step(new TreeMirrorInput.Resume());
                 return;
@@ -294,7 +294,7 @@ class TreeMirrorSimTest {
                     case RETRY -> retry = true;
                     case YIELD -> yields++;
                     case LEVEL -> {
-                        // the test reads the level from the mirror
+                        // The test reads the freshness level directly from the mirror.
                     }
                 }
             }

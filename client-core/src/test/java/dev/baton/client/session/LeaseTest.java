@@ -54,7 +54,7 @@ class LeaseTest {
         assertThat(expiry()).isEqualTo(readAt + TIMEOUT);
     }
 
-    /** A deposed leader of Apache ZooKeeper answers them without a quorum. */
+    /** A deposed Apache ZooKeeper leader answers syncs without checking for a quorum. */
     @Test
     void syncsNeverExtendTheLease() {
         readAndWaitForTheReport();
@@ -75,7 +75,10 @@ class LeaseTest {
         assertThat(expiry()).isEqualTo(initialExpiry);
     }
 
-    /** While the leader's messages stall, a follower gets no pings and reports nothing, but forwards requests. */
+    /**
+     * While the leader's messages are stalled, a follower receives no pings and so reports no sessions, but still
+     * forwards requests.
+     */
     @Test
     void aWriteThatMayHaveOvertakenTheReportDoesNotCount() {
         long readAt = readAndWaitForTheReport();
@@ -119,7 +122,10 @@ class LeaseTest {
         assertThat(expiry()).isEqualTo(initialExpiry);
     }
 
-    /** A deposed leader resumes sessions too, and the previous server may never report what it has answered. */
+    /**
+     * A deposed leader also resumes sessions, and the previous server may never tell the leader about the requests that
+     * it answered.
+     */
     @Test
     void onANewConnectionOnlyTheResumptionCountsAndOnlyAfterAWrite() {
         readAndWaitForTheReport();
@@ -133,7 +139,10 @@ class LeaseTest {
         assertThat(expiry()).isEqualTo(resumedAt + TIMEOUT);
     }
 
-    /** A new leader starts from the timeout with which the session was opened, and the current one from the last. */
+    /**
+     * A new leader uses the timeout with which the session was opened, while the current leader uses the most recently
+     * negotiated one.
+     */
     @ParameterizedTest
     @ValueSource(ints = {TIMEOUT_MILLIS / 2, TIMEOUT_MILLIS * 2})
     void theShortestTimeoutThatAnyServerGrantedCounts(int grantedMillis) {
@@ -145,7 +154,10 @@ class LeaseTest {
         assertThat(expiry()).isEqualTo(rig.now + Math.min(TIMEOUT_MILLIS, grantedMillis) * MILLI);
     }
 
-    /** The server may close the session and admit another client long before its reply arrives. */
+    /**
+     * Closing ends the lease immediately, since the server may close the session and admit another client long before
+     * its reply arrives.
+     */
     @Test
     void closingEndsTheLease() {
         rig.close();
@@ -225,7 +237,7 @@ class LeaseTest {
     }
 
     /**
-     * Plays a server that answers within a few milliseconds.
+     * Simulates a server that answers within a few milliseconds.
      *
      * @param holding whether a recipe asks for renewals
      * @param writeMillis the time between two writes of the application; 0 for none
@@ -256,7 +268,10 @@ class LeaseTest {
         return rig.machine.leaseExpiryNanos();
     }
 
-    /** Returns when the read was sent. */
+    /**
+     * Sends a read, waits until the server must have reported it to the leader, and returns the time at which it was
+     * sent.
+     */
     private long readAndWaitForTheReport() {
         rig.pass(1_000);
         long readAt = rig.now;

@@ -34,7 +34,9 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** Runs a {@link SessionMachine} for a test. The test moves the clock, and acts as the server and the driver. */
+/**
+ * Drives a {@link SessionMachine} in a test. The test controls the clock, and acts as both the server and the driver.
+ */
 final class MachineRig {
     static final long MILLI = 1_000_000L;
     static final int TIMEOUT_MILLIS = 9_000;
@@ -98,7 +100,7 @@ final class MachineRig {
                 seed);
     }
 
-    /** Creates a machine with a session. */
+    /** Creates a machine that has an established session. */
     static MachineRig connected(String... hosts) {
         MachineRig rig = new MachineRig(hosts);
         rig.open();
@@ -359,7 +361,7 @@ final class MachineRig {
         return new GetData.Response(null, stat(1));
     }
 
-    /** Waits for one operation. */
+    /** Records the outcome of one operation. */
     static final class Probe implements Completion {
         final String name;
         final List<Object> results = new ArrayList<>();
@@ -393,7 +395,7 @@ final class MachineRig {
         }
     }
 
-    /** Keeps the events that it receives. */
+    /** Records the events that it receives. */
     static final class Seen implements Watcher {
         final List<WatchedEvent> events = new ArrayList<>();
 

@@ -14,7 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks that the client can register any number of watches again, without a frame that is too large for the server.
+ * Checks that the client can re-register any number of watches without sending a frame that is too large for the
+ * server.
  */
 class ManyWatchesTest {
     private static final int COUNT = 200_000;

@@ -27,7 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the client combines reads of the same moment into one request. */
+/** Checks that the client combines simultaneous reads into one request. */
 class ReadBatcherTest {
     private final MachineRig rig = MachineRig.connected();
 
@@ -139,7 +139,7 @@ class ReadBatcherTest {
         assertThat(rig.nextSent().op()).isEqualTo(OpCode.GET_DATA);
     }
 
-    /** Apache ZooKeeper before 3.6 sends this reply before earlier replies, and closes the connection. */
+    /** Apache ZooKeeper before 3.6 sends this reply ahead of earlier replies, and then closes the connection. */
     @Test
     void aServerThatSaysSoOutOfTurnGetsNoMoreEither() {
         Probe behindAWatch = rig.watchData("/w", new Seen());

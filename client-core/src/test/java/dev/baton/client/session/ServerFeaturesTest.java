@@ -31,7 +31,7 @@ import dev.baton.wire.session.ReplyHeader;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The session machine with servers that lack operations, or answer them as older releases do. */
+/** Tests the session machine with servers that lack operations, or that answer them as older releases do. */
 class ServerFeaturesTest {
     private final MachineRig rig = MachineRig.connected();
     private final Seen watcher = new Seen();
@@ -138,7 +138,7 @@ class ServerFeaturesTest {
         assertThat(rig.log).containsOnlyOnce("warn");
         assertThat(sentOps()).isEmpty();
 
-        serverCloses(); // perhaps a restart with a higher limit
+        serverCloses(); // it may have restarted with a higher limit
         assertThat(write(200_000).isOpen()).isTrue();
     }
 
@@ -178,7 +178,7 @@ class ServerFeaturesTest {
         for (int i = 0; i < ServerFeatures.CLOSES_MAX; i++) {
             assertThat(sentOps()).containsExactly(OpCode.CREATE_CONTAINER);
             serverCloses();
-            rig.refuse(rig.nextSent(), 5, ErrorCode.OK); // the restored watch
+            rig.refuse(rig.nextSent(), 5, ErrorCode.OK); // answers the re-registration of the watch
         }
 
         assertThat(container.error(UnimplementedException.class)).hasMessageContaining("container znodes");

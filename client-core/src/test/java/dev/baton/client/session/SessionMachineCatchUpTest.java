@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 class SessionMachineCatchUpTest {
     private static final long SEEN = 50;
 
-    /** Returns a client that has seen {@link #SEEN}, lost its session by its own clock, and is dialling again. */
+    /**
+     * Returns a client that has seen {@link #SEEN}, has given up its session after the timeout, and is reconnecting.
+     */
     private static MachineRig afterLostSession(boolean readOnlyAllowed) {
         MachineRig rig = new MachineRig(
                 MachineRig.config(List.of(new HostPort("a", 2181)), readOnlyAllowed, false, Long.MAX_VALUE, 42));

@@ -144,7 +144,7 @@ class SessionMachineCloseTest {
         assertThat(states(cut)).containsExactly(ConnectionState.CLOSED);
     }
 
-    /** Only the server that opened the session knows it. Another server would open a new one. */
+    /** Only the read-only server that opened a session knows it. Another server would open a new one. */
     @Test
     void aSessionOfAReadOnlyServerIsNotTakenToAnother() {
         MachineRig rig = new MachineRig("a", "b");
@@ -229,7 +229,7 @@ class SessionMachineCloseTest {
         for (String[] hosts : new String[][] {{"a"}, {"a", "b", "c"}, {"a", "b", "c", "d", "e"}}) {
             MachineRig rig = MachineRig.connected(hosts);
             rig.down("cut");
-            // The disconnection is long, so the pauses have reached their limit.
+            // Stay disconnected until the backoff has reached its maximum.
             for (int i = 0; i < 8; i++) {
                 rig.awaitDial();
                 rig.down("refused");
@@ -249,7 +249,10 @@ class SessionMachineCloseTest {
         }
     }
 
-    /** During an election, a server accepts connections and closes them. It is alive and will soon serve the client. */
+    /**
+     * During an election, a server accepts connections and then closes them. It is alive and will soon serve the
+     * client.
+     */
     @Test
     void theEndOfAnElectionIsWaitedFor() {
         MachineRig rig = MachineRig.connected("a", "b", "c");
@@ -282,7 +285,7 @@ class SessionMachineCloseTest {
         assertThat(rig.now - begun).isEqualTo(CLOSE_TIMEOUT);
     }
 
-    /** No server replies. Each attempt leaves some of the time to the next ones. */
+    /** No server replies. Each attempt must leave some of the close timeout for the following ones. */
     @Test
     void whereEverythingIsSwallowedItIsClosedBeforeTheTimeIsOver() {
         for (String[] hosts : new String[][] {{"a"}, {"a", "b", "c"}, {"a", "b", "c", "d", "e"}}) {
@@ -310,7 +313,7 @@ class SessionMachineCloseTest {
         assertThat(states(rig)).endsWith(ConnectionState.SUSPENDED, ConnectionState.CLOSED);
     }
 
-    /** A read-only server could not close the session. */
+    /** A closing client must ask for a writable server, since a read-only one could not close the session. */
     @Test
     void aServerThatTakesWritesIsAskedFor() {
         MachineRig rig =

@@ -115,17 +115,17 @@ class SessionMachineRandomTest {
         int bundles;
         long now = 1;
 
-        // network
+        // The state of the network.
         boolean dialling;
         boolean up;
         long attempt;
-        /** The last attempt before the close. Later connections only close the session. */
+        /** The last connection attempt made before the client was closed. Later connections only close the session. */
         long lastOfUsers = Long.MAX_VALUE;
 
         final Deque<byte[]> toServer = new ArrayDeque<>();
         final Deque<List<WireRecord>> toClient = new ArrayDeque<>();
 
-        // server
+        // The state of the server.
         long zxid = 1;
         long session;
         long nextSession = 100;
@@ -218,7 +218,7 @@ class SessionMachineRandomTest {
             }
         }
 
-        /** Takes one step that also happens without faults. */
+        /** Takes one fault-free step. */
         private void progress() {
             if (dialling) {
                 dialling = false;
@@ -276,7 +276,7 @@ class SessionMachineRandomTest {
         private void cut() {
             if (up) {
                 up = false;
-                // the server may still receive the first part of what it has not read yet
+                // The server may still receive a prefix of the requests that are in flight.
                 int arriving = random.nextInt(toServer.size() + 1);
                 for (int i = 0; i < arriving && handshaken; i++) {
                     serve(toServer.remove());
@@ -413,7 +413,7 @@ class SessionMachineRandomTest {
                         deliver.watchers().forEach(w -> w.onEvent(deliver.event()));
                     }
                     case STATE_CHANGED, TRACE -> {
-                        // not looked at here
+                        // These outputs are not relevant to this test.
                     }
                 }
             }

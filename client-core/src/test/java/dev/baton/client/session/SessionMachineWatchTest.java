@@ -129,7 +129,10 @@ class SessionMachineWatchTest {
         assertThat(rig.nextSent().op()).isEqualTo(OpCode.GET_DATA);
     }
 
-    /** The ping reply would otherwise hide the changes up to its zxid from the next server. */
+    /**
+     * A ping reply that overtakes the re-registration of watches must not advance their zxid, or it would hide the
+     * changes up to that zxid from the next server.
+     */
     @Test
     void aPingReplyThatOvertakesTheReRegistrationDoesNotAdvanceItsZxid() {
         MachineRig rig = MachineRig.connected("a", "b");

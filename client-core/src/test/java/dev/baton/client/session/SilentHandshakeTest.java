@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Checks servers that accept a connection and do not reply to the handshake. The client soon leaves a frozen server,
- * and still connects to slow ones.
+ * Checks servers that accept a connection but do not answer the handshake. The client must soon give up on a frozen
+ * server, yet still connect to slow ones.
  */
 class SilentHandshakeTest {
     private static final long FROZEN = Long.MAX_VALUE;

@@ -77,7 +77,7 @@ public record TestCertificates(PrivateKey key, X509Certificate certificate) {
         }
     }
 
-    /** Returns the context of a server with this certificate. It trusts the given certificates of clients. */
+    /** Returns an SSL context for a server with this certificate, which trusts the given client certificates. */
     public SSLContext serverContext(X509Certificate... clients) {
         try {
             KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());

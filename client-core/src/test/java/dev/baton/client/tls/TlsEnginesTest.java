@@ -60,7 +60,7 @@ class TlsEnginesTest {
                 in.compact();
             }
             case FINISHED, NOT_HANDSHAKING -> {
-                // This side has nothing to do.
+                // This side of the handshake has nothing to do.
             }
         }
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 class CallbackThreadPoolTest {
     private static final Duration SECONDS_30 = Duration.ofSeconds(30);
 
-    /** A thread that spins for longer can keep the threads of the pool from their processor. */
+    /** The limit for spinning. A thread that spins for longer could starve the pool's threads of CPU time. */
     private static final int SPINS_MAX = 1_000;
 
     private final CallbackThreadPool threads = new CallbackThreadPool(ApplicationThreads.current());

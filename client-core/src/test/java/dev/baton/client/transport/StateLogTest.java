@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
-/** Checks the warnings that an operator gets. The event loop has a clock that the test advances. */
+/** Checks the warnings that an operator sees. The test controls the event loop's clock. */
 @Isolated("It reads the log of all clients.")
 class StateLogTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger(SessionDriver.class);

@@ -42,7 +42,10 @@ class KeyFilesTest {
                 .hasMessageContaining("ec.crt does not begin with the certificate for the private key in");
     }
 
-    /** Such files result from appending a CA bundle to a certificate, and Apache ZooKeeper accepts them. */
+    /**
+     * Appending a CA bundle to a certificate yields repeated and unrelated certificates, which Apache ZooKeeper
+     * accepts.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"ec.crt", "rsa.crt"})
     void aChainMayContainRepeatedAndUnrelatedCertificates(String appended) throws IOException, KeyFileException {

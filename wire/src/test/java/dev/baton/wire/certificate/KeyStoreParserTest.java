@@ -11,7 +11,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 
 class KeyStoreParserTest {
-    /** A store for trust, created with: openssl pkcs12 -export -nokeys -in ca.pem -passout pass:secret. */
+    /** A trust store, created with: openssl pkcs12 -export -nokeys -in ca.pem -passout pass:secret. */
     private static final byte[] BY_OPENSSL = Base64.getMimeDecoder().decode("""
             MIIClwIBAzCCAk0GCSqGSIb3DQEHAaCCAj4EggI6MIICNjCCAjIGCSqGSIb3DQEHBqCCAiMwggIf
             AgEAMIICGAYJKoZIhvcNAQcBMFcGCSqGSIb3DQEFDTBKMCkGCSqGSIb3DQEFDDAcBAj5c6ubwU+8

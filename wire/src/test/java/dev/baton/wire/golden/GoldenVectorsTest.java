@@ -199,7 +199,7 @@ class GoldenVectorsTest {
         assertThat(hex(out)).isEqualTo(side.get("frame_hex").asText());
     }
 
-    /** Removes the nulls: the vectors do not contain the flag that old clients do not send. */
+    /** Removes the nulls, since the vectors omit the flag that old clients do not send. */
     private static List<String> withoutNulls(List<String> leaves) {
         return leaves.stream().filter(leaf -> !leaf.equals("null")).toList();
     }

@@ -10,9 +10,9 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Lists field values in the order of the protocol, without their names. Records and decoded test vectors can be
- * compared in this form. So the test finds a decoder that swaps two fields of the same type, although the record
- * encodes to the same bytes again.
+ * Lists field values in protocol order, without their names, so that records can be compared with decoded test vectors.
+ * This catches a decoder that swaps two fields of the same type, even though the record would encode to the same bytes
+ * again.
  */
 final class Leaves {
     private Leaves() {}

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the encoding of all operations with random values, including operations that are added later. */
 class OpCodecTest {
-    /** {@code -Dbaton.full=true} runs 60 for each operation. */
+    /** The number of random cases per operation. {@code -Dbaton.full=true} raises it to 60. */
     private static final int CASES = Boolean.getBoolean("baton.full") ? 60 : 15;
 
     static Stream<Arguments> seededOps() {
@@ -54,7 +54,7 @@ class OpCodecTest {
         responseIn.expectEnd();
     }
 
-    /** A truncated request is not valid, except if the record has no fields. */
+    /** A truncated request is invalid, unless the record has no fields. */
     @ParameterizedTest(name = "{0} seed {1}")
     @MethodSource("seededOps")
     void everyCutIsRefused(OpCode op, long seed) {
@@ -147,7 +147,7 @@ class OpCodecTest {
         return out.toByteArray();
     }
 
-    /** A caller of create() does not know that the protocol has two forms of it. */
+    /** A caller of create() should not need to know that the protocol has two variants of it. */
     @Test
     void usersSeeNamesWithoutAVersion() {
         assertThat(OpCode.CREATE2.spec().userName()).isEqualTo("create");
