@@ -24,10 +24,11 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
 /**
- * Checks the configuration metadata, which editors show. Each property has a description, accepts a value and keeps it.
+ * Checks the configuration metadata that IDEs display. Each property must have a description, accept a value and retain
+ * it.
  */
 class MetadataTest {
-    /** Each property with a value that differs from its default. */
+    /** Maps each property to a value that differs from its default. */
     private static final Map<String, String> VALUES = Map.ofEntries(
             Map.entry("baton.connect-string", "zk1:1,zk2:2/shop"),
             Map.entry("baton.session-timeout", "7s"),
@@ -96,7 +97,7 @@ class MetadataTest {
             Map.entry("baton.lock-registry.layout", "kazoo"),
             Map.entry("baton.lock-registry.root", "/elsewhere"));
 
-    /** Properties that only conditions read. The tests of the auto-configurations cover them. */
+    /** Properties that are read only by conditions. The auto-configuration tests cover them. */
     private static final List<String> SWITCHES = List.of(
             "baton.enabled",
             "baton.discovery.enabled",
@@ -170,7 +171,7 @@ class MetadataTest {
         return new Binder(new MapConfigurationPropertySource(values));
     }
 
-    /** Returns all records with one property set. */
+    /** Binds all properties records with a single property set. */
     private static Map<String, Object> bind(String name, String text) {
         Binder binder = binder(Map.of(name, text));
         return Map.of(
@@ -183,7 +184,7 @@ class MetadataTest {
                 "baton.lock-registry", binder.bindOrCreate("baton.lock-registry", BatonLockRegistryProperties.class));
     }
 
-    /** Follows the accessors in the name of a property. */
+    /** Reads a property's value by following the accessors that its name implies. */
     private static Object value(String name, Map<String, Object> records) {
         String prefix = records.keySet().stream()
                 .filter(candidate -> name.startsWith(candidate + "."))

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that a user can import Baton's types beside those of the JDK, Spring and Micrometer: no two have the same
- * simple name.
+ * Checks that users can import Baton's types alongside those of the JDK, Spring and Micrometer, because no two have the
+ * same simple name.
  */
 class PublicNamesTest {
     private static final Pattern LIBRARIES =

@@ -33,11 +33,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The reference page lists all properties, meters and auto-configurations. */
+/** Checks that the reference page lists all properties, meters and auto-configurations. */
 class SpringPageTest {
     private static final Path PAGE = Path.of("..", "..", "docs", "reference", "spring-boot.md");
     private static final Path GUIDE = Path.of("..", "..", "docs", "how-to", "use-spring-boot.md");
-    /** The module for all versions of Spring Boot, and the starter. */
+    /** The module shared by all Spring Boot versions, and the starter. */
     private static final List<Path> MODULES = List.of(Path.of("."), Path.of("..", "starter"));
 
     private static final Path VERSIONS = Path.of("..", "versions");
@@ -86,7 +86,7 @@ class SpringPageTest {
         holds("meters", table);
     }
 
-    /** Each row is a module that starts an application with this version. */
+    /** Each row of the table corresponds to a module that starts an application with that version. */
     @Test
     void listsEveryTestedVersion() throws IOException {
         StringBuilder table = new StringBuilder("\n| Spring Boot | Spring Cloud | artifact |\n|---|---|---|\n");
@@ -150,7 +150,7 @@ class SpringPageTest {
         assertThat(withoutImports).contains("```java\n" + tagged + "\n```");
     }
 
-    /** The example is a whole file, without its package and its comment. */
+    /** The page's example is a whole source file, minus its package declaration and its comment. */
     @Test
     void showsTheTestWithContainers() throws IOException {
         String source =

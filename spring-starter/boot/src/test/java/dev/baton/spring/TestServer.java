@@ -6,7 +6,7 @@ import dev.baton.server.options.ServerOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** A server that a test can stop and start again at the same port. */
+/** A server that a test can stop and restart on the same port. */
 public final class TestServer implements AutoCloseable {
     private final Path dir;
     private BatonServer server;

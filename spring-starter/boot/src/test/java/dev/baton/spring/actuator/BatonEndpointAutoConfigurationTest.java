@@ -43,7 +43,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** Checks what operators see, and the conditions of the endpoint. */
+/** Checks the actuator endpoint's output, and the conditions under which it is configured. */
 @Timeout(180)
 class BatonEndpointAutoConfigurationTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

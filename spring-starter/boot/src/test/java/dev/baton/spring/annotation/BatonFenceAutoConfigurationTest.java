@@ -130,7 +130,7 @@ class BatonFenceAutoConfigurationTest {
                 .withBean("migration", Object.class, migration, bean -> bean.setLazyInit(true))
                 .withBean(JdbcTemplate.class, () -> new JdbcTemplate(inMemory), bean -> {
                     bean.setLazyInit(true);
-                    bean.setDependsOn("migration"); // as Spring Boot does for Flyway
+                    bean.setDependsOn("migration"); // Spring Boot does the same for Flyway
                 })
                 .run(context -> assertThat(context).hasNotFailed());
     }
@@ -234,7 +234,7 @@ class BatonFenceAutoConfigurationTest {
         }
     }
 
-    /** Each method reports the paths whose rows contain its token. */
+    /** A bean whose methods each return the paths whose fence rows contain the method's token. */
     static class Work {
         private final JdbcTemplate database;
         private final CompletableFuture<List<String>> scheduledRun = new CompletableFuture<>();
@@ -271,7 +271,7 @@ class BatonFenceAutoConfigurationTest {
         }
     }
 
-    /** Stands for the transaction manager of a message broker. */
+    /** Stands in for the transaction manager of a message broker. */
     @SuppressWarnings("serial")
     static class BrokerTransactions extends AbstractPlatformTransactionManager {
         @Override

@@ -54,7 +54,7 @@ class ClusterLockTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int THREADS = 8;
 
-    /** {@code -Dbaton.full=true} runs 25 in each thread. */
+    /** The number of increments per thread. {@code -Dbaton.full=true} raises it to 25. */
     private static final int INCREMENTS = Boolean.getBoolean("baton.full") ? 25 : 8;
 
     @TempDir
@@ -67,7 +67,7 @@ class ClusterLockTest {
     private static OrderService others;
     private static BatonClient client;
 
-    /** Transactions have the highest precedence here, and the lock must still be outside. */
+    /** The transaction advice has the highest precedence here, yet the lock must still be acquired outside of it. */
     @Configuration(proxyBeanMethods = false)
     @EnableAsync(proxyTargetClass = true)
     @EnableTransactionManagement(proxyTargetClass = true, order = Ordered.HIGHEST_PRECEDENCE)
@@ -219,7 +219,7 @@ class ClusterLockTest {
                     }))
                     .withMessageContaining("OrderService.withOrder did not run because it could not acquire the lock"
                             + " /locks/north-orders:7")
-                    // On a slow machine the client gives up reading the holder, and says so.
+                    // On a slow machine the client gives up on reading the holder, and the message says so.
                     .withMessageMatching("(?s).*(held by .*\\(pid "
                             + ProcessHandle.current().pid() + "|the holder is unknown|did not create).*");
             return null;
@@ -313,7 +313,10 @@ class ClusterLockTest {
         awaitFree("/locks/later");
     }
 
-    /** Otherwise the lock would be released when the method has only been scheduled. */
+    /**
+     * An asynchronous method must acquire the lock on its own thread, or the lock would be released as soon as the
+     * method has been scheduled.
+     */
     @Test
     void anAsynchronousMethodAcquiresTheLockOnItsOwnThread() {
         assertThat(orders.async().join()).isPositive();

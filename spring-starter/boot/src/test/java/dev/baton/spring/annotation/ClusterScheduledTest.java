@@ -43,7 +43,7 @@ import org.springframework.scheduling.support.SimpleTriggerContext;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.util.ClassUtils;
 
-/** Compares {@link ClusterScheduled} with what Spring makes of a {@link Scheduled} with the same attributes. */
+/** Compares {@link ClusterScheduled} with how Spring interprets a {@link Scheduled} with the same attributes. */
 @Timeout(180)
 class ClusterScheduledTest {
     private static JobSpec ofBaton(Map<String, ?> attributes) {
@@ -67,7 +67,10 @@ class ClusterScheduledTest {
         return Instant.ofEpochMilli(ReflectionTestUtils.<Long>invokeMethod(job, "nextAfter", after.toEpochMilli()));
     }
 
-    /** The attribute {@code scheduler} names a pool of threads, and each run of a job has its own thread. */
+    /**
+     * The {@code scheduler} attribute is left out, because it names a thread pool and each run of a job has its own
+     * thread.
+     */
     @Test
     void hasTheAttributesOfSpring() throws NoSuchMethodException {
         for (Method attribute : Scheduled.class.getDeclaredMethods()) {

@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.annotation.Transactional;
 
-/** The guide shows this code. */
+/** The queue example from the Spring Boot guide. */
 class DocumentedQueue {
     private final Logger log = LoggerFactory.getLogger(DocumentedQueue.class);
     private final QueueTemplate queues;

@@ -58,7 +58,7 @@ class ElectionsAndJobsTest {
         this.servers = servers;
     }
 
-    /** What has run in one application. */
+    /** Records what has run in one application. */
     static class Runs {
         final List<String> names = new CopyOnWriteArrayList<>();
     }
@@ -108,7 +108,7 @@ class ElectionsAndJobsTest {
         }
     }
 
-    /** The follower would exceed the timeout of the test if it waited until it leads. */
+    /** If the follower waited until it became the leader, the test would time out. */
     @Test
     void earlyCallsWaitForTheFirstResultOfTheElection() {
         try (ConfigurableApplicationContext only = start(Daily.class, "spring.application.name=early")) {
@@ -306,7 +306,7 @@ class ElectionsAndJobsTest {
                 start(Lazy.class, "baton.scope=lazy", "spring.main.lazy-initialization=true", "election=first")) {
             assertThat(jobs(application).map(path -> path.substring(path.lastIndexOf('/') + 1)))
                     .containsExactlyInAnyOrder("lazy", "proxied", "prototype");
-            // each of these creates another instance
+            // Each of these calls creates another instance of the job bean.
             application.getBean(ProxiedJob.class).run();
             application.getBean(PrototypeJob.class).run();
 

@@ -95,7 +95,7 @@ class JobRunsTest {
         }
     }
 
-    /** Has an interface that declares none of the jobs. */
+    /** Implements an interface that declares none of the job methods. */
     static class Jobs implements Runnable {
         @Autowired
         private Works works;
@@ -227,7 +227,7 @@ class JobRunsTest {
                 });
     }
 
-    /** A busy machine can take longer than a direct call waits. */
+    /** Retries the call, since a busy machine can take longer than a direct call waits. */
     private static void callUntilNotBusy(Jobs jobs) throws InterruptedException, ExecutionException {
         try {
             jobs.blocking();
@@ -241,7 +241,7 @@ class JobRunsTest {
         runner.withBean(Jobs.class).run(context -> {
             CompletableFuture<String> call = context.getBean(Jobs.class)
                     .mono()
-                    .retry(5) // on a busy machine
+                    .retry(5) // a busy machine may need several attempts
                     .toFuture();
             Work work = works.next();
             assertThat(List.of(isLocked("mono"), isLocked("second"))).containsOnly(true);
@@ -328,7 +328,7 @@ class JobRunsTest {
         @Autowired
         private ApplicationContext context;
 
-        /** Never leaves the thread that subscribes, and ignores interrupts. */
+        /** Returns a Mono that runs entirely on the subscribing thread and ignores interrupts. */
         @ClusterScheduled(name = "synchronous", fixedDelayString = TEN_YEARS)
         public Mono<Void> synchronous() {
             CompletableFuture<String> result = works.start(CurrentLease.get());

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** An application without a web server runs as long as it has work to wait for, and no longer. */
+/** Tests that an application without a web server keeps running as long as it has work to wait for, and no longer. */
 @BatonTest
 class KeepAliveTest {
     static class Job {

@@ -95,7 +95,7 @@ class LeaderEventsTest {
         first = start();
         awaitEvents(first, OnGrantedEvent.class);
         second = start();
-        // Otherwise the first instance could give up the leadership and win it again.
+        // Wait until the second instance has joined, or the first could give up the leadership and win it again.
         await("the second takes part")
                 .atMost(PATIENCE)
                 .until(() -> first.getBean(LeaderGates.class)
@@ -109,7 +109,7 @@ class LeaderEventsTest {
                 .run("--baton.connect-string=" + server.connectString(), "--baton.scope=shop");
     }
 
-    /** Returns the target, whose fields the proxy does not have. */
+    /** Returns the bean behind the proxy, since the proxy does not share its fields. */
     private static Billing billing(ConfigurableApplicationContext context) {
         return (Billing) AopProxyUtils.getSingletonTarget(context.getBean(Billing.class));
     }

@@ -39,7 +39,7 @@ class LeaderOnlyTest {
     private ConfigurableApplicationContext first;
     private ConfigurableApplicationContext second;
 
-    /** Records what runs. */
+    /** Records which methods have run. */
     static class Billing {
         final List<Long> invoices = new CopyOnWriteArrayList<>();
         final Map<Long, Thread> cleanUps = new ConcurrentHashMap<>();
@@ -78,7 +78,7 @@ class LeaderOnlyTest {
         first = start();
         await("the first leads").atMost(PATIENCE).until(() -> !runs(first).isEmpty());
         second = start();
-        // Otherwise the first instance could give up the leadership and win it again.
+        // Wait until the second instance has joined, or the first could give up the leadership and win it again.
         await("the second takes part")
                 .atMost(PATIENCE)
                 .until(() -> first.getBean(LeaderGates.class)
@@ -92,7 +92,7 @@ class LeaderOnlyTest {
                 .run("--baton.connect-string=" + server.connectString(), "--baton.scope=shop", "--shop.job=billing");
     }
 
-    /** Returns the target, whose fields the proxy does not have. */
+    /** Returns the bean behind the proxy, since the proxy does not share its fields. */
     private static Billing billing(ConfigurableApplicationContext context) {
         return (Billing) AopProxyUtils.getSingletonTarget(context.getBean(Billing.class));
     }

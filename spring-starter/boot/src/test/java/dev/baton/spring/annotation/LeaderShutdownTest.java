@@ -17,7 +17,10 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** A shutdown lets a running {@link LeaderOnly} method finish as the leader, which its transactions need to commit. */
+/**
+ * Tests that a shutdown lets a running {@link LeaderOnly} method finish as the leader, so that its transactions can
+ * commit.
+ */
 @BatonTest
 @Timeout(180)
 class LeaderShutdownTest {

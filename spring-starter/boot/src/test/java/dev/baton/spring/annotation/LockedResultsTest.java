@@ -48,7 +48,10 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Checks {@link ClusterLock} with keys and results that only a call reveals, and with calls that do not wait. */
+/**
+ * Checks {@link ClusterLock} with keys and result types that are known only at call time, and with calls that do not
+ * wait.
+ */
 @BatonTest
 @SpringBootTest(classes = LockedResultsTest.Application.class)
 @Timeout(180)
@@ -160,7 +163,9 @@ class LockedResultsTest {
         }
     }
 
-    /** Applications that share Reactor's jar also share its threads, which have the loader of their first user. */
+    /**
+     * Applications that share Reactor's jar also share its threads, which keep the class loader of their first user.
+     */
     @Test
     void aReactiveMethodAndItsCallerContinueWithTheClassLoaderOfTheirApplication() {
         ClassLoader loader = new FilteredClassLoader("nothing");

@@ -28,7 +28,7 @@ public class OrderService {
         return CurrentLease.fencingToken();
     }
 
-    /** Changes the counter, and then does what the test wants, in the same transaction. */
+    /** Increments the counter, and then runs the test's action in the same transaction. */
     @Transactional
     @ClusterLock(name = "counter", timeout = "60s")
     public void addOneAnd(Runnable rest) {

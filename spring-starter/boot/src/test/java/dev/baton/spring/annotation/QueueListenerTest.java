@@ -264,7 +264,7 @@ class QueueListenerTest {
                 .isEqualTo(finishes ? 0 : 1));
     }
 
-    /** Stands for a handler that has a transaction to roll back, and for the connection pool that it needs. */
+    /** Stands in for a handler that has a transaction to roll back, and for the connection pool that it needs. */
     static class RollsBack implements DisposableBean {
         final CountDownLatch started = new CountDownLatch(1);
         final CountDownLatch destroyed = new CountDownLatch(1);
@@ -557,7 +557,9 @@ class QueueListenerTest {
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("package-private"));
     }
 
-    /** The baggage is too long, leaves no room for the next header, or has more bytes than characters. */
+    /**
+     * Each case has baggage that is too long, leaves no room for the next header, or has more bytes than characters.
+     */
     @ParameterizedTest
     @CsvSource({"x, 1000", "x, 500", "\u00e4, 400"})
     void theSpanOfTheListenerContinuesTheTraceOfThePut(String baggage, int length) {

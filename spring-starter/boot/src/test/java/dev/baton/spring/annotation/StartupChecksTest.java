@@ -451,7 +451,7 @@ class StartupChecksTest {
         void save();
     }
 
-    /** Spring Data builds its repositories in this way. */
+    /** Spring Data repositories are interfaces that only a proxy implements. */
     @Test
     void anInterfaceThatOnlyAProxyImplementsCannotBeLocked() {
         ProxyFactory proxy = new ProxyFactory(new Order());

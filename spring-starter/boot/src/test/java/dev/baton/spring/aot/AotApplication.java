@@ -18,7 +18,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** An application with all auto-configurations and annotations. It prints what has worked. */
+/** An application that uses all auto-configurations and annotations, and prints which of them worked. */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 public class AotApplication {

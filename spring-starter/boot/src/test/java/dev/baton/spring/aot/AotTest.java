@@ -52,7 +52,7 @@ class AotTest {
 
     private static RuntimeHints hints;
 
-    /** No server runs, as in a build. */
+    /** Runs AOT processing without a server, as a real build would. */
     @BeforeAll
     static void process() {
         AbstractAotProcessor.Settings settings = AbstractAotProcessor.Settings.builder()

@@ -25,7 +25,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.annotation.Order;
 
-/** Checks the conditions of the client's configuration, its lifecycle, and its failed starts. */
+/** Checks the client auto-configuration's conditions, its lifecycle, and its startup failures. */
 class BatonAutoConfigurationTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -208,7 +208,7 @@ class BatonAutoConfigurationTest {
         }
     }
 
-    /** Runs in the first phase after that of the client. */
+    /** A bean in the lifecycle phase that immediately follows the client's. */
     static final class Worker implements SmartLifecycle {
         private final List<String> events;
         private boolean running;

@@ -39,7 +39,7 @@ import org.springframework.core.io.support.SpringFactoriesLoader;
 class FailureAnalysesTest {
     private static final Path GOLDEN = Path.of("src", "test", "resources", "analyses");
 
-    /** On a busy machine, a server of this test can answer too late, but not each time. */
+    /** On a busy machine, a test server can answer too late, but not on every attempt. */
     private static final int ATTEMPTS_MAX = 5;
 
     @Test
@@ -117,7 +117,7 @@ class FailureAnalysesTest {
         golden("wrong-connect-string", 0, "baton.connect-string=zk1:2181,zk2:client");
     }
 
-    /** The versions are Spring Boot's, and the starters on the class path. */
+    /** Each case gives the expected report, the Spring Boot version, and the starters on the class path. */
     @ParameterizedTest
     @CsvSource({
         "starter-for-boot-4, 3.5.16, baton-spring-boot-starter",
@@ -224,7 +224,7 @@ class FailureAnalysesTest {
 
     /** Uses the registered analyzers, as Spring Boot does. */
     private static FailureAnalysis analyze(Throwable failure) {
-        // The analyzers of Spring Boot need arguments that only Spring Boot has.
+        // Spring Boot's own analyzers need constructor arguments that only Spring Boot can supply.
         List<FailureAnalyzer> analyzers = SpringFactoriesLoader.forDefaultResourceLocation()
                 .load(
                         FailureAnalyzer.class,

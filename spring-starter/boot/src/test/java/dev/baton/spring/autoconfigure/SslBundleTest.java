@@ -21,7 +21,7 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** Connects with the certificates of a bundle to a server behind a {@link TlsFront}. */
+/** Connects to a server behind a {@link TlsFront}, using the certificates of an SSL bundle. */
 @Timeout(180)
 class SslBundleTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
-/** Accepts TLS connections with a separate certificate and forwards their content to a server without TLS. */
+/** Terminates TLS connections with its own certificate, and forwards their data to a plaintext server. */
 final class TlsFront implements AutoCloseable {
     static final String PASSWORD = "changeit";
 
@@ -107,7 +107,7 @@ final class TlsFront implements AutoCloseable {
                 threads.execute(() -> pump(client, server));
                 threads.execute(() -> pump(server, client));
             } catch (IOException closed) {
-                // The loop ends if the socket is closed.
+                // The loop exits once the socket is closed.
             }
         }
     }

@@ -22,7 +22,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
 
-/** Reports running services to Spring Boot, as its support for Docker Compose does. Needs no Docker engine. */
+/** Reports running services to Spring Boot as its Docker Compose support does, so that no Docker engine is needed. */
 class DockerComposeTest {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(
@@ -77,7 +77,7 @@ class DockerComposeTest {
         return runner.withInitializer(context -> report(context, List.of(services)));
     }
 
-    /** The event and its listener are not public. */
+    /** Uses reflection, because the event and its listener are not public. */
     @SuppressWarnings("unchecked")
     private static void report(ConfigurableApplicationContext context, List<RunningService> services) {
         try {

@@ -65,7 +65,7 @@ import org.springframework.security.crypto.encrypt.TextEncryptor;
 class ConfigImportTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** {@code -Dbaton.full=true} publishes 1,000 versions. */
+    /** The number of versions to publish. {@code -Dbaton.full=true} raises it to 1,000. */
     private static final int PUBLICATIONS = Boolean.getBoolean("baton.full") ? 1_000 : 300;
 
     @TempDir
@@ -96,7 +96,7 @@ class ConfigImportTest {
         server.close();
     }
 
-    /** A bean that Spring Cloud binds again after a change. */
+    /** A bean that Spring Cloud rebinds after a change. */
     @ConfigurationProperties("shop")
     public static class Shop {
         private volatile int tax;
@@ -119,7 +119,7 @@ class ConfigImportTest {
         }
     }
 
-    /** A bean that cannot change. */
+    /** An immutable bean, which cannot be rebound. */
     @ConfigurationProperties("address")
     record Address(String city) {}
 
@@ -235,7 +235,7 @@ class ConfigImportTest {
         }
     }
 
-    /** Publishes 200 times in a second. */
+    /** Limits the rate to 200 publications per second. */
     private static void pace(long begunNanos, int done) {
         long due = begunNanos + done * Duration.ofMillis(5).toNanos();
         await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1)).until(() -> System.nanoTime() >= due);
@@ -345,7 +345,7 @@ class ConfigImportTest {
     void onlyAnOptionalImportStartsWithoutServerAndCopy() throws Exception {
         server.stop();
         String[] quick = {"baton.config.read-timeout=300ms", "baton.close-timeout=100ms"};
-        // On a busy machine, the time can be up before the first connection attempt has failed.
+        // On a busy machine, the timeout can expire before the first connection attempt has failed.
         await().atMost(PATIENCE)
                 .pollInSameThread()
                 .untilAsserted(() -> assertThatThrownBy(() -> run("baton:", quick))
@@ -454,7 +454,8 @@ class ConfigImportTest {
         put("/config/orders/shop.tax", "19");
         try (ConfigurableApplicationContext first = run("baton:");
                 var second = new AnnotationConfigApplicationContext()) {
-            second.getEnvironment().merge(first.getEnvironment()); // as a child context does
+            // a child context merges its parent's environment like this
+            second.getEnvironment().merge(first.getEnvironment());
             second.register(Application.class);
             second.refresh();
 

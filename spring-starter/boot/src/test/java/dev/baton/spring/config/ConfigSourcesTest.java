@@ -55,7 +55,7 @@ import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Checks each kind of import, and that no error turns it into defaults. Each test has its own paths. */
+/** Checks each kind of import, and that no error makes it fall back to defaults. Each test has its own paths. */
 @Timeout(180)
 @ExtendWith(OutputCaptureExtension.class)
 class ConfigSourcesTest {
@@ -223,7 +223,7 @@ class ConfigSourcesTest {
                             || output.toString().contains("keeping the current properties from /config/wiped"));
             assertThat(db(running)).isEqualTo("prod-db");
 
-            // a restore that has only just begun
+            // Simulate a restore that has only just begun.
             writer.create("/config/application/other", null, CreateOptions.DEFAULT.withParents());
             writer.create("/config/wiped", null);
             try (ConfigurableApplicationContext restarted = run("baton:", lines)) {
@@ -500,7 +500,10 @@ class ConfigSourcesTest {
         assertThat(copy).hasContent(content);
     }
 
-    /** Spring Boot discards everything else that is logged during the import. */
+    /**
+     * The warning must go to the deferred log, since Spring Boot discards everything else that is logged during the
+     * import.
+     */
     @Test
     void anUnwritableCopyIsReportedToTheDeferredLog(CapturedOutput output) throws Exception {
         put("/unwritable/shop.db", "prod-db");

@@ -34,7 +34,7 @@ import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.StandardEnvironment;
 
-/** The properties name the production servers, and a bean connects the application somewhere else. */
+/** Tests applications whose properties name the production servers while a bean connects them to other servers. */
 @Timeout(120)
 class ImportedServersCheckTest {
     private static TestServer server;

@@ -25,7 +25,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import reactor.core.publisher.Flux;
 
-/** Checks each condition of the configuration, and each bean that it leaves to the application. */
+/**
+ * Checks each condition of the auto-configuration, and that it backs off for each bean that the application defines.
+ */
 class BatonDiscoveryAutoConfigurationTest {
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(
@@ -166,7 +168,7 @@ class BatonDiscoveryAutoConfigurationTest {
                         .isNotInstanceOf(BatonInstanceListSupplier.class));
     }
 
-    /** With Spring Retry on the class path, Spring Cloud wraps the supplier. */
+    /** Returns Baton's supplier, which Spring Cloud wraps if Spring Retry is on the class path. */
     private static ServiceInstanceListSupplier supplier(LoadBalancerClientFactory factory) {
         ServiceInstanceListSupplier found = factory.getInstance("orders", ServiceInstanceListSupplier.class);
         return found instanceof RetryAwareServiceInstanceListSupplier wrapper ? wrapper.getDelegate() : found;

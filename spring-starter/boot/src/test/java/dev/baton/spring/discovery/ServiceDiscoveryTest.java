@@ -95,7 +95,7 @@ class ServiceDiscoveryTest {
         server.close();
     }
 
-    /** Records the state of its registration while the runners still work. */
+    /** An application that records the state of its registration while its runners are still running. */
     @Configuration(proxyBeanMethods = false)
     @ImportAutoConfiguration({
         BatonAutoConfiguration.class,

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Names without a service leave no watch behind, and services are not affected. */
+/** Tests that looking up names without a service leaves no watch behind, and does not affect existing services. */
 @BatonTest
 @Timeout(180)
 class ServiceViewsTest {

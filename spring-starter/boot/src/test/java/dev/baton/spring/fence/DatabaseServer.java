@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A database server of this machine, started as a child process with its data in a directory of the test. */
+/** A locally installed database server, started as a child process with its data in a test directory. */
 final class DatabaseServer implements AutoCloseable {
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
 
@@ -37,7 +37,7 @@ final class DatabaseServer implements AutoCloseable {
         }
     }
 
-    /** Looks on the path, and where Debian installs servers. */
+    /** Searches the PATH, and the directories in which Debian installs database servers. */
     static Optional<Path> find(String program) {
         File[] versions = new File("/usr/lib/postgresql").listFiles();
         return Stream.of(
@@ -84,7 +84,7 @@ final class DatabaseServer implements AutoCloseable {
         }
     }
 
-    /** Without grant tables the server starts on an empty directory, and needs no installation step. */
+    /** Starts MariaDB without grant tables, so that it runs on an empty directory and needs no installation step. */
     static DatabaseServer startMariaDb(Path mariadbd, Path dir) throws IOException {
         Path log = dir.resolve("log");
         Files.createDirectories(dir.resolve("data/shop"));

@@ -53,7 +53,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Checks the automatic fence with two instances of an application. Each subclass provides a database. */
+/** Checks automatic fencing with two instances of an application. Each subclass provides a database. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class FenceSuite {
@@ -161,11 +161,11 @@ abstract class FenceSuite {
     enum Style {
         JDBC,
         JPA,
-        /** In two transactions, as with {@code findById} and {@code save} of a repository. */
+        /** Reads and writes in two transactions, as a repository's {@code findById} and {@code save} do. */
         READ_ONLY_THEN_WRITE,
-        /** In a nested transaction. The database aborts the outer one during the pause. */
+        /** Writes in a nested transaction. The database aborts the outer one during the pause. */
         REQUIRES_NEW,
-        /** With a hand-written fence, which is safe without the automatic one. */
+        /** Uses a hand-written fence, which is safe even without the automatic one. */
         TOKEN_COLUMN
     }
 
@@ -340,14 +340,16 @@ abstract class FenceSuite {
                         afterRead.run();
                         write(quantity - 1);
                     });
-                    confirmed = true; // whatever becomes of the outer transaction
+                    confirmed = true; // regardless of what happens to the outer transaction
                 } finally {
                     outer = null;
                 }
             });
         }
 
-        /** Releases its row locks, as a timeout of the database or an administrator does. */
+        /**
+         * Aborts the outer transaction and so releases its row locks, as a database timeout or an administrator would.
+         */
         void abortOuterTransaction() throws SQLException {
             if (outer != null) {
                 outer.rollback();
@@ -390,7 +392,8 @@ abstract class FenceSuite {
         });
         assertThat(quantity()).isEqualTo(2);
         assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
-        until(() -> pool.getHikariPoolMXBean().getActiveConnections() == 0); // the cleanup may be using one
+        // the cleanup may still be using a connection
+        until(() -> pool.getHikariPoolMXBean().getActiveConnections() == 0);
     }
 
     @Test
@@ -402,7 +405,10 @@ abstract class FenceSuite {
         assertThat(quantity()).isEqualTo(1);
     }
 
-    /** Otherwise requests that each keep one connection and wait for another would exhaust the pool. */
+    /**
+     * A request must not need a second connection, or requests that each hold one and wait for another would exhaust
+     * the pool.
+     */
     @Test
     void aRequestWithAnOpenEntityManagerNeedsNoSecondConnection() {
         PausableDataSource.CONNECTIONS.set(0);

@@ -8,7 +8,7 @@ import java.sql.Statement;
 import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
-/** Runs an action of the calling thread before and after each statement and each commit. */
+/** Runs the calling thread's action before and after each statement and each commit. */
 final class PausableDataSource extends DelegatingDataSource {
     static final ThreadLocal<Runnable> AT_EACH_POINT = ThreadLocal.withInitial(() -> () -> {});
 

@@ -39,7 +39,7 @@ class Shop {
         return new JdbcTransactionManager(source);
     }
 
-    /** Stands for a second connection pool on the same database. */
+    /** Stands in for a second connection pool on the same database. */
     @Bean
     JdbcTransactionManager audit(DataSource source) {
         return new JdbcTransactionManager(new DelegatingDataSource(source));

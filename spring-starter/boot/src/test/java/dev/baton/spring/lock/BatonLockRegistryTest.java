@@ -212,7 +212,7 @@ class BatonLockRegistryTest {
                 .isThrownBy(() -> registry.obtain("x").newCondition());
     }
 
-    /** The application can refer to a lock for longer than the registry would like to remember it. */
+    /** The application may keep a reference to a lock for longer than the registry would otherwise cache it. */
     @Test
     void aKeyHasOneLockWhileTheApplicationRefersToIt() {
         FencedRegistryLock lock = registry.obtain("kept");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.integration.leader.DefaultCandidate;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 
-/** Checks the leader election of Spring Integration, which acquires a lock again at each heartbeat. */
+/** Checks Spring Integration's leader election, which re-acquires a lock at each heartbeat. */
 @Timeout(180)
 class LeaderInitiatorTest {
     private static final String ROLE = "reports";
@@ -28,7 +28,7 @@ class LeaderInitiatorTest {
                 BatonClient there = client(server)) {
             BatonLockRegistry registry = new BatonLockRegistry(here, "/initiators");
             LockRegistryLeaderInitiator first = initiator("first", registry, Duration.ofMillis(50));
-            // it waits in the queue all the time, so it is the next leader
+            // The second initiator waits in the lock's queue the whole time, so it becomes the next leader.
             LockRegistryLeaderInitiator second =
                     initiator("second", new BatonLockRegistry(there, "/initiators"), Duration.ofMinutes(2));
             try {

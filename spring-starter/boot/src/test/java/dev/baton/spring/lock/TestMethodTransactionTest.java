@@ -34,7 +34,7 @@ class TestMethodTransactionTest {
                 .isTrue();
         try (BatonClient client =
                 BatonClient.connect(ClientOptions.of("127.0.0.1:1").withCloseTimeout(Duration.ofMillis(100)))) {
-            // no server is necessary: the check comes first
+            // No server is needed, because the transaction check happens before any request.
             assertThatCode(() -> Mutex.on(client, "/locks/x").tryAcquire(Duration.ofMillis(50)))
                     .doesNotThrowAnyException();
         }

@@ -112,14 +112,14 @@ class TransactionTest {
         assertThat(amount()).isEqualTo(2 * THREADS * INCREMENTS);
     }
 
-    /** A transaction can do more after it has used the lock. Meanwhile the next holder must wait. */
+    /** Keeps the transaction open after it has used the lock. The next holder must wait during that time. */
     private static void workOn() {
         for (int i = 0; i < 10; i++) {
             here.existsAsync("/").join();
         }
     }
 
-    /** The locks of this root are those of the documented mutex. */
+    /** Returns a registry whose locks have the same paths as the mutex in the documentation. */
     private static BatonLockRegistry locks(BatonClient client) {
         return new BatonLockRegistry(client, "/locks");
     }
@@ -152,7 +152,7 @@ class TransactionTest {
                 .isThrownBy(() -> registry.obtain("until the end").unlock());
     }
 
-    /** The application would release this lock before the commit. */
+    /** A mutex acquired inside a transaction would be released before the commit, so acquiring it must fail. */
     @Test
     void aTransactionCannotAcquireAMutex() {
         Mutex mutex = Mutex.on(here, "/locks/refused");
@@ -172,7 +172,7 @@ class TransactionTest {
         mutex.asJavaLock().unlock();
     }
 
-    /** Listeners for the commit, for example, often need a lock. */
+    /** After-commit listeners, for example, often need a lock. */
     @Test
     void aCallbackAfterTheTransactionCanAcquireAMutex() {
         AtomicLong token = new AtomicLong();

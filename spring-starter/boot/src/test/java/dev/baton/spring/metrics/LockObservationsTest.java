@@ -53,7 +53,7 @@ class LockObservationsTest {
     private static Shop shop;
     private static ObservationRegistry registry;
 
-    /** Each has the form {@code parent > name key=value ...}. */
+    /** The completed observations, each in the form {@code parent > name key=value ...}. */
     private static final List<String> ENDED = new CopyOnWriteArrayList<>();
 
     static class Shop {

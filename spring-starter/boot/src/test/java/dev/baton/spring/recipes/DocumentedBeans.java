@@ -11,7 +11,7 @@ import java.time.ZoneOffset;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The beans of {@code docs/how-to/use-spring-boot.md}, which the build compiles. */
+/** The example beans from {@code docs/how-to/use-spring-boot.md}, which the build compiles. */
 @Configuration(proxyBeanMethods = false)
 class DocumentedBeans {
     // tag::page[]

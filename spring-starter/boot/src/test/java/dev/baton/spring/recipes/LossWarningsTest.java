@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** Checks that the log of an application says what it has lost. */
+/** Checks that an application logs a warning when it loses a lock or a leadership. */
 @Timeout(180)
 class LossWarningsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -73,7 +73,8 @@ class LossWarningsTest {
                 var unused = Mutex.on(client, "/locks/orders").acquire(PATIENCE);
                 LeaderLatch.on(client, "/leaders/reports").start().elected().join();
             }
-            // The appender also receives the warnings of a slow server, and of the clients of cached contexts.
+            // Match only the relevant lines, since the appender also receives warnings from a slow server and from the
+            // clients of cached contexts.
             assertThat(warnings)
                     .as("a client that the application closes")
                     .noneMatch(line -> line.matches("(?s).*( is lost|/locks/orders|/leaders/reports).*"));

@@ -46,7 +46,7 @@ class RecipeLifecycleTest {
         System.clearProperty(LoggingSystem.SYSTEM_PROPERTY);
     }
 
-    /** The starts and stops, in their order. */
+    /** The start and stop events, in order. */
     private static final class Events extends CopyOnWriteArrayList<String> {
         private static final long serialVersionUID = 1L;
 
@@ -90,7 +90,7 @@ class RecipeLifecycleTest {
             return arguments -> {
                 assertThat(client.awaitConnected(PATIENCE)).isTrue();
                 for (int i = 0; i < 50; i++) {
-                    client.sync("/"); // a started latch would have its znode after some round trips
+                    client.sync("/"); // A started latch would have created its znode after a few round trips.
                 }
                 events.add("runner, participants: " + latch.participants());
             };

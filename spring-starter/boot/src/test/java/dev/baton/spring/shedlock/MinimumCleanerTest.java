@@ -79,7 +79,7 @@ class MinimumCleanerTest {
         assertThat(minimums()).containsExactlyInAnyOrder("with-child#minimum", "corrupt#minimum", "unreadable#minimum");
     }
 
-    /** Between the cleaner's read and its deletion, another cleaner passes by and a new holder takes the task. */
+    /** Between the cleaner's read and its delete, another cleaner runs and a new holder takes the task. */
     @Test
     void keepsTheMinimumOfANewHolder(@ConnectString String servers) {
         write("task", 0);
@@ -99,7 +99,7 @@ class MinimumCleanerTest {
 
             @Override
             public void onEnd(String operation, String path, long elapsedNanos, BatonException error) {
-                // only the start of a request matters
+                // Only the start of a request matters to this listener.
             }
         };
 

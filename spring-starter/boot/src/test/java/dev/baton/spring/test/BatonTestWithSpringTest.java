@@ -23,7 +23,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.test.annotation.DirtiesContext;
 
-/** The application of the test uses the server of the test, in any order of the annotations. */
+/** Tests that the application under test uses the test's server, whatever the order of the annotations. */
 class BatonTestWithSpringTest {
     @Configuration(proxyBeanMethods = false)
     @ImportAutoConfiguration({BatonAutoConfiguration.class, BatonConfigAutoConfiguration.class})

@@ -17,7 +17,9 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** Classes that share their servers share their application context. It is closed before the servers stop. */
+/**
+ * Tests that classes that share servers also share their application context, which is closed before the servers stop.
+ */
 @TestClassOrder(ClassOrderer.ClassName.class)
 class ContextCacheTest {
     private static final Map<String, ConfigurableApplicationContext> CONTEXTS = new ConcurrentHashMap<>();

@@ -19,7 +19,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import org.testcontainers.lifecycle.Startable;
 
-/** Connects applications to an ensemble of the type that runs in containers. Here its members are embedded. */
+/** Connects applications to the container ensemble type, backed here by embedded members. */
 class EnsembleContainerTest {
     interface StartableEnsemble extends TestEnsemble, Startable {
         @Override

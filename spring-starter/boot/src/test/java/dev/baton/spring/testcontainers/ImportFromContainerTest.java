@@ -23,7 +23,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.test.annotation.DirtiesContext;
 
-/** The import of a test reads from its container, although the properties name other servers. */
+/** Tests that a test's config import reads from its container, although the properties name other servers. */
 class ImportFromContainerTest {
     private static TestServer server;
     private static String previousAddress;

@@ -60,7 +60,7 @@ class ServiceConnectionFieldTest {
         }
     }
 
-    /** Like {@link StandIn}, but with Baton's type of container. */
+    /** Like {@link StandIn}, but a subclass of Baton's container type. */
     static final class BatonStandIn extends BatonContainer {
         BatonStandIn() {
             super(DockerImageName.parse("registry.example.com/mirror:1").asCompatibleSubstituteFor("baton"));
@@ -73,12 +73,12 @@ class ServiceConnectionFieldTest {
 
         @Override
         public void start() {
-            // The server already runs.
+            // The server is already running.
         }
 
         @Override
         public void stop() {
-            // The server continues to run.
+            // The server keeps running.
         }
 
         @Override

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.utility.DockerImageName;
 
-/** A container whose server runs at an address of the test. */
+/** A fake container that points to a server that the test has already started. */
 final class StandIn extends GenericContainer<StandIn> {
     static volatile String address = "127.0.0.1:1";
 
@@ -24,12 +24,12 @@ final class StandIn extends GenericContainer<StandIn> {
 
     @Override
     public void start() {
-        // The server already runs.
+        // The server is already running.
     }
 
     @Override
     public void stop() {
-        // The server continues to run.
+        // The server keeps running.
     }
 
     @Override

@@ -26,7 +26,7 @@ import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.EnumerablePropertySource;
 
-/** A migration from Spring Cloud Zookeeper changes no value, because all sources keep their order. */
+/** Tests that migrating from Spring Cloud Zookeeper changes no property value, because all sources keep their order. */
 @BatonTest
 @Timeout(300)
 class ConfigPrecedenceTest {
@@ -65,7 +65,7 @@ class ConfigPrecedenceTest {
     /** Needs no beans, since the import happens before they exist. */
     static class Application {}
 
-    /** REMOTE stands for the prefix of the library, and EXTRA for a local file. */
+    /** REMOTE is a placeholder for the library's import prefix, and EXTRA for a local file. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -31,7 +31,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestTemplate;
 
-/** An instance that shuts down gracefully fails none of its callers' requests. */
+/** Tests that an instance that shuts down gracefully fails none of its callers' requests. */
 @BatonTest
 @Timeout(600)
 class OrderlyStopTest {

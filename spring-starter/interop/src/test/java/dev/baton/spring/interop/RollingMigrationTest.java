@@ -88,7 +88,10 @@ class RollingMigrationTest {
         }
     }
 
-    /** Changes the configuration, and waits until each instance has served each caller with it and has led once. */
+    /**
+     * Changes the configuration, and waits until every instance has served every caller with the new value and has been
+     * the leader once.
+     */
     private void awaitEveryInstanceAtWork(Deployment deployment, String price) {
         cleanupLeader.seen.clear();
         deployment.put("/config/shop/price", price);
@@ -159,7 +162,7 @@ class RollingMigrationTest {
         return Integer.parseInt(new String(database.getData("/orders").data(), UTF_8));
     }
 
-    /** Something that only one instance may hold at a time. */
+    /** A resource that only one instance may hold at a time. */
     private final class Exclusive {
         final String name;
         final List<String> holders = new CopyOnWriteArrayList<>();

@@ -28,8 +28,8 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestTemplate;
 
 /**
- * One application uses Spring Cloud Zookeeper, and the other one uses Baton. They find and call each other, and read the
- * same configuration, on the servers of both projects.
+ * Runs one application on Spring Cloud Zookeeper and another on Baton. They must discover and call each other and read
+ * the same configuration, on both projects' servers.
  */
 @Timeout(300)
 class SpringCloudZookeeperTest {
@@ -39,7 +39,7 @@ class SpringCloudZookeeperTest {
     @TempDir
     private static Path files;
 
-    /** The same code for both applications. */
+    /** The application code, which is the same for both libraries. */
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
     @RestController
@@ -123,7 +123,9 @@ class SpringCloudZookeeperTest {
                 "--baton.discovery.address=127.0.0.1");
     }
 
-    /** Starts an application with the configuration file of the page. Both libraries are on the class path. */
+    /**
+     * Starts an application with the configuration file from the documentation. Both libraries are on the class path.
+     */
     private static ConfigurableApplicationContext run(String library, String... arguments) throws IOException {
         String page = Files.readString(PAGE);
         String mark = "\n" + library + ":\n\n```yaml\n";

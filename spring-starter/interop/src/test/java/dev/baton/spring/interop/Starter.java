@@ -7,7 +7,7 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.zookeeper.discovery.ZookeeperInstance;
 import org.springframework.cloud.zookeeper.serviceregistry.ServiceInstanceRegistration;
 
-/** What an application has to write differently for each starter. */
+/** The settings that an application must write differently for each starter. */
 enum Starter {
     SPRING_CLOUD_ZOOKEEPER,
     BATON;

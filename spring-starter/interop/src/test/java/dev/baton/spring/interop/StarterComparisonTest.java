@@ -144,7 +144,7 @@ class StarterComparisonTest {
         }
     }
 
-    // Registration
+    // ---- registration ----
 
     @Test
     void bothDiscoveryClientsShowTheRegistration() throws Exception {
@@ -262,7 +262,7 @@ class StarterComparisonTest {
         assertThat(instances(shop, "shop")).hasSize(starter.either(1, 0));
     }
 
-    // Discovery and load balancing
+    // ---- discovery and load balancing ----
 
     @Test
     void aServiceNameCanBeAPath() {
@@ -291,7 +291,7 @@ class StarterComparisonTest {
                 .toList();
         stock.forEach(registry(old)::register);
         eventually(() -> choices(shop, "stock", 3), List.of("a", "b", "c"));
-        Collections.shuffle(instances(shop, "stock")); // the list is modifiable
+        Collections.shuffle(instances(shop, "stock")); // callers may modify the list
 
         stock.subList(0, 2).forEach(registry(old)::deregister);
 
@@ -392,7 +392,7 @@ class StarterComparisonTest {
         }
     }
 
-    // Configuration
+    // ---- configuration ----
 
     @Test
     void beansFollowAddedChangedAndDeletedProperties() {

@@ -46,7 +46,7 @@ class WebStartupTest {
         }
     }
 
-    /** A web server creates its filters, and for example the data source behind them, before all other beans. */
+    /** A web server creates its filters, and the beans behind them such as a data source, before all other beans. */
     @Test
     void anImportFromAnotherEnsembleFailsStartupBeforeTheFiltersAreCreated() {
         AtomicBoolean created = new AtomicBoolean();

@@ -1,4 +1,4 @@
-/** Tests with applications of Spring Cloud Zookeeper. */
+/** Interoperability tests with Spring Cloud Zookeeper applications. */
 @NullMarked
 package dev.baton.spring.interop;
 

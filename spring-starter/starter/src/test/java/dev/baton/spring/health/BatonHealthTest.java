@@ -33,7 +33,10 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Checks that the health follows the connection, and the conditions of its configuration. */
+/**
+ * Checks that the health status follows the connection state, and the conditions under which the indicator is
+ * configured.
+ */
 class BatonHealthTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -142,7 +145,7 @@ class BatonHealthTest {
         }
     }
 
-    /** Spring creates the indicator late, so the client is often connected before. */
+    /** Spring creates the indicator late, so the client is often connected by then. */
     @Test
     void theDetailsSaySinceWhenAndWhyEvenIfNothingHasChangedSince(@TempDir Path dir) throws InterruptedException {
         Instant before = Instant.now();

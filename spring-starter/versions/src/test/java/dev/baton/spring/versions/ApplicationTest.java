@@ -85,7 +85,7 @@ class ApplicationTest {
         }
     }
 
-    /** The types of health have other packages in Spring Boot 3. */
+    /** Reads the health reflectively, since its types are in different packages in Spring Boot 3. */
     private static String healthOf(Object indicator) {
         Method health = ReflectionUtils.findMethod(indicator.getClass(), "health");
         ReflectionUtils.makeAccessible(health);

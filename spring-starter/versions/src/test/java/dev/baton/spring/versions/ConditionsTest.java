@@ -48,16 +48,16 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Finds all conditions of Baton's auto-configurations. With each one unmet, the application must still start, without
- * what depends on the condition.
+ * Finds all conditions of Baton's auto-configurations. With any one of them unmet, the application must still start,
+ * without the beans that depend on it.
  */
 @Timeout(300)
 class ConditionsTest {
-    /** They need a server in this process, Docker Compose or a database. Separate tests check them. */
+    /** Auto-configurations that need an in-process server, Docker Compose or a database. Separate tests check them. */
     private static final List<String> OTHERS = List.of(
             "BatonEmbeddedAutoConfiguration", "BatonDockerComposeAutoConfiguration", "BatonFenceAutoConfiguration");
 
-    /** Conditions of other libraries, with a property that is against them. */
+    /** Conditions from other libraries, each with a property that makes it fail. */
     private static final Map<String, String> PROPERTIES = Map.of(
             "ConditionalOnAvailableEndpoint", "management.endpoint.baton.access=NONE",
             "ConditionalOnEnabledHealthIndicator", "management.health.baton.enabled=false",
@@ -162,7 +162,7 @@ class ConditionsTest {
                 .toList();
     }
 
-    /** Adds a bean of the application. No bean is created, so the type can also be an interface. */
+    /** Adds an application bean definition. The bean is never instantiated, so the type can be an interface. */
     private static UnaryOperator<ApplicationContextRunner> withBean(String name, String type) {
         return runner -> runner.withInitializer(context -> {
             context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor());

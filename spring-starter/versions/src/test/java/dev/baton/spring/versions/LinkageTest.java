@@ -23,7 +23,7 @@ import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
  * sees one version.
  */
 class LinkageTest {
-    /** Libraries whose versions Spring Boot chooses. */
+    /** Libraries whose versions Spring Boot manages. */
     private static final Set<String> LIBRARIES = Set.of("org/springframework/", "io/micrometer/", "io/netty/");
 
     private final Map<String, Set<String>> members = new HashMap<>();

@@ -27,7 +27,7 @@ import org.springframework.core.env.Environment;
 class SpringCloudTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** A bean that Spring Cloud creates anew after a change. */
+    /** A bean that Spring Cloud recreates after a change. */
     static class Greeting {
         private final String text;
 

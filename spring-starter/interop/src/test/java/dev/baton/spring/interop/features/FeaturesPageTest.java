@@ -13,7 +13,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The page shows the code of this package and counts its lines. No feature needs more lines with Baton. */
+/**
+ * Checks that the documentation shows this package's code with the right line counts, and that no feature needs more
+ * lines with Baton.
+ */
 class FeaturesPageTest {
     private static final Path SOURCES = Path.of("src/test/java/dev/baton/spring/interop/features");
     private static final Path PAGE = Path.of("..", "..", "docs", "reference", "spring-boot.md");
@@ -48,7 +51,10 @@ class FeaturesPageTest {
         });
     }
 
-    /** The guide explains what the table names. {@code SpringCloudZookeeperTest} starts applications with its files. */
+    /**
+     * Also checks that the guide explains the properties in the table. {@code SpringCloudZookeeperTest} starts
+     * applications with the guide's files.
+     */
     @Test
     void noFeatureNeedsMorePropertiesThanWithSpringCloudZookeeper() throws IOException {
         String page = Files.readString(PAGE);

@@ -21,7 +21,7 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.MapPropertySource;
 
-/** ShedLock's annotations work with Baton's lock provider, without other changes. */
+/** Tests that ShedLock's annotations work with Baton's lock provider, without other changes. */
 @BatonTest
 @Timeout(180)
 class ShedLockTest {

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Each feature with Baton, in no more lines than with {@link WithRedisson} and {@link WithShedLock}. */
+/** Implements each feature with Baton, in no more lines than {@link WithRedisson} and {@link WithShedLock} need. */
 class WithBaton {
     private final BatonClient client;
     private final Orders orders;

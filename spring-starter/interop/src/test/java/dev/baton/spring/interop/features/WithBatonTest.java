@@ -19,7 +19,7 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.MapPropertySource;
 
-/** Runs the code that the page shows for Baton. */
+/** Runs the Baton code that the documentation shows. */
 @BatonTest
 @Timeout(180)
 class WithBatonTest {

@@ -16,7 +16,10 @@ class WithShedLock {
         this.orders = orders;
     }
 
-    /** The bean for locks in the database of the application. Baton's starter provides one for its servers. */
+    /**
+     * The lock provider that keeps locks in the application's database. Baton's starter provides one for its own
+     * servers.
+     */
     static class Database {
         // tag::provider[]
         @Bean

@@ -28,7 +28,10 @@ class ShadedTestKitTest {
                 .allSatisfy(netty -> assertThat(netty.artifactVersion()).startsWith("4.1."));
     }
 
-    /** The version files do not reveal classes that were bundled without relocation. */
+    /**
+     * Checks the classes themselves, since Netty's version files do not reveal classes that were bundled without
+     * relocation.
+     */
     @Test
     void theNettyOfTheServerIsRelocated() {
         assertThat(getClass().getResource("/io/netty/channel/IoHandler.class"))
