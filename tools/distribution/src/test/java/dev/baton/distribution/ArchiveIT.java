@@ -49,10 +49,10 @@ class ArchiveIT {
 
     private static final Duration START_MAX = Duration.ofSeconds(120);
 
-    /** Java names this source for each class that it takes from the archive of the scripts. */
+    /** The source that the JVM logs for each class that it loads from the scripts' CDS archive. */
     private static final String FROM_ARCHIVE = "source: shared objects file (top)";
 
-    /** A relative link of Markdown, without its heading. */
+    /** Matches a relative Markdown link, without its anchor. */
     private static final Pattern LINK = Pattern.compile("]\\(([^)#:\\s]+)[)#]");
 
     private static final String PROGRESS = ": \\d+ %|: \\d+ s elapsed";
@@ -70,7 +70,7 @@ class ArchiveIT {
     private final List<PortReservation> ports = new ArrayList<>();
     private final List<Process> processes = new ArrayList<>();
 
-    /** The best time of each command line. */
+    /** The best time measured for each command line. */
     private final Map<String, Long> millis = new LinkedHashMap<>();
 
     private Path home;
@@ -80,7 +80,7 @@ class ArchiveIT {
     static void link() throws IOException {
         String jlink = Path.of(System.getProperty("java.home"), "bin", "jlink").toString();
         run(runtimes, jlink, "--add-modules", MODULES, "--output", java().toString());
-        // Runtimes from a package have an archive of the classes of Java. The scripts add those of Baton.
+        // Packaged runtimes include a CDS archive of the JDK's classes, to which the scripts add Baton's.
         run(runtimes, java().resolve("bin/java").toString(), "-Xshare:dump");
     }
 
@@ -145,7 +145,7 @@ class ArchiveIT {
         return builder;
     }
 
-    /** Runs a command to its end and returns its output. */
+    /** Runs a command to completion and returns its output. */
     private static String run(Path dir, String... command) {
         try {
             Path output = Files.createTempFile(dir, "output", ".txt");
@@ -198,7 +198,7 @@ class ArchiveIT {
                 .orElseThrow();
         crashed.destroyForcibly();
         await().atMost(START_MAX).until(() -> !crashed.isAlive());
-        // After a reboot, another process can have the number of the server. This start also writes log files.
+        // After a reboot, another process may have the server's old process id. This start also writes log files.
         Process other = new ProcessBuilder("sleep", "600").start();
         Files.writeString(dir.resolve("data/zookeeper_server.pid"), String.valueOf(other.pid()));
         Files.writeString(
@@ -224,7 +224,7 @@ class ArchiveIT {
         assertThat(archives()).hasSize(3).containsAll(archives);
     }
 
-    /** The program {@code script} gives a command a terminal. */
+    /** Uses the {@code script} program to run a command on a terminal. */
     private void onlyATerminalChangesTheOutput(String server) {
         if (!Files.isExecutable(Path.of("/usr/bin/script"))) {
             System.err.println("Not run: the check of terminals needs the program script.");
@@ -240,7 +240,7 @@ class ArchiveIT {
         assertThat(output[1]).contains("VERSION").doesNotContain("\033[31m");
     }
 
-    /** Measures whole processes with their archive of classes, and takes the best of three. */
+    /** Measures whole processes with their CDS archive, and takes the best of three runs. */
     private void eachAnswerTakesLessThanASecond(String server) {
         String lines = "status;get /a;find /;du /;export /a >a.ndjson;import a.ndjson /b;deleteall /b;digest <a.ndjson;"
                 + "lock /lock -- true;doctor \"$1\";status --connect 127.0.0.1:1;get /a --connect 127.0.0.1:1;leader --connect 127.0.0.1:1";
@@ -254,7 +254,7 @@ class ArchiveIT {
                         script("baton"),
                         home.resolve("conf/zoo.cfg").toString());
                 millis.merge(line, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start), Math::min);
-                // A command that fails at once must not count as a fast answer.
+                // A command that fails immediately must not count as fast.
                 assertThat(output)
                         .as(line)
                         .containsIgnoringCase(line.endsWith("127.0.0.1:1") ? "connection refused" : "exit=0");
@@ -264,14 +264,14 @@ class ArchiveIT {
     }
 
     /**
-     * Measures commands that wait or work for long, from the start of the process to the first answer on a terminal.
-     * The ensemble has three voters, of which one is missing. The best of three counts.
+     * Measures long-running commands from process start to their first output on a terminal. The ensemble has three
+     * voters, one of which is down. The best of three runs counts.
      */
     @Test
     @EnabledIfSystemProperty(named = "baton.full", matches = "true")
     void eachFirstAnswerTakesLessThanASecond() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "not run: a terminal needs the program script");
-        run(script("baton"), "--version"); // writes the archive of classes
+        run(script("baton"), "--version"); // writes the CDS archive
         int adminPort = reservePort();
         startTwoOfThree(adminPort);
         Files.writeString(
@@ -316,7 +316,7 @@ class ArchiveIT {
         assertLessThanASecond();
     }
 
-    /** Members without data first wait some time for the third, which could have data. */
+    /** Starts two of three members. Members without data first wait a while for the third, which might have data. */
     private void startTwoOfThree(int adminPort) throws IOException {
         StringBuilder common = new StringBuilder(Files.readString(home.resolve("conf/zoo.cfg"))
                 .replaceAll("(?m)^(clientPort|dataDir|admin.serverPort)=.*$", ""));
@@ -344,11 +344,11 @@ class ArchiveIT {
     }
 
     /**
-     * Runs a command on a terminal, and notes the time of its first answer.
+     * Runs a command on a terminal, and records the time of its first output.
      *
-     * @param first a regular expression for the first answer
-     * @param then runs after that answer
-     * @param last a text that the output has when the command has ended
+     * @param first a regular expression for the first output
+     * @param then runs after that output
+     * @param last a string that the output contains once the command has exited
      */
     private void time(String line, String first, Consumer<Process> then, String last, int exitCode) throws Exception {
         Path output = dir.resolve("terminal");
@@ -404,7 +404,7 @@ class ArchiveIT {
                 .isEmpty();
     }
 
-    /** Returns the archives of the server and of the command line. */
+    /** Returns the CDS archives of the server and the CLI. */
     private List<Path> archives() throws IOException {
         try (Stream<Path> files = Files.list(dir.resolve(".cache/baton"))) {
             return files.sorted().toList();

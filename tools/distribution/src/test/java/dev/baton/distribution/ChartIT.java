@@ -179,7 +179,7 @@ class ChartIT {
         }
         assertThat(openToAll).containsExactly("2181", "7000");
 
-        // The validation must be able to fail.
+        // Prove that the validation can fail.
         JsonNode set = find(manifests, "StatefulSet", "baton");
         ((ObjectNode) set.at("/spec/template/spec/containers/0/env/2")).put("value", 3);
         assertThatThrownBy(() -> validate(set)).isInstanceOf(JsonMappingException.class);

@@ -7,12 +7,12 @@ import dev.baton.client.ClientOptions;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Holds a number of sessions until its input ends. */
+/** A program that keeps a number of sessions open until its standard input is closed. */
 final class Clients {
     private Clients() {}
 
     /** @param args the servers, and the number of sessions */
-    @SuppressWarnings("resource") // the end of the process closes them, as with a program that forgets them
+    @SuppressWarnings("resource") // left open on purpose, like a program that leaks them
     public static void main(String[] args) throws IOException, InterruptedException {
         ClientOptions options = ClientOptions.of(args[0]).withSessionTimeout(Duration.ofSeconds(4));
         for (int i = 0; i < Integer.parseInt(args[1]); i++) {
@@ -23,7 +23,7 @@ final class Clients {
         }
         System.out.println("connected");
         while (System.in.read() >= 0) {
-            // The test writes nothing.
+            // The test sends no input; this only waits for the end of the stream.
         }
         System.exit(0);
     }

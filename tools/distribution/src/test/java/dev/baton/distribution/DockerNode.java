@@ -87,12 +87,12 @@ final class DockerNode implements AutoCloseable {
                 TimeUnit.MILLISECONDS);
     }
 
-    /** Returns the beginning of the containers' names. The pod's name follows. */
+    /** Returns the prefix of the container names, to which the pod's name is appended. */
     String prefix() {
         return prefix + "-";
     }
 
-    /** Returns an address on this machine that leads to the client port of a pod, also after the pod is replaced. */
+    /** Returns a local address that forwards to a pod's client port, even after the pod is replaced. */
     String clientAddress(String pod) {
         return "127.0.0.1:" + clientPorts.computeIfAbsent(pod, name -> Ports.free());
     }
@@ -107,7 +107,7 @@ final class DockerNode implements AutoCloseable {
         return List.copyOf(logs);
     }
 
-    /** Returns errors of this class, and liveness or startup probes that have failed. */
+    /** Returns this class's own errors, and any failed liveness or startup probes. */
     List<Throwable> failures() {
         return List.copyOf(failures);
     }

@@ -59,7 +59,7 @@ class KubernetesIT {
     private static final String ROLLOUT = "kubectl rollout status statefulset/baton --timeout 8m";
     private static final String UPGRADE = "helm upgrade baton $CHART --reuse-values ";
 
-    /** Only the image differs from the defaults, and two settings that shorten the test. */
+    /** The install command. It overrides only the image and two settings that shorten the test. */
     private static final String INSTALL = "helm install baton $CHART --set image.tag=" + IMAGE_TAG
             + " --set minReadySeconds=1 --set jvmOptions={-XX:TieredStopAtLevel=1} ";
 
@@ -201,7 +201,7 @@ class KubernetesIT {
         awaitOutput(
                 inPod(0, "baton status"),
                 count == 1 ? "leader" : count == 3 ? "One member may fail" : "2 members may fail");
-        // The list on disk decides the quorum. The status shows the list in zoo.cfg.
+        // The member list on disk determines the quorum, whereas the status shows the one in zoo.cfg.
         awaitOutput(inPod(0, "grep -c ^server /var/lib/baton/version-2/baton-ensemble"), count + "\n");
     }
 
@@ -278,7 +278,7 @@ class KubernetesIT {
         client.delete("/pinot");
     }
 
-    /** Runs each {@code baton} command of the other pages as it is written, in turn in each pod. */
+    /** Runs each {@code baton} command from the other runbook pages verbatim, rotating through the pods. */
     private void runTheOtherPages(BatonClient client) throws IOException {
         client.create("/jobs", null);
         client.create("/orders", null);
@@ -301,7 +301,7 @@ class KubernetesIT {
                 // There is no certificate by default. The other test runs this command with TLS.
                 assertThat(shell(line).failure()).contains("baton_certificate_expiry_seconds");
             } else if (!command.startsWith("baton restart")) {
-                // A command can fail while the leader that the previous one has moved takes over.
+                // A command can fail while a leader move from the previous command is still in progress.
                 await(command)
                         .atMost(LIMIT)
                         .pollDelay(Duration.ZERO)

@@ -17,12 +17,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Machines with systemd. A test runs the commands of an operator on them as they are written. The script
- * {@code machines.sh} makes them of Linux namespaces, which needs the rights of root.
+ * Simulated machines with systemd, on which a test runs operator commands verbatim. The {@code machines.sh} script
+ * builds them from Linux namespaces, which requires root privileges.
  */
 final class Machines implements AutoCloseable {
     private static final Path SCRIPT = Path.of("src/test/machines/machines.sh");
-    /** Ends a command that hangs. One line can start several JVMs, each of which takes seconds on a busy machine. */
+    /** The timeout for a command. One line can start several JVMs, each of which takes seconds on a busy machine. */
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     private static final String PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -30,7 +30,7 @@ final class Machines implements AutoCloseable {
     private final Process lab;
     private final Map<String, String> processes = new LinkedHashMap<>();
 
-    /** The result of a command: all that it prints, and its exit code. */
+    /** The output and the exit code of a command. */
     record Result(String output, int code) {}
 
     private Machines(Process lab) {
@@ -73,7 +73,7 @@ final class Machines implements AutoCloseable {
         return machines;
     }
 
-    /** Returns whether this system permits to make machines. */
+    /** Returns whether this system allows creating the machines. */
     static boolean arePossible() {
         return Files.isExecutable(Path.of("/lib/systemd/systemd"))
                 && finish(new ProcessBuilder("unshare", "--mount", "--net", "true"))
@@ -81,7 +81,7 @@ final class Machines implements AutoCloseable {
                         == 0;
     }
 
-    /** Runs a line of a shell as root on a machine, on a terminal, and answers each question with yes. */
+    /** Runs a shell command as root on a machine's terminal, and answers every prompt with yes. */
     Result run(String machine, String line) {
         return finish(new ProcessBuilder(
                 "nsenter",
@@ -101,12 +101,12 @@ final class Machines implements AutoCloseable {
                 "/dev/null"));
     }
 
-    /** Returns a file of a machine, for a test that reads or changes it. */
+    /** Returns the path through which a test can read or change a file on a machine. */
     Path file(String machine, String path) {
         return Path.of("/proc/" + processes.get(machine) + "/root" + path);
     }
 
-    /** Starts a program on a further host of the network, with the address 10.0.7.12. */
+    /** Starts a program on an additional host in the network, with the address 10.0.7.12. */
     Process startClient(String... command) throws IOException {
         List<String> words = new ArrayList<>(List.of("nsenter", "--net", "--target", Long.toString(lab.pid())));
         words.addAll(List.of(command));
@@ -115,14 +115,14 @@ final class Machines implements AutoCloseable {
                 .start();
     }
 
-    /** Runs a program to its end. */
+    /** Runs a program to completion. */
     static Result finish(ProcessBuilder builder) {
         try {
             Path output = Files.createTempFile("baton-output-", ".txt");
             Process process = builder.redirectErrorStream(true)
                     .redirectOutput(output.toFile())
                     .start();
-            // The input stays open: without an input, the program script waits for seconds before it ends.
+            // Keep the input open, or the script program would wait for several seconds before it exits.
             answerYes(process);
             boolean ended = process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS);
             process.destroyForcibly();
@@ -142,7 +142,7 @@ final class Machines implements AutoCloseable {
             process.getOutputStream().write("y\n".getBytes(StandardCharsets.US_ASCII));
             process.getOutputStream().flush();
         } catch (IOException e) {
-            // The program has ended without a question.
+            // The program has exited without prompting.
         }
     }
 

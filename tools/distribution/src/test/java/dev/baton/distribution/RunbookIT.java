@@ -29,20 +29,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Installs the archive on machines with systemd, causes the fault of each page of the runbook, and runs the commands of
- * the page as they are written.
+ * Installs the archive on machines with systemd, causes the fault that each runbook page describes, and runs the page's
+ * commands verbatim.
  */
 @Tag("extended")
 class RunbookIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String EXAMPLE_TIME = "2026-12-20T12:30Z";
     private static final List<String> MEMBERS = List.of("zk1", "zk2", "zk3");
-    /** Without the word "Fine", which a slow disk of the build machine prevents. */
+    /** The healthy verdict without the word "Fine", which is missing if the build machine's disk is slow. */
     private static final String FINE = "One member may fail.";
 
     private static final String KEYS = "/etc/baton/server.p12";
 
-    /** Only the pages about members and certificates use the settings after the entries. All others need the defaults. */
+    /**
+     * Only the pages about members and certificates use the settings after the server entries. All others need the
+     * defaults.
+     */
     private static final String SETTINGS = """
             server.1=zk1:2888:3888;2181
             server.2=zk2:2888:3888;2181
@@ -55,7 +58,7 @@ class RunbookIT {
             ssl.clientAuth=none
             """.formatted(KEYS);
 
-    /** Pages that restart several members or need much data. They run with {@code -Dbaton.full=true}. */
+    /** Pages that restart several members or need a lot of data. They run only with {@code -Dbaton.full=true}. */
     private static final Set<String> LONG = Set.of("certificates", "data-differs", "members", "memory", "restore");
 
     @TempDir
@@ -86,7 +89,7 @@ class RunbookIT {
         awaitOutput("zk2", "cat /proc/$(systemctl show --value --property MainPID baton)/maps", "/var/cache/baton/");
     }
 
-    /** Copies the archives of classes that the first runs write, so that each machine need not write them. */
+    /** Copies the CDS archives that the first runs write, so that the other machines need not write their own. */
     private static void shareClasses() throws IOException {
         run("zk1", "baton --version; until ls /var/cache/baton/*.jsa; do sleep 0.1; done");
         for (String cache : List.of("/root/.cache/baton", "/var/cache/baton")) {
@@ -104,7 +107,7 @@ class RunbookIT {
         }
     }
 
-    /** Follows the first lines of the unit, except the last step, which starts the server. */
+    /** Follows the installation steps at the top of the systemd unit, except the last one, which starts the server. */
     private static void install(String machine, byte[] keys) throws IOException {
         String steps = Files.readAllLines(Path.of("src/files/systemd/baton.service")).stream()
                 .filter(line -> line.startsWith("#   "))
@@ -138,7 +141,7 @@ class RunbookIT {
         awaitOutput("zk1", "baton status --timeout 20", FINE);
     }
 
-    /** Runs a command of an operator until it prints a text. */
+    /** Repeats an operator command until its output contains the expected text. */
     private static void awaitOutput(String machine, String line, String expected) {
         await(line)
                 .atMost(LIMIT)
@@ -206,7 +209,7 @@ class RunbookIT {
         }
     }
 
-    /** The firewalls of the machines discard the packets of existing election connections, and accept new ones. */
+    /** The machines' firewalls drop the packets of existing election connections, but accept new connections. */
     @Test
     void membersElectALeaderAlthoughFirewallsHaveForgottenTheirConnections() {
         assumeTrue(run("zk1", "command -v nft || true").contains("/nft"), "the firewalls need nftables");
@@ -285,7 +288,8 @@ class RunbookIT {
         run("zk3", "systemctl stop baton");
         run("zk1", "systemctl start baton");
         page.prints("zk1", "DATA DIFFERS", "no quorum of equal digests");
-        // The page's comparison comes later, when the data is equal again. It must also show a difference.
+        // The page's own comparison runs later, when the data is equal again, so check here that it can show a
+        // difference.
         awaitOutput("zk1", page.exports() + "baton export / --connect zk1:2181", "evil");
         page.succeeds("zk3", 1);
         awaitOutput("zk1", "journalctl -u baton", "differs from that of the quorum [2, 3]");
@@ -403,7 +407,7 @@ class RunbookIT {
         page.prints("zk1", "[1]");
     }
 
-    /** Starts a program with many sessions. The test must end it. */
+    /** Starts a program that opens many sessions. The test must stop it. */
     private static Process clients(int count) throws IOException {
         Process clients = machines.startClient(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -445,7 +449,7 @@ class RunbookIT {
         page.prints("zk1", " path=/slow ");
         page.prints("zk1", "SLOW DISK");
         page.prints("zk1", " is now the leader.");
-        // Otherwise the percentiles show the slow disks for two minutes.
+        // Reset the statistics, or the percentiles would show the slow disks for another two minutes.
         resetStatistics();
         page.prints("zk1", FINE);
     }

@@ -17,19 +17,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A page of the runbook while a test runs its commands: each line of its code blocks, and each command within a sentence
- * or a table. The test fails if it leaves out one of them.
+ * Tracks a runbook page while a test runs its commands: each line of its code blocks, and each inline command in a
+ * sentence or table. The test fails if it skips any of them.
  */
 final class RunbookPage implements AutoCloseable {
     static final Path DIRECTORY = Path.of("../../docs/runbook");
 
-    /** The pause before a command is repeated. Each run of the command line takes half a second of processor time. */
+    /** The delay before a command is repeated. Each CLI run takes half a second of CPU time. */
     static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** Longer than {@code baton status} shows a disk that was slow. */
+    /** The timeout, which is longer than {@code baton status} keeps reporting a disk that was slow. */
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
-    /** A code block with its language, or a command in a text. */
+    /** Matches a code block with its language, or an inline command. */
     private static final Pattern CODE =
             Pattern.compile("(?ms)^```(\\w*)\n(.*?)^```|`((?:baton|curl|journalctl|systemctl) [^`\n]+)`");
 
@@ -71,17 +71,17 @@ final class RunbookPage implements AutoCloseable {
         }
     }
 
-    /** Replaces an example in the next commands by a value that only the test knows, such as a time. */
+    /** Replaces a placeholder in the following commands with a value that only the test knows, such as a timestamp. */
     void replace(String example, String value) {
         values.put(example, value);
     }
 
-    /** Returns the variables of the operator as the beginning of a line. */
+    /** Returns the operator's environment variables as a command line prefix. */
     String exports() {
         return exports;
     }
 
-    /** Returns the lines of zoo.cfg in the page. */
+    /** Returns the zoo.cfg lines shown on the page. */
     String settings() {
         return settings;
     }

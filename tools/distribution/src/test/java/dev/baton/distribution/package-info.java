@@ -1,4 +1,4 @@
-/** Tests of the archive for operators. */
+/** Tests of the distribution archive for operators. */
 @NullMarked
 package dev.baton.distribution;
 

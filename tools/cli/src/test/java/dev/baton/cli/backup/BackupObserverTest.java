@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks what an observer for backups refuses before it starts. */
+/** Checks which settings a backup observer rejects before it starts. */
 class BackupObserverTest {
     private static final String ENSEMBLE = "server.7=zk7:2888:3888:participant;2181\nversion=0";
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Saves a backup from an HTTP server that answers as the admin HTTP of a ZooKeeper server does. */
+/** Saves a backup from an HTTP server that imitates ZooKeeper's admin server. */
 class SnapshotDownloadTest {
     @TempDir
     Path dir;

@@ -53,7 +53,7 @@ class ConfigCheckTest {
                 .anyMatch(finding -> finding.detail().startsWith("127.0.0.1:4 is unreachable"));
     }
 
-    /** The server reads such files, too. */
+    /** The server accepts such files, so the check must too. */
     @Test
     void aByteOrderMarkAndAnotherEncodingAreNoErrors() throws IOException {
         Files.writeString(dir.resolve("myid"), "\uFEFF1\r\n");
@@ -129,7 +129,7 @@ class ConfigCheckTest {
                 .contains(dir.resolve("new") + " does not exist");
     }
 
-    /** A shell stands for the server: its command line has the same words. */
+    /** A shell with the same command line arguments stands in for the server. */
     @Test
     void relativePathsBeginInTheDirectoryOfTheRunningServer() throws IOException {
         assumeTrue(Files.exists(Path.of("/proc/self/cwd")), "only Linux shows the directory of a process");

@@ -45,7 +45,7 @@ class EnsembleCheckTest {
                         "is running, but is not a member of the ensemble. Stop it, or add it with 'baton member add'."
                                 + " If you are adding it to the server.N entries, finish the rolling restart."));
 
-        // The address of a member is not known, so the second server can be this member.
+        // One member's address is unknown, so the second server could be that member.
         Member other = Member.parse("server.2=10.0.0.2:2888:3888");
         assertThat(new EnsembleCheck(new EnsembleState(List.of(member, other), List.of(first, removed))).findings())
                 .contains(Finding.ok("member zk2:2181", "is serving as follower"));

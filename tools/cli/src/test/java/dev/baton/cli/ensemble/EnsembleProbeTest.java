@@ -30,7 +30,8 @@ class EnsembleProbeTest {
     private static final Duration NEVER = Duration.ofDays(1);
 
     /**
-     * A server that answers {@code srvr} if it has a role, but creates no session. It closes the connection after a time.
+     * A server that answers {@code srvr} if it has a role, but never creates a session. It closes the connection after
+     * a while.
      */
     private static final class BlockedServer implements AutoCloseable {
         private final ServerSocket port = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
@@ -101,7 +102,7 @@ class EnsembleProbeTest {
         }
     }
 
-    /** A URL without {@code {host}} belongs to one member, also if all members have the same port for clients. */
+    /** A URL without {@code {host}} refers to a single member, even if all members use the same client port. */
     @Test
     void oneAdminHttpBelongsToOneMember() throws IOException, InterruptedException {
         HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -154,7 +155,7 @@ class EnsembleProbeTest {
                 .isEqualTo("the server closed the connection. If this is a TLS port, add --tls");
     }
 
-    /** On a busy machine, a session can take a second although clients can write. */
+    /** On a busy machine, opening a session can take a second even though the ensemble accepts writes. */
     @Test
     void aBriefRunWaitsLongerWhileAllServersAnswer() throws IOException, InterruptedException {
         for (String role : List.of("leader", "standalone", "follower")) {
@@ -164,7 +165,7 @@ class EnsembleProbeTest {
 
     @Test
     void aBriefRunWaitsLongerIfTheAnswersSoFarWereSlow() {
-        // A stall of the machine can spoil one attempt, but a wrong time limit spoils all of them.
+        // A stalled machine can fail one attempt, but a wrong timeout fails all of them.
         await().atMost(Duration.ofSeconds(60))
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()
@@ -198,7 +199,7 @@ class EnsembleProbeTest {
     @Test
     @Tag("extended")
     void aBriefRunDoesNotWaitForALeaderThatHangs() {
-        // A stall of the machine can spoil one attempt, but a wrong time limit spoils all of them.
+        // A stalled machine can fail one attempt, but a wrong timeout fails all of them.
         await().atMost(Duration.ofSeconds(60))
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()

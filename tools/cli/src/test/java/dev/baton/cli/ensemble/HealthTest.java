@@ -116,7 +116,7 @@ class HealthTest {
         assertThat(healthOf(state(0, "follower"), state(0, null)).exitCode()).isEqualTo(ExitCode.VOTER_MISSING);
     }
 
-    /** A firewall can be between this machine and most members. */
+    /** A firewall may hide most members from this machine. */
     @Test
     void aFollowerThatServesHasAQuorum() {
         Result health = healthOf(state(1, "follower"), state(2, null), state(3, null));
@@ -137,7 +137,7 @@ class HealthTest {
         assertThat(healthOf(state(0, null))).isEqualTo(new Result("No server is reachable.", ExitCode.NOT_CONNECTED));
     }
 
-    /** The other members can have a quorum. */
+    /** The other members may still have a quorum. */
     @Test
     void aServerWithoutAQuorumDoesNotKnowTheOthers() {
         MemberState alone = new MemberState(
@@ -169,7 +169,7 @@ class HealthTest {
         return new MemberState(state.address(), state.member(), lines, problem, Map.of(), null);
     }
 
-    /** The servers can require a login before they show the configuration. */
+    /** The servers may require authentication before they show the configuration. */
     @Test
     void aFollowerWithoutAListOfMembersDoesNotTellHowManyMayFail() {
         assertThat(healthOf(state(0, "follower")).sentence())
@@ -200,7 +200,7 @@ class HealthTest {
         assertThat(health.sentence()).contains("Check the connect string").doesNotContain("Stop");
     }
 
-    /** After a restore onto some of the members, the others can still be a quorum of their old list. */
+    /** After a restore onto some of the members, the others can still form a quorum of their old member list. */
     @Test
     void twoLeadersAreAnError() {
         Result health = healthOf(
@@ -213,7 +213,7 @@ class HealthTest {
         assertThat(health.exitCode()).isEqualTo(ExitCode.FAILED);
     }
 
-    /** A leader that hangs still has its followers for some seconds, but no request succeeds. */
+    /** A leader that hangs keeps its followers for a few seconds, but no request succeeds. */
     @Test
     void aFollowerWithoutAnAnswerOfItsLeaderIsNotFine() {
         Result health = healthOf(blocked(1), blocked(2), state(3, null));
@@ -239,7 +239,7 @@ class HealthTest {
                 null);
     }
 
-    /** The members of one machine can have a list without their ports for clients. */
+    /** Members that share a machine may have a member list without client ports. */
     @Test
     void serversWithoutANumberCountAsVotersOfTheList() {
         List<Member> list = Member.ofConfig("server.1=h:1:2\nserver.2=h:3:4\nserver.3=h:5:6");

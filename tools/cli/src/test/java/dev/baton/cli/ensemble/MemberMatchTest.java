@@ -23,7 +23,7 @@ class MemberMatchTest {
         return new MemberMatch.Server(state, host, guessed);
     }
 
-    /** Returns number, address and role of each server. */
+    /** Returns the id, address and role of each server. */
     private static List<String> match(List<Member> list, MemberMatch.Server... asked) {
         return MemberMatch.match(list, List.of(asked)).stream()
                 .map(state -> {
@@ -44,7 +44,7 @@ class MemberMatchTest {
                 .containsExactly("1 zk1:2181 leader", "2 zk2:2181 follower");
     }
 
-    /** A server can accept clients only on the loopback address. */
+    /** A server may accept clients only on the loopback address. */
     @Test
     void ofTwoNamesTheOneThatAnswersCounts() {
         List<Member> list = Member.ofConfig("server.1=zk1:1:2;2181");
@@ -65,7 +65,7 @@ class MemberMatchTest {
                 .containsExactly("1 127.0.0.1:2181 leader", "2 127.0.0.2:2181 follower");
     }
 
-    /** Static lists of Apache ZooKeeper lack the ports for clients, so the probe asks for the port that it knows. */
+    /** Apache ZooKeeper's static member lists have no client ports, so the probe tries the port that it knows. */
     @Test
     void aMemberWithoutAPortForClientsIsTheOnlyServerOfItsMachine() {
         List<Member> list = Member.ofConfig("server.1=zk1:1:2\nserver.2=zk2:1:2\nserver.3=zk3:1:2");

@@ -50,7 +50,7 @@ class MemberTest {
                 .hasMessageContaining("server.N=host:quorumPort:electionPort");
     }
 
-    /** The answer is the one of a follower of Apache ZooKeeper 3.9 with a list from files. */
+    /** The response is that of an Apache ZooKeeper 3.9 follower with a static member list. */
     @Test
     void theAdminHttpNamesTheVoters() {
         Map<String, Object> self = Map.of(

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** This machine reaches the client ports of members 1 and 2, but not that of member 3. */
+/** Tests an ensemble in which this machine can reach the client ports of members 1 and 2, but not that of member 3. */
 class RelayedMembersTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final List<Member> LIST = Member.ofConfig("server.1=h1:1:2;3\nserver.2=h2:1:2;3\nserver.3=h3:1:2;3");

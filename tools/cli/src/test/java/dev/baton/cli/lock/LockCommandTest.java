@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class LockCommandTest {
-    /** Otherwise the JVM can end before the request that releases the lock leaves it. */
+    /** Otherwise the JVM could exit before the request that releases the lock has been sent. */
     @Test
     void aSignalEndsTheCommandAndWaitsForTheRelease() throws IOException {
         Process process = new ProcessBuilder("sleep", "60").start();
@@ -27,7 +27,7 @@ class LockCommandTest {
         end.orTimeout(20, TimeUnit.SECONDS).join();
     }
 
-    /** Otherwise the next client waits until the session of this one expires. */
+    /** Otherwise the next client would have to wait until this client's session expires. */
     @Test
     void aSignalDuringTheWaitEndsTheSession() {
         CountDownLatch released = new CountDownLatch(1);

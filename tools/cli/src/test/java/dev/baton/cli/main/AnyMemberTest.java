@@ -54,13 +54,13 @@ class AnyMemberTest {
 
     private record Result(int code, String output) {}
 
-    /** Where the operator is. */
+    /** The network location from which the operator runs commands. */
     enum Place {
         /** Reaches all client ports, and one admin port. */
         MEMBER,
         /** Reaches both ports of one member. The member list does not reveal the other client ports. */
         PORT_FORWARD,
-        /** Reaches another member with every connection. */
+        /** Reaches a different member with every connection. */
         LOAD_BALANCER
     }
 

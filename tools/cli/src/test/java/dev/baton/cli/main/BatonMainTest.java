@@ -27,9 +27,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** Tests what needs no server. The tests with servers are in the module {@code integration-tests}. */
+/** Tests the behavior that needs no server. The tests with servers are in the {@code integration-tests} module. */
 class BatonMainTest {
-    /** No server listens at this port. */
+    /** An address at which no server listens. */
     private static final String NOWHERE = "127.0.0.1:1";
 
     private final StringWriter out = new StringWriter();
@@ -69,7 +69,7 @@ class BatonMainTest {
         assertThat(err.toString()).containsPattern("(?m)^  " + subcommand + " +[A-Z]");
     }
 
-    /** Parsing succeeds, so each command gets as far as the missing server. */
+    /** Parsing succeeds, so each command fails only because there is no server. */
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -8,7 +8,9 @@ import dev.baton.client.error.ErrorContext;
 import org.junit.jupiter.api.Test;
 
 class FailuresTest {
-    /** With slow disks, 'baton member replace' failed although the ensemble then had the new member. */
+    /**
+     * Regression: with slow disks, 'baton member replace' reported a failure although the new member had been added.
+     */
     @Test
     void aChangeWithoutReplyMayHaveHappened() {
         assertThat(messageOfLate("reconfig", Applied.UNKNOWN))

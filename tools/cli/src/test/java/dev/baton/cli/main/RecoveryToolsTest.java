@@ -85,7 +85,7 @@ class RecoveryToolsTest {
         cleanup.push(client::close);
     }
 
-    /** Runs a line in which DIR stands for the directory of the test. Returns the standard output. */
+    /** Runs a command line in which DIR is a placeholder for the test directory, and returns its standard output. */
     private String run(int exitCode, String line) {
         out.getBuffer().setLength(0);
         err.getBuffer().setLength(0);
@@ -123,7 +123,7 @@ class RecoveryToolsTest {
                 .czxid();
     }
 
-    /** Creates a queue that has had the items 0 to 6, and still has 2 to 4. */
+    /** Creates a queue to which items 0 to 6 were added, and that still contains items 2 to 4. */
     private void createQueue(String path, CreateMode mode) throws InterruptedException {
         client.create(path, null, CreateOptions.of(mode));
         for (int i = 0; i < 7; i++) {

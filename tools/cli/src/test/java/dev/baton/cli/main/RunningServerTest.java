@@ -97,7 +97,7 @@ class RunningServerTest {
         reservations.forEach(PortReservation::close);
     }
 
-    /** Runs a line in which DIR stands for the directory of the test. Returns the standard output. */
+    /** Runs a command line in which DIR is a placeholder for the test directory, and returns its standard output. */
     private String run(int exitCode, String line) {
         out.getBuffer().setLength(0);
         err.getBuffer().setLength(0);
@@ -568,7 +568,7 @@ class RunningServerTest {
         try (BatonServer one = member(1, first)) {
             assertThat(one.clientPort()).isEqualTo(ports[2]);
             CompletableFuture<String> adding;
-            // The port of the new member accepts connections, and gives no answer.
+            // The new member's port accepts connections but never responds.
             try (ServerSocket silent = new ServerSocket(ports[5])) {
                 assertThat(silent.isBound()).isTrue();
                 adding = CompletableFuture.supplyAsync(() -> run(0, "member add --wait " + second + options));

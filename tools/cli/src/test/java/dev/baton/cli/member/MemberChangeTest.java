@@ -11,7 +11,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Each unsafe step has a reason that names what to do. Addresses of different loopback ports stand for hosts. */
+/**
+ * Tests that each unsafe step is refused with a reason that says what to do. Different loopback ports stand in for
+ * hosts.
+ */
 class MemberChangeTest {
     private static final List<Member> THREE = List.of(member(1), member(2), member(3));
 

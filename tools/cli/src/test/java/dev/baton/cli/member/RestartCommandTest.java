@@ -68,7 +68,7 @@ class RestartCommandTest {
                             "BATON_ADMIN",
                             "http://127.0.0.1:" + (adminAnswers ? server.adminPort() : 1)),
                     Path.of("/nonexistent"));
-            // Without the admin HTTP the command should succeed, so its time limit must not matter.
+            // Without the admin HTTP API the command should succeed, so it gets a generous timeout.
             return restart(settings, adminAnswers ? "2" : "120", command);
         }
     }
@@ -139,7 +139,7 @@ class RestartCommandTest {
         assertThat(err.toString()).contains("The command for 127.0.0.1:", " did not finish within 2 s. The remaining");
     }
 
-    /** A member with a slow disk needs many seconds until it follows the new leader. */
+    /** A member with a slow disk can take many seconds to follow the new leader. */
     @Test
     void theFormerLeaderRestartsAfterTheOthersAreInSyncAgain() throws IOException, InterruptedException {
         Path events = dir.resolve("events");

@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 class AdminClientTest {
-    /** The ACL of the root decides about the rights, and from another machine it must name the operator. */
+    /** The root's ACL determines the permissions, and for requests from another machine it must name the operator. */
     @Test
     void aRefusalNamesTheRemedy() throws IOException {
         HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

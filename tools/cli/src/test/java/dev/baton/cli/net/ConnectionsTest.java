@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class ConnectionsTest {
     private static final int TIMEOUT_MILLIS = 60_000;
 
-    /** Otherwise a command would wait for a silent server when it ends. */
+    /** Otherwise a command would wait for an unresponsive server before it exits. */
     @Test
     void anInterruptEndsTheQuestionToASilentServer() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -40,7 +40,7 @@ class ConnectionsTest {
         }
     }
 
-    /** A server does so at its limits for connections. */
+    /** A server closes new connections when it has reached its connection limit. */
     @Test
     void aClosedConnectionHasAReason() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
