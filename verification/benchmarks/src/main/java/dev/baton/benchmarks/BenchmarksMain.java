@@ -10,7 +10,7 @@ import dev.baton.benchmarks.scale.ScaleCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** Starts the commands of {@code benchmarks.jar}. */
+/** The entry point of {@code benchmarks.jar}. */
 @Command(
         name = "benchmarks",
         mixinStandardHelpOptions = true,

@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The command {@code backup}: compares the latency of writes with and without a backup. */
+/** The {@code backup} command: compares write latency with and without a running backup. */
 @Command(
         name = "backup",
         mixinStandardHelpOptions = true,

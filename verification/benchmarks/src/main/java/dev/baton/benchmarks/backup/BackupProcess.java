@@ -9,7 +9,7 @@ import java.time.Instant;
 final class BackupProcess {
     private BackupProcess() {}
 
-    /** @param args data directory and the new file */
+    /** @param args the data directory and the backup file to create */
     public static void main(String[] args) throws IOException {
         Path data = Path.of(args[0]);
         Backup.save(data, data, Path.of(args[1]), Instant.now());

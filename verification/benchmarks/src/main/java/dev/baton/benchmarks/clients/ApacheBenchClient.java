@@ -7,7 +7,7 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 
-/** The client of Apache ZooKeeper. */
+/** Adapts Apache ZooKeeper's client. */
 record ApacheBenchClient(ZooKeeper client) implements BenchClient {
     private static final int SESSION_TIMEOUT_MILLIS = 30_000;
 

@@ -57,7 +57,7 @@ public record BatonBenchClient(BatonClient client) implements BenchClient {
         return lock(Mutex.on(client, path));
     }
 
-    /** Adapts any lock of Baton. */
+    /** Adapts any Baton lock. */
     public static Lock lock(FencedLock mutex) {
         return new Lock() {
             private @Nullable LockHandle handle;

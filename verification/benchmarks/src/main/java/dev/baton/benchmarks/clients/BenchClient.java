@@ -9,7 +9,7 @@ public interface BenchClient extends AutoCloseable {
         void done(@Nullable Throwable failure);
     }
 
-    /** A lock for one thread. */
+    /** A lock that is used by a single thread. */
     interface Lock {
         void acquire() throws Exception;
 

@@ -4,7 +4,7 @@ import dev.baton.benchmarks.load.Scripts;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The benchmarks of the clients. */
+/** The client benchmarks. */
 enum ClientBench {
     CONNECT_CLOSE("connect-close", ConnectBench::run),
     FURTHER_CLIENTS("further-clients", FurtherClientsBench::run),
@@ -20,7 +20,7 @@ enum ClientBench {
     CACHE("cache", (kind, port, plan) -> CacheBench.run(kind, port, plan.cacheNodes())),
     CACHE_LARGE("cache-large", (kind, port, plan) -> CacheBench.run(kind, port, plan.cacheNodesLarge()));
 
-    /** The znode with 1 KiB that the asynchronous benchmarks read and write. {@link WarmUpLoad} creates it. */
+    /** The 1 KiB znode that the asynchronous benchmarks read and write. {@link WarmUpLoad} creates it. */
     static final String NODE = Scripts.laneNode(0);
 
     static final byte[] DATA = new byte[1024];
@@ -28,7 +28,7 @@ enum ClientBench {
     private final String label;
     private final Runner runner;
 
-    /** Runs one window with one client. */
+    /** Runs one measurement window with one client. */
     interface Runner {
         /** Runs for the settling time and the window. Returns null if the client does not support this benchmark. */
         @Nullable

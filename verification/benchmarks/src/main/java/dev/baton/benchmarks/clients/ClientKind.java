@@ -31,6 +31,6 @@ public enum ClientKind {
         return label;
     }
 
-    /** Starts a client and returns when it has a session. */
+    /** Starts a client and waits until it has a session. */
     public abstract BenchClient connect(int port) throws Exception;
 }

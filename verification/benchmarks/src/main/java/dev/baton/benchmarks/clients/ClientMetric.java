@@ -1,6 +1,6 @@
 package dev.baton.benchmarks.clients;
 
-/** The metrics of a client. */
+/** The metrics measured for a client. */
 enum ClientMetric {
     THROUGHPUT("operations, 1/s"),
     CPU("client CPU, us/op"),

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The values of all rounds, as a table and as JSON. */
+/** The results of all rounds, which can be formatted as a table or as JSON. */
 final class ClientResults {
     private record Key(ServerKind server, ClientBench bench, ClientMetric metric) {}
 

@@ -3,7 +3,7 @@ package dev.baton.benchmarks.clients;
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
-/** The wall time and the CPU time of the benchmarks. */
+/** Provides wall-clock time and CPU time for the benchmarks. */
 final class Clocks {
     /** The fraction of a window's length that a benchmark runs before it counts anything. */
     private static final double SETTLE_SHARE = 0.25;

@@ -39,7 +39,7 @@ public record CpuSteal(long ticks, long stolen) {
         return new CpuSteal(ticks, Long.parseLong(words[KINDS]));
     }
 
-    /** Returns the fraction that was stolen since an earlier value, from 0 to 1. */
+    /** Returns the fraction of CPU time that was stolen since an earlier reading, from 0 to 1. */
     public double shareSince(CpuSteal then) {
         return ticks == then.ticks ? 0 : (double) (stolen - then.stolen) / (ticks - then.ticks);
     }

@@ -9,7 +9,7 @@ import org.apache.curator.framework.recipes.cache.CuratorCacheListener;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryNTimes;
 
-/** Curator with the client of Apache ZooKeeper. */
+/** Adapts Curator, on top of Apache ZooKeeper's client. */
 public record CuratorBenchClient(CuratorFramework client) implements BenchClient {
     private static final int CONNECT_WITHIN_SECONDS = 15;
     private static final int CACHE_WITHIN_SECONDS = 120;

@@ -121,7 +121,7 @@ public final class LockRun {
         return acquired / seconds;
     }
 
-    /** Returns the CPU time of this process for each acquisition in the window. */
+    /** Returns this process's CPU time per acquisition in the window. */
     double cpuMicros() {
         return cpuNanos / 1e3 / acquired;
     }

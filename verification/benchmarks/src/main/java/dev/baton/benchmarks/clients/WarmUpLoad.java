@@ -26,8 +26,8 @@ final class WarmUpLoad {
     private WarmUpLoad() {}
 
     /**
-     * Creates the znodes of the benchmarks, the first of them with 1 KiB. Then loads the server for this time with the
-     * most frequent requests of the benchmarks.
+     * Creates the benchmarks' znodes, the first with 1 KiB of data, and then loads the server for the given time with
+     * the benchmarks' most frequent requests.
      */
     static void give(ServerProcess server, double seconds) throws Exception {
         BenchNodes.create(server.port(), CONNECTIONS);

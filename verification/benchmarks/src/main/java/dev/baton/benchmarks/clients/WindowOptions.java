@@ -68,7 +68,7 @@ public final class WindowOptions {
         return -warmUp;
     }
 
-    /** Returns the number of the last round plus one. */
+    /** Returns the index after that of the last round. */
     public int endRound() {
         return rounds;
     }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command {@code compare}: measures both servers and prints the ratios. */
+/** The {@code compare} command: measures both servers and prints the ratios. */
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,
@@ -48,7 +48,7 @@ public final class CompareCommand implements Callable<Integer> {
             names = "--workloads",
             split = ",",
             defaultValue = "load",
-            description = "What to run (default: ${DEFAULT-VALUE}).")
+            description = "Workloads to run (default: ${DEFAULT-VALUE}).")
     List<String> workloads = List.of();
 
     @Option(names = "--servers", split = ",", defaultValue = "baton,apache", description = "Default: ${DEFAULT-VALUE}.")
@@ -63,13 +63,13 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--seconds",
             defaultValue = "3",
-            description = "Length of a measured window (default: ${DEFAULT-VALUE}).")
+            description = "Length of a measurement window (default: ${DEFAULT-VALUE}).")
     double seconds;
 
     @Option(
             names = "--rounds",
             defaultValue = "3",
-            description = "Windows for each server and workload (default: ${DEFAULT-VALUE}).")
+            description = "Measurement windows per server and workload (default: ${DEFAULT-VALUE}).")
     int rounds;
 
     @Option(

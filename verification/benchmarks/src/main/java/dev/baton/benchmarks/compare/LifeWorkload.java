@@ -18,7 +18,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Workloads that start, fill and stop their own servers. */
 public enum LifeWorkload {
-    EMPTY_START("empty-start", "start of a server on an empty directory to its first answer, as operators start it") {
+    EMPTY_START(
+            "empty-start", "time from launching a server on an empty directory, as operators do, to its first reply") {
         @Override
         Map<Metric, Double> run(ServerKind kind, ServerOptions options, Plan plan) throws Exception {
             try (ServerProcess server = ServerProcess.start(kind, options.asOperatorsStart())) {
@@ -26,7 +27,7 @@ public enum LifeWorkload {
             }
         }
     },
-    IDLE("idle", "start of a server with its admin server, and its costs without any client") {
+    IDLE("idle", "startup of a server with its admin server, and its resource use without any client") {
         @Override
         Map<Metric, Double> run(ServerKind kind, ServerOptions options, Plan plan) throws Exception {
             try (ServerProcess server = ServerProcess.start(kind, options.withAdminServer())) {
@@ -34,7 +35,7 @@ public enum LifeWorkload {
             }
         }
     },
-    MILLION_ZNODES("million-znodes", "load of znodes of 100 B, their live heap, and restarts with them") {
+    MILLION_ZNODES("million-znodes", "time to create znodes of 100 B, their live heap, and restart times with them") {
         @Override
         Map<Metric, Double> run(ServerKind kind, ServerOptions options, Plan plan) throws Exception {
             try (ServerProcess server = ServerProcess.start(kind, options.withJvmOptions(List.of("-Xmx4g")))) {
@@ -56,7 +57,7 @@ public enum LifeWorkload {
         this.description = description;
     }
 
-    /** Returns the name on the command line and in tables. */
+    /** Returns the name used on the command line and in tables. */
     public String label() {
         return label;
     }

@@ -62,7 +62,8 @@ public enum LoadWorkload {
             return SessionChurn.measure(server.port(0), plan.saturated(), server);
         }
     },
-    WATCH_FANOUT("watch-fanout", "notifications to persistent watchers on one node; latency to the last of them") {
+    WATCH_FANOUT(
+            "watch-fanout", "notifications to persistent watchers on one node; latency until the last is notified") {
         @Override
         LoadResult run(Deployment server, Plan plan) throws Exception {
             var spec = new LoadSpec(plan.watchers() + 1, 1, 1, plan.settle(), plan.measure());
@@ -75,25 +76,25 @@ public enum LoadWorkload {
             return LoadRun.measure(server::port, plan.saturated(), lane -> Scripts.pings(), server);
         }
     },
-    LIST_10K("list-10k", "lists of 10,000 unchanged children") {
+    LIST_10K("list-10k", "listing 10,000 unchanged children") {
         @Override
         LoadResult run(Deployment server, Plan plan) throws Exception {
             return LoadRun.measure(server::port, plan.fewReaders(), lane -> new ListScript(10_000, false), server);
         }
     },
-    LIST_100K("list-100k", "lists of 100,000 unchanged children") {
+    LIST_100K("list-100k", "listing 100,000 unchanged children") {
         @Override
         LoadResult run(Deployment server, Plan plan) throws Exception {
             return LoadRun.measure(server::port, plan.fewReaders(), lane -> new ListScript(100_000, false), server);
         }
     },
-    LIST_10K_CHANGING("list-10k-changing", "a write and a list of 10,000 children in turn") {
+    LIST_10K_CHANGING("list-10k-changing", "alternating between a write and listing 10,000 children") {
         @Override
         LoadResult run(Deployment server, Plan plan) throws Exception {
             return LoadRun.measure(server::port, plan.single(), lane -> new ListScript(10_000, true), server);
         }
     },
-    LIST_100K_CHANGING("list-100k-changing", "a write and a list of 100,000 children in turn") {
+    LIST_100K_CHANGING("list-100k-changing", "alternating between a write and listing 100,000 children") {
         @Override
         LoadResult run(Deployment server, Plan plan) throws Exception {
             return LoadRun.measure(server::port, plan.single(), lane -> new ListScript(100_000, true), server);
@@ -108,12 +109,12 @@ public enum LoadWorkload {
         this.description = description;
     }
 
-    /** Returns the name on the command line and in tables. */
+    /** Returns the name used on the command line and in tables. */
     public String label() {
         return label;
     }
 
-    /** Returns whether the workload lists many children. These stay in the tree, and would affect other workloads. */
+    /** Returns whether the workload lists many children. They stay in the tree, and would affect other workloads. */
     boolean lists() {
         return label.startsWith("list-");
     }

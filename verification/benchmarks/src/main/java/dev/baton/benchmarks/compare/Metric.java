@@ -1,6 +1,6 @@
 package dev.baton.benchmarks.compare;
 
-/** The metrics of a workload. */
+/** The metrics measured for a workload. */
 public enum Metric {
     THROUGHPUT("operations", "1/s"),
     P50("latency p50", "us"),

@@ -53,7 +53,7 @@ public enum OutageWorkload {
         this.proxied = proxied;
     }
 
-    /** Returns the name on the command line and in tables. */
+    /** Returns the name used on the command line and in tables. */
     public String label() {
         return label;
     }

@@ -4,10 +4,10 @@ import dev.baton.benchmarks.load.LoadSpec;
 import java.time.Duration;
 
 /**
- * The sizes and times of a comparison.
+ * The sizes and durations of a comparison.
  *
  * @param connections number of connections of a saturated workload
- * @param depth open requests on each connection
+ * @param depth requests in flight per connection
  * @param threads number of generator threads
  * @param watchers number of watchers in the fan-out workload
  * @param znodes number of znodes in the workload that fills the tree
@@ -31,7 +31,7 @@ public record Plan(
         int members,
         int outages) {
 
-    /** Returns the name of a workload in tables. It is different for ensembles. */
+    /** Returns a workload's name in tables, which differs between standalone servers and ensembles. */
     String labelOf(String workload) {
         return members == 1 ? workload : workload + " x" + members;
     }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** All values of a comparison, in the order of the measurements. */
+/** All results of a comparison, in the order in which they were measured. */
 public final class Results {
     /** The median and the range of a metric over the rounds on one server. */
     public record Summary(double median, double min, double max, int rounds) {
@@ -45,7 +45,10 @@ public final class Results {
                 .add(value));
     }
 
-    /** Returns a row for each workload and metric: first with Apache ZooKeeper, then with an earlier build. */
+    /**
+     * Returns a row for each workload and metric: first the comparisons with Apache ZooKeeper, then those with an
+     * earlier build.
+     */
     public List<Row> rows() {
         var rows = new ArrayList<Row>();
         for (ServerKind peer : peers.isEmpty() ? Set.of(ServerKind.APACHE) : peers) {

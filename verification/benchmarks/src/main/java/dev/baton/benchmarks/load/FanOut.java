@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * One client changes a znode, and many clients have persistent watches on it. The writer changes the znode again when
- * all watchers have received the event. An operation is one event. The latency is the time from the change to its last
- * event. Use it with one generator thread only.
+ * A workload in which one client changes a znode that many clients watch with persistent watches. The writer makes the
+ * next change once all watchers have received the event. Each event counts as one operation, and latency is the time
+ * from a change to its last event. Requires a single generator thread.
  */
 public final class FanOut {
     private static final String NODE = Scripts.laneNode(0);

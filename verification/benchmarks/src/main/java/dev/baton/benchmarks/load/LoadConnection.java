@@ -58,7 +58,7 @@ final class LoadConnection {
         key = selectionKey;
     }
 
-    /** Removes the connection from the selector, after the server has closed it on request. */
+    /** Removes the connection from the selector after the server has closed it as requested. */
     void unregister() {
         if (key != null) {
             key.cancel();
@@ -148,7 +148,7 @@ final class LoadConnection {
         while (limit - at >= FrameLimits.LENGTH_BYTES) {
             int length = in.getInt(at);
             if (length < Frames.REPLY_BYTES_MIN - FrameLimits.LENGTH_BYTES || length > in.capacity() / 2) {
-                throw new LoadFailedException("reply announces " + length + " bytes");
+                throw new LoadFailedException("invalid reply length of " + length + " bytes");
             }
             int end = at + FrameLimits.LENGTH_BYTES + length;
             if (end > limit) {

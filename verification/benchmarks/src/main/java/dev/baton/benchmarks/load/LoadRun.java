@@ -31,7 +31,9 @@ public final class LoadRun {
         return measure(connection -> port, spec, scripts, probe);
     }
 
-    /** Does the same as {@link #measure(int, LoadSpec, IntFunction, ProcessProbe)}, with a port for each connection. */
+    /**
+     * Like {@link #measure(int, LoadSpec, IntFunction, ProcessProbe)}, but with a separate port for each connection.
+     */
     public static LoadResult measure(
             IntUnaryOperator ports, LoadSpec spec, IntFunction<Script> scripts, ProcessProbe probe) throws Exception {
         var connections = new ArrayList<RawConnection>();

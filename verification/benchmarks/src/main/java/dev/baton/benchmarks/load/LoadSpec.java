@@ -3,10 +3,10 @@ package dev.baton.benchmarks.load;
 import java.time.Duration;
 
 /**
- * The size and the times of a run.
+ * The size and the durations of a run.
  *
  * @param connections number of sessions, with one connection each
- * @param depth open requests on each connection
+ * @param depth requests in flight per connection
  * @param threads number of generator threads, which share the connections
  * @param settle time under load before the window begins
  * @param measure length of the window

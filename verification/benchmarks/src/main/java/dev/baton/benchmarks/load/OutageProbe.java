@@ -37,7 +37,7 @@ public final class OutageProbe implements AutoCloseable {
         }
     }
 
-    /** A fault of an ensemble. */
+    /** A fault that can be injected into an ensemble. */
     public interface Fault {
         void run() throws Exception;
     }

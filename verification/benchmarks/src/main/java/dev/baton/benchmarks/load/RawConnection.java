@@ -117,7 +117,7 @@ public final class RawConnection implements AutoCloseable {
     private byte[] readFrame() throws IOException {
         int length = in.readInt();
         if (length < 0 || length > FrameLimits.DEFAULT_FRAME_BYTES_MAX) {
-            throw new LoadFailedException("reply announces " + length + " bytes");
+            throw new LoadFailedException("invalid reply length of " + length + " bytes");
         }
         return in.readNBytes(length);
     }

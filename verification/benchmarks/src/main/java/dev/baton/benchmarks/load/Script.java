@@ -7,10 +7,10 @@ import java.nio.ByteBuffer;
  * Determines the requests of one connection. Only the thread of the connection calls it, except for {@link #prepare}.
  */
 public interface Script {
-    /** Result of {@link #next} if there is nothing to send now. The connection asks again later. */
+    /** Returned by {@link #next} if there is nothing to send now. The connection asks again later. */
     int NOTHING = -1;
 
-    /** The kinds of requests. The results show their latencies separately. */
+    /** A read request. The results show the latencies of each kind of request separately. */
     int READ = 0;
 
     int WRITE = 1;
@@ -42,6 +42,6 @@ public interface Script {
      * send.
      */
     default void onEvent(ThreadCounters counters, long nowNanos) {
-        throw new LoadFailedException("a watch event without a watch");
+        throw new LoadFailedException("received a watch event although no watch was set");
     }
 }

@@ -2,7 +2,7 @@ package dev.baton.benchmarks.load;
 
 import org.HdrHistogram.Histogram;
 
-/** The counters of one generator thread in the window. Not thread-safe. */
+/** One generator thread's counters for the measurement window. Not thread-safe. */
 final class ThreadCounters {
     private static final long LATENCY_NANOS_MAX = 60_000_000_000L;
 

@@ -28,7 +28,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Measures a data tree with 100,000 znodes of 100 B under 100 parents. Times are per znode. */
+/** Benchmarks a data tree with 100,000 znodes of 100 B under 100 parents. Times are per znode. */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @State(Scope.Thread)

@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The recipes of Baton. */
+/** Baton's recipes. */
 final class BatonRecipeLibrary implements RecipeLibrary {
     private static final int HAND_OVERS_MAX = 64;
 
@@ -68,7 +68,7 @@ final class BatonRecipeLibrary implements RecipeLibrary {
 
                     @Override
                     public void onEnded(Leadership leadership, EndReason reason) {
-                        // the benchmark closes it
+                        // Nothing to do, since the benchmark closes the latch itself.
                     }
                 });
                 latch.start();

@@ -23,7 +23,7 @@ import org.apache.curator.x.discovery.ServiceDiscoveryBuilder;
 import org.apache.curator.x.discovery.ServiceInstance;
 import org.jspecify.annotations.Nullable;
 
-/** The recipes of Curator, used as its documentation recommends. */
+/** Curator's recipes, used as its documentation recommends. */
 final class CuratorRecipeLibrary implements RecipeLibrary {
     private static final int COUNTER_TRIES = 10_000;
 
@@ -62,7 +62,7 @@ final class CuratorRecipeLibrary implements RecipeLibrary {
 
                     @Override
                     public void notLeader() {
-                        // the benchmark closes it
+                        // Nothing to do, since the benchmark closes the latch itself.
                     }
                 });
                 latch.start();
@@ -107,7 +107,7 @@ final class CuratorRecipeLibrary implements RecipeLibrary {
 
             @Override
             public void stateChanged(CuratorFramework changed, ConnectionState state) {
-                // A lost connection shows as a timeout of the run.
+                // A lost connection shows up as a timeout of the run.
             }
         };
         QueueSerializer<byte[]> unchanged = new QueueSerializer<>() {

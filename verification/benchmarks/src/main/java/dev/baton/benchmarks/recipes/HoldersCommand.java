@@ -27,7 +27,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The command {@code holders}: measures what the lease renewals of lock holders cost an ensemble. */
+/** The {@code holders} command: measures the load that lock holders' lease renewals put on an ensemble. */
 @Command(
         name = "holders",
         mixinStandardHelpOptions = true,
@@ -130,7 +130,7 @@ public final class HoldersCommand implements Callable<Integer> {
             throws InterruptedException {
         BatonClient probe = clients.get(0);
         long timeoutNanos = probe.sessionTimeout().toNanos();
-        // Until then, the writes that acquired the locks still extend the leases.
+        // Wait until the writes that acquired the locks no longer extend the leases.
         TimeUnit.NANOSECONDS.sleep(timeoutNanos / 2);
         long zxid = latestZxid(probe);
         long cpu = ensemble.cpuNanos();

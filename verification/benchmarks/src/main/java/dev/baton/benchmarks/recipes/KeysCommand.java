@@ -25,7 +25,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The command {@code keys}: shows what a steady stream of new lock names leaves in the server and in the client. */
+/**
+ * The {@code keys} command: shows what a steady stream of new lock names leaves behind in the server and the client.
+ */
 @Command(
         name = "keys",
         mixinStandardHelpOptions = true,

@@ -5,7 +5,7 @@ import dev.baton.benchmarks.clients.LockRun;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The benchmarks of the recipes. */
+/** The recipe benchmarks. */
 enum RecipeBench {
     LOCK_1("lock, uncontended: acquire and release", Unit.PER_SECOND) {
         @Override
@@ -170,7 +170,7 @@ enum RecipeBench {
         return label + ", " + unit.label;
     }
 
-    /** Returns what the benchmark does, without the measured value. */
+    /** Returns the part of the label that describes what the benchmark does, without the name of the metric. */
     String subject() {
         return label.replaceAll(": .* p50", "");
     }

@@ -54,7 +54,8 @@ final class RecipeBenchmarks {
 
         KeyedLock(RecipeLibrary library, String root) {
             this.library = library;
-            // One level below the root, as in /locks/orders:7. Curator checks each ancestor of a new name.
+            // Keep the names one level below the root, as in /locks/orders:7, because Curator checks each ancestor of a
+            // new name.
             this.root = "/" + root.substring(1).replace('/', '-');
         }
 
@@ -112,10 +113,10 @@ final class RecipeBenchmarks {
 
     /**
      * Measures an election with three participants, each with a separate session. The leader closes its latch, the next
-     * one is elected, and the first one joins again at the end. The next leader has waited for a whole round, so it
-     * already watches the leader in both libraries.
+     * one is elected, and the first one rejoins at the back of the queue. The next leader has waited for a whole round,
+     * so it already watches the leader in both libraries.
      *
-     * @param rest pause without requests before each hand-over
+     * @param rest idle time before each handover
      */
     static Measurement latch(ClientKind kind, int port, String path, double seconds, Duration rest) throws Exception {
         Histogram handOvers = new Histogram(3);
@@ -157,7 +158,7 @@ final class RecipeBenchmarks {
         return new Measurement(handOvers.getValueAtPercentile(50) / 1e3, inAll);
     }
 
-    /** A participant of the election, and the time of its election by {@link System#nanoTime()}. */
+    /** An election participant, and the {@link System#nanoTime()} at which it was elected. */
     private record Candidate(RecipeLibrary library, RecipeLibrary.Latch latch, CompletableFuture<Long> elected) {
         /** Adds a participant, and waits until it is the last of {@code inLine} participants. */
         static Candidate start(RecipeLibrary library, String path, int inLine) throws Exception {
@@ -211,7 +212,7 @@ final class RecipeBenchmarks {
                     taken,
                     List.of(
                             () -> {
-                                // at most one backlog ahead, so that the slower side determines the result
+                                // Stay at most one backlog ahead, so that the slower side determines the result.
                                 if (ahead.get() < BACKLOG) {
                                     in.put(new byte[100]);
                                     ahead.incrementAndGet();
@@ -261,7 +262,7 @@ final class RecipeBenchmarks {
         }
     }
 
-    /** Measures the time from the moment when all members begin to enter until each of them is inside. */
+    /** Measures the time from when all members start to enter the barrier until each of them is inside. */
     static Measurement barrier(ClientKind kind, int port, String path, double seconds, int members) throws Exception {
         Histogram entered = new Histogram(3);
         long inAll = 0;
@@ -353,7 +354,7 @@ final class RecipeBenchmarks {
             long start = System.nanoTime();
             double rate;
             do {
-                // on a slow machine, no operation may complete in a window
+                // On a slow machine, a window can pass without any operation completing.
                 failIfEnded(running.poll((long) (seconds * 1e9), TimeUnit.NANOSECONDS));
                 rate = (counted.get() - before) / ((System.nanoTime() - start) / 1e9);
             } while (rate == 0 && System.nanoTime() - start < RecipeLibrary.LIMIT.toNanos());

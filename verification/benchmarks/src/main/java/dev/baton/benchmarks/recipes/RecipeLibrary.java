@@ -26,13 +26,13 @@ interface RecipeLibrary extends AutoCloseable {
         void close() throws Exception;
     }
 
-    /** A queue that keeps the order of its items. */
+    /** A FIFO queue. */
     interface Queue {
         void put(byte[] item) throws Exception;
 
         byte[] take() throws Exception;
 
-        /** Adds this number of items of 100 B. */
+        /** Adds the given number of 100 B items. */
         default void fill(int items) throws Exception {
             for (int i = 0; i < items; i++) {
                 put(new byte[100]);
@@ -59,7 +59,7 @@ interface RecipeLibrary extends AutoCloseable {
         void run() throws Exception;
     }
 
-    /** Starts a client and returns when it has a session. Apache's client has no recipes. */
+    /** Starts a client and waits until it has a session. Apache's client is not supported, since it has no recipes. */
     static RecipeLibrary connect(ClientKind kind, int port) throws Exception {
         BenchClient client = kind.connect(port);
         if (client instanceof BatonBenchClient baton) {

@@ -15,7 +15,7 @@ import java.util.Set;
  * Counts the requests of clients and the events from the server. The requests that open, keep alive and close sessions
  * do not count.
  *
- * @param writes requests that the server makes durable before it replies, with failed ones
+ * @param writes requests that the server makes durable before it replies, including failed ones
  * @param failedWrites writes whose reply was an error
  * @param reads all other requests: reads, syncs, and changes of watches
  * @param events watch events
@@ -59,7 +59,7 @@ record WireCount(long writes, long failedWrites, long reads, long events) {
         return new WireCount(writes, failed, reads, events);
     }
 
-    /** Returns the counts for each operation as cells of a table. */
+    /** Returns the per-operation counts as table cells. */
     String per(long operations) {
         return String.format(
                 Locale.ROOT,

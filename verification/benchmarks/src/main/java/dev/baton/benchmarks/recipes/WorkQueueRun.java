@@ -28,7 +28,7 @@ record WorkQueueRun(long items, long nanos, long transactions) {
                 open.add(0, library);
                 open.add(0, library.consumer(path, handled::release));
             }
-            workOff(queue, handled, consumers); // so that all consumers are running
+            workOff(queue, handled, consumers); // warm-up, so that all consumers are running
             long zxid = client.lastZxid();
             long start = System.nanoTime();
             int backlogs = 0;
@@ -36,7 +36,7 @@ record WorkQueueRun(long items, long nanos, long transactions) {
                 workOff(queue, handled, BACKLOG);
                 backlogs++;
             } while (System.nanoTime() - start < seconds * 1e9);
-            // Each backlog is put in one transaction.
+            // Subtract one transaction for putting each backlog.
             return new WorkQueueRun(
                     (long) backlogs * BACKLOG, System.nanoTime() - start, client.lastZxid() - zxid - backlogs);
         } finally {

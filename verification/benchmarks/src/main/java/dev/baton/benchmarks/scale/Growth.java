@@ -27,11 +27,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
- * Grows a server through some sizes, and prints a row of a table for each size. Watches and znodes grow in groups of
+ * Grows a server through a series of sizes, and prints a table row for each. Watches and znodes grow in groups of
  * {@link BenchNodes#GROUP_SIZE}.
  *
- * @param warmUp time under load before a measurement of CPU time
- * @param window length of a measurement of CPU time
+ * @param warmUp time under load before each CPU time measurement
+ * @param window length of each CPU time measurement
  */
 record Growth(ServerOptions options, Duration warmUp, Duration window, PrintWriter out) {
     static final String HEADER =
@@ -59,7 +59,8 @@ record Growth(ServerOptions options, Duration warmUp, Duration window, PrintWrit
                 TimeUnit.NANOSECONDS.sleep(warmUp.toNanos());
                 String time = format("CPU: %.1f %% of a core", server.cpuPercentDuring(window));
                 sessions.checkAlive();
-                // A probe of awaitServing that timed out leaves a session, so the server may have more.
+                // A probe from awaitServing that timed out leaves a session behind, so the server may have more than
+                // expected.
                 int open = Integer.parseInt(server.monitored("zk_global_sessions"));
                 if (open < size) {
                     throw new LoadFailedException("the server has " + open + " sessions, expected " + size);

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The command {@code scale}: measures the costs of Baton's server at several sizes. */
+/** The {@code scale} command: measures the resource use of Baton's server at several sizes. */
 @Command(
         name = "scale",
         mixinStandardHelpOptions = true,
@@ -61,13 +61,13 @@ public final class ScaleCommand implements Callable<Integer> {
     @Option(names = "--znodes", split = ",", description = "Numbers of znodes of 100 B, in whole thousands.")
     List<Integer> znodes = List.of(1_000_000, 3_000_000, 10_000_000);
 
-    @Option(names = "--observers", split = ",", description = "Numbers of observers beside three voters.")
+    @Option(names = "--observers", split = ",", description = "Numbers of observers, in addition to three voters.")
     List<Integer> observers = List.of(0, 5, 10);
 
-    @Option(names = "--seconds", description = "Length of a measurement of CPU time.")
+    @Option(names = "--seconds", description = "Length of each CPU time measurement, in seconds.")
     double seconds = 10;
 
-    @Option(names = "--warmup", description = "Seconds before each such measurement.")
+    @Option(names = "--warmup", description = "Seconds of warm-up before each CPU time measurement.")
     double warmUp = 10;
 
     @Option(names = "--jvm", description = "JVM options of the servers.")

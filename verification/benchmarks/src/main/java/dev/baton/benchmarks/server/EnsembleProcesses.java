@@ -38,7 +38,7 @@ public final class EnsembleProcesses implements Deployment {
     }
 
     /**
-     * Starts the members on empty data directories. They do not serve yet.
+     * Starts the members on empty data directories. Does not wait for them to serve.
      *
      * @param proxied whether the {@link #links()} between the members are proxies
      */
@@ -68,7 +68,7 @@ public final class EnsembleProcesses implements Deployment {
     }
 
     /**
-     * Configures three voters and some observers of Baton, and starts none of them. Each member has a separate loopback
+     * Configures three Baton voters and some observers, without starting them. Each member has a separate loopback
      * address, because all voters use the same {@code observerMasterPort}.
      *
      * @param observerMasters whether the followers serve the observers
@@ -86,7 +86,7 @@ public final class EnsembleProcesses implements Deployment {
         return new EnsembleProcesses(ServerKind.BATON, id -> lines, null);
     }
 
-    /** Starts configured members in the order of their numbers until {@code size} of them run. */
+    /** Starts configured members in id order until {@code size} of them are running. */
     public void growTo(int size, ServerOptions options) throws IOException {
         try {
             for (int id = members.size() + 1; id <= size; id++) {
@@ -126,7 +126,7 @@ public final class EnsembleProcesses implements Deployment {
     /**
      * Waits until all members reply to a request in a new session, and one of them reports that it leads.
      *
-     * @throws LoadFailedException if that takes too long, or if a process has ended
+     * @throws LoadFailedException if that takes too long, or if a process has exited
      */
     public void awaitServing(byte[] firstRequest) {
         members.forEach(member -> member.awaitServing(firstRequest));
@@ -144,7 +144,7 @@ public final class EnsembleProcesses implements Deployment {
         }
     }
 
-    /** Returns the number of the member that reports that it leads. */
+    /** Returns the id of the member that reports being the leader. */
     public int leader() {
         for (int id = 1; id <= members.size(); id++) {
             if (members.get(id - 1).mode().equals("leader")) {

@@ -23,7 +23,7 @@ public enum ServerKind {
         this.memberMainClass = memberMainClass;
     }
 
-    /** Returns the name in tables. */
+    /** Returns the name used in tables. */
     public String label() {
         return label;
     }

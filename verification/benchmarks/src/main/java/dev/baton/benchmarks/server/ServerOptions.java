@@ -11,7 +11,7 @@ import java.util.List;
  * @param classPath class path with both kinds of servers
  * @param earlierClassPath class path with the server of an earlier build; empty if there is none
  * @param adminServer whether the servers also answer admin commands over HTTP, as they do by default
- * @param likeScripts whether Java gets the options of the scripts with which operators start these servers
+ * @param likeScripts whether to use the JVM options from the servers' start scripts
  */
 public record ServerOptions(
         Path home,

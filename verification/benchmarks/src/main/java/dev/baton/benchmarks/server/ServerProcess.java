@@ -40,15 +40,15 @@ public final class ServerProcess implements Deployment {
         this.process = launch();
     }
 
-    /** Starts a server on an empty data directory. It does not serve yet. */
+    /** Starts a server on an empty data directory, without waiting for it to serve. */
     public static ServerProcess start(ServerKind kind, ServerOptions options) throws IOException {
         return start(kind, options, Ports.free(), 0, List.of("tickTime=2000"));
     }
 
     /**
-     * Starts a member of an ensemble on an empty data directory. It does not serve yet.
+     * Starts an ensemble member on an empty data directory, without waiting for it to serve.
      *
-     * @param id number of the member, or 0 for a standalone server
+     * @param id the member's id, or 0 for a standalone server
      * @param lines additional lines of its zoo.cfg, besides the directory and the client port
      */
     static ServerProcess start(ServerKind kind, ServerOptions options, int port, int id, List<String> lines)
@@ -141,7 +141,7 @@ public final class ServerProcess implements Deployment {
      *
      * @param firstRequest the frame of the request
      * @return the time since the start of the process
-     * @throws LoadFailedException if the process ends or does not serve in time
+     * @throws LoadFailedException if the process exits or does not serve in time
      */
     public Duration awaitServing(byte[] firstRequest) {
         int answerWithinMillis = PROBE_MILLIS_MIN;

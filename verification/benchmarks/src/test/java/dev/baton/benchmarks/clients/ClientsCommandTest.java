@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Runs each benchmark briefly with each client. The results must exist, whatever their values are. */
+/** Runs each benchmark briefly with each client, and checks only that it produces results. */
 @Tag("extended")
 class ClientsCommandTest {
     @TempDir

@@ -16,10 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Runs the whole comparison on real servers. The test checks that the results are plausible, but not that they are
- * good.
- */
+/** Runs the whole comparison on real servers, and checks that the results are plausible, not that they are good. */
 @Tag("extended")
 class ComparisonTest {
     private static final List<ServerKind> KINDS = List.of(ServerKind.BATON, ServerKind.APACHE);
@@ -28,7 +25,7 @@ class ComparisonTest {
     private static final Plan SMALL_ENSEMBLE =
             new Plan(4, 4, 1, 10, 5_000, Duration.ofMillis(50), Duration.ofMillis(150), 1, Duration.ZERO, 3, 1);
 
-    /** Each build runs one workload of each kind. {@code -Dbaton.full=true} runs all. */
+    /** Every build runs one workload of each kind; {@code -Dbaton.full=true} runs all of them. */
     private static final List<LoadWorkload> WORKLOADS = Boolean.getBoolean("baton.full")
             ? List.of(LoadWorkload.values())
             : List.of(LoadWorkload.MIX_90_10, LoadWorkload.SESSIONS, LoadWorkload.WATCH_FANOUT, LoadWorkload.LIST_10K);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that a server that fails never produces a result. */
+/** Tests that a failing server never produces a result. */
 class LoadRunTest {
     private static final ProcessProbe NO_METERS = () -> 0;
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Runs the benchmarks of both libraries briefly. The results must exist, whatever their values are. */
+/** Runs the benchmarks of both libraries briefly, and checks only that they produce results. */
 @Tag("extended")
 class RecipesCommandTest {
     /** The benchmarks that need no backlog and not too many sessions. */

@@ -38,7 +38,7 @@ class ScaleCommandTest {
                 .containsPattern("10,000 znodes" + memory + "start: ");
     }
 
-    /** The command itself fails if the server has fewer sessions. */
+    /** The command itself fails if the server has fewer sessions than expected. */
     @Test
     void aRowWithMoreSessionsThanConnectionsNamesBoth() {
         assertThat(run("--parts=SESSIONS", "--sessions=50,300", "--connections=50"))
