@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that japicmp compares the packages that the page about version numbers calls public. */
+/** Checks that japicmp compares the packages that the versioning policy declares public. */
 class PublicPackagesTest {
     private static final Path ROOT = Path.of("../..");
 
@@ -30,7 +30,7 @@ class PublicPackagesTest {
                 .isSubsetOf(promised());
     }
 
-    /** Returns the public packages of the page. */
+    /** Returns the packages that the versioning policy declares public. */
     static List<String> promised() throws IOException {
         return find("docs/reference/versions.md", "`(dev\\.baton\\.[a-z.]+)`");
     }

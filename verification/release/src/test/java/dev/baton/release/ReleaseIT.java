@@ -32,8 +32,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Releases the next version into an empty file repository with {@code .ci/release}, and uses it as a stranger does. */
-@EnabledOnOs(value = OS.LINUX, disabledReason = "not run: .ci/release needs the tools of Linux")
+/**
+ * Releases the next version into an empty file repository with {@code .ci/release}, and uses it as a new user would.
+ */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "not run: .ci/release needs Linux tools")
 class ReleaseIT {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final String ADDRESS = "https://example.org/owner/baton";
@@ -106,7 +108,7 @@ class ReleaseIT {
         }
     }
 
-    /** Gradle takes the highest version that any POM names. */
+    /** Gradle resolves a conflict to the highest version that any POM names, so no POM may mention Spring Boot 4. */
     @Test
     void theStarterForSpringBoot3BringsNoSpringBoot4() {
         assertThat(file("baton-spring-boot3-starter", ".pom"))
@@ -228,8 +230,8 @@ class ReleaseIT {
         Path project = folder.resolve("maven");
         int examples = projects.createForMaven(project);
         assertThat(project.resolve("first-lock/pom.xml")).content().doesNotContain("SNAPSHOT");
-        workspace.set("TESTCONTAINERS_RYUK_DISABLED", "true"); // or it tries to pull an image for minutes
-        workspace.set("TESTCONTAINERS_PULL_TIMEOUT", "1"); // within a container, it needs another image
+        workspace.set("TESTCONTAINERS_RYUK_DISABLED", "true"); // avoids minutes of trying to pull an image
+        workspace.set("TESTCONTAINERS_PULL_TIMEOUT", "1"); // inside a container, another image is needed
 
         var data = Files.createDirectory(folder.resolve("zookeeper")).toFile();
         ServerCnxnFactory apache = ServerCnxnFactory.createFactory(new InetSocketAddress("127.0.0.1", 0), 0);
@@ -237,8 +239,8 @@ class ReleaseIT {
             apache.startup(new ZooKeeperServer(data, data, 2000));
             String command = "mvn test -Dembedded=" + server.connectString()
                     + " -Dzookeeper=127.0.0.1:" + apache.getLocalPort()
-                    + " -DforkCount=0" // The tests run in the process of Maven, which saves two starts of a JVM.
-                    + " -Dbaton.test.baseImage=no-such-image:1"; // No container can start, even with an engine.
+                    + " -DforkCount=0" // Run the tests in Maven's process, which saves two JVM starts.
+                    + " -Dbaton.test.baseImage=no-such-image:1"; // Keeps any container from starting.
             assertThat(workspace.run(project, command).success())
                     .contains("Tests run: 4, Failures: 0, Errors: 0, Skipped: 0")
                     .contains("Tests run: " + (examples + 2) + ", Failures: 0, Errors: 0, Skipped: 2");

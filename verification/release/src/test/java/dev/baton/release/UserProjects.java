@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Creates the projects of a user from the blocks of the documentation. They name only the version of the BOM. */
+/** Creates user projects from the code blocks in the documentation. They specify only the version of the BOM. */
 final class UserProjects {
     private static final int EXAMPLES_MIN = 10;
     private static final Pattern BOM_VERSION = Pattern.compile("(baton-bom(?:</artifactId>\\s*<version>|:))[\\w.-]+");
@@ -71,7 +71,7 @@ final class UserProjects {
     }
 
     /**
-     * Copies the blocks of the page. The one with Spring Boot stays out, because its starter is built later.
+     * Copies the testing guide's code blocks. The Spring Boot one is left out, because its starter is built later.
      *
      * @return the number of tests that run everywhere
      */
@@ -95,7 +95,7 @@ final class UserProjects {
         return tests;
     }
 
-    /** Returns all dependencies that the page about tests names. */
+    /** Returns all dependencies that the testing guide lists. */
     private String testDependencies() throws IOException {
         return blocks(Files.readString(testsPage), "xml").stream()
                 .filter(block -> block.startsWith("<dependency>"))

@@ -19,10 +19,11 @@ import org.w3c.dom.Element;
 import org.w3c.dom.Node;
 
 /**
- * A folder in which tests run shell commands. There, {@code mvn} finds the release as if it were on Maven Central.
+ * A folder in which tests run shell commands, and in which {@code mvn} finds the release as if it were on Maven
+ * Central.
  *
- * <p>This Maven has the user's settings. Its local repository links to the content of the user's, except for Baton's
- * artifacts. So it downloads no library twice, and leaves no artifact of Baton behind.
+ * <p>This Maven uses the user's settings. Its local repository links to everything in the user's repository except
+ * Baton's artifacts, so it downloads no library twice and leaves no Baton artifact behind.
  */
 final class Workspace implements AutoCloseable {
     /** JVM options for a short-lived process. */
@@ -71,12 +72,12 @@ final class Workspace implements AutoCloseable {
         return folder.resolve("local-repository");
     }
 
-    /** Sets a variable for all later commands. */
+    /** Sets an environment variable for all later commands. */
     void set(String variable, String value) {
         environment.put(variable, value);
     }
 
-    /** Adds a shell script that hides the program of this name. */
+    /** Adds a shell script that shadows the program of this name. */
     void addProgram(String name, String script) throws IOException {
         Path file = Files.createDirectories(folder.resolve("bin")).resolve(name);
         Files.writeString(file, "#!/bin/sh\n" + script + "\n");
@@ -94,12 +95,15 @@ final class Workspace implements AutoCloseable {
         if (!process.waitFor(COMMAND_MINUTES_MAX, TimeUnit.MINUTES)) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
-            throw new AssertionError(command + " did not end: " + Files.readString(output));
+            throw new AssertionError(command + " did not finish: " + Files.readString(output));
         }
         return new Result(process.exitValue(), Files.readString(output));
     }
 
-    /** Adds the repository to a copy of the global settings. Its own mirror exempts it from a mirror of everything. */
+    /**
+     * Adds the release repository to a copy of the global settings, with a mirror of its own so that a catch-all mirror
+     * does not apply to it.
+     */
     private Path writeGlobalSettings(Path releases) throws Exception {
         File global = new File(System.getProperty("baton.test.globalSettings"));
         var parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();

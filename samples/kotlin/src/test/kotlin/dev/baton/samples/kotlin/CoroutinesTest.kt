@@ -85,7 +85,7 @@ class CoroutinesTest {
         assertEquals(LockState.RELEASED, cancelAfterTheGrant(Mutex.on(client, "/kept")) { it.awaitLock() }.state())
     }
 
-    /** The coroutine cannot continue between the grant and the cancellation, because its only thread is busy. */
+    /** Cancels the coroutine after the lock is granted but before it can resume, by keeping its only thread busy. */
     private fun cancelAfterTheGrant(mutex: Mutex, wait: suspend (CompletableFuture<LockHandle>) -> LockHandle) =
         runBlocking {
             val holder = mutex.acquire(limit)

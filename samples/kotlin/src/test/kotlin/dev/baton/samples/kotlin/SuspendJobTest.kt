@@ -120,7 +120,7 @@ class SuspendJobTest(@ConnectString servers: String) {
         reports.started.receive()
         val closed = job.closeAsync()
         val cleanUp = reports.started.receive()
-        val outcomes = List(20) { job.history().single().outcome() } // gives a premature end time to be recorded
+        val outcomes = List(20) { job.history().single().outcome() } // poll, to catch a premature end
         cleanUp.end.complete(Unit)
         closed.join()
 

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Runs the examples on a server, as the pages show them. It does not run those that wait for a long time or for an
- * operator: the barrier, the countdown latch and the roll-out.
+ * Runs the documentation's examples against a server, except those that wait for a long time or for an operator: the
+ * barrier, the countdown latch and the rollout.
  */
 @BatonTest
 @Timeout(180)

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the how-to pages show the code of this module, and that it is as short as they say. */
+/** Checks that the how-to pages show this module's code, and that it is as short as they claim. */
 class HowToPagesTest {
     private static final Path SOURCES = Path.of("src", "main", "java", "dev", "baton", "samples", "recipes");
     private static final Path PAGES = Path.of("..", "..", "docs", "how-to");

@@ -50,7 +50,7 @@ final class Customers implements AutoCloseable {
         return List.copyOf(failures);
     }
 
-    /** Waits for the last answers. */
+    /** Waits for the outstanding responses. */
     @Override
     public void close() throws InterruptedException {
         threads.shutdown();

@@ -22,7 +22,7 @@ import java.util.stream.StreamSupport;
 
 /** An instance of a service, in a separate process. */
 final class Instance implements AutoCloseable {
-    /** Long enough for a busy machine. */
+    /** A timeout that is long enough for a busy machine. */
     static final Duration PATIENCE = Duration.ofMinutes(4);
 
     private static final Pattern PORT = Pattern.compile("Tomcat started on port (\\d+)");
@@ -83,7 +83,7 @@ final class Instance implements AutoCloseable {
                 .until(() -> status.equals(get(path).json().path("status").asText()));
     }
 
-    /** Returns what the instance holds and runs. */
+    /** Returns the instance's report of what it holds and what it is running. */
     JsonNode state() {
         return get("/actuator/baton").json();
     }

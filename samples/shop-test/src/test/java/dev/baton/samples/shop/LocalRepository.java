@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A local Maven repository, as after {@code mvn install}: Baton's artifacts of this build, and links to everything else
- * in the user's repository. The user's repository does not change.
+ * A local Maven repository that looks as if {@code mvn install} had run: it has this build's Baton artifacts, and links
+ * to everything else in the user's repository, which is left unchanged.
  */
 final class LocalRepository implements AutoCloseable {
     private static final Pattern ARTIFACT =
@@ -27,7 +27,7 @@ final class LocalRepository implements AutoCloseable {
     /**
      * Creates the repository with Baton's jars on the class path.
      *
-     * @param checkout has the build files of the parent and the BOM
+     * @param checkout the checkout that contains the parent POM and the BOM
      */
     static LocalRepository create(Path folder, Path checkout) throws IOException {
         Path users = Path.of(System.getProperty("baton.test.repository"));

@@ -47,7 +47,7 @@ final class Shop implements AutoCloseable {
         }
     }
 
-    /** Copies the folder to another one, builds both services there with their tests, and starts everything. */
+    /** Copies the sample to a folder, builds and tests both services there, and starts everything. */
     static Shop start(Path folder) throws IOException, InterruptedException {
         Path copy = folder.resolve("shop");
         copy(CHECKOUT.resolve("samples/shop"), copy);

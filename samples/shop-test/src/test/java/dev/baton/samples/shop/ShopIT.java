@@ -60,22 +60,22 @@ class ShopIT {
         try (customers) {
             customers.awaitOrders(10);
 
-            // an instance shuts down gracefully and restarts
+            // An instance shuts down gracefully and restarts.
             inventory1.process().terminate();
             customers.awaitOrders(40);
             inventory1.start().awaitReady();
 
-            // the leader of the ensemble is killed
+            // The ensemble's leader is killed.
             TestMember member = shop.servers().leader();
             member.kill();
             customers.awaitOrders(20);
             member.restart();
 
-            // a new configuration is published
+            // A new configuration is published.
             shop.configure("inventory.picking-time", "5ms");
             customers.awaitOrders(20);
 
-            // the instance that records the shipments pauses, and resumes after another has become the leader
+            // The instance that records the shipments pauses, and resumes after another has become the leader.
             leader.process().pause();
             await("another leader").atMost(Instance.PATIENCE).until(other::leads);
             customers.awaitOrders(10);
@@ -84,7 +84,7 @@ class ShopIT {
         }
         accepted.addAll(noFailures(customers));
 
-        // the instance that records the shipments is killed
+        // The instance that records the shipments is killed.
         Customers next = new Customers(leader);
         try (next) {
             next.awaitOrders(10);

@@ -75,7 +75,7 @@ class PriceServiceTest {
         }
     }
 
-    /** Returns the result of the change that the first leader began and finished too late. */
+    /** Returns the result of the change that the first leader started before its pause and finished too late. */
     private CompletableFuture<Boolean> pauseDuringAChange(
             BiFunction<LeaderLatch, PriceTable, PriceService> version,
             TestEnsemble servers,

@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SideBySideTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** How long a snippet gets to do what it must not do. */
+    /** How long to watch a snippet to make sure that it stays blocked. */
     private static final Duration QUIET = Duration.ofMillis(300);
 
     enum Library {
@@ -60,7 +60,10 @@ class SideBySideTest {
         }
     }
 
-    /** Makes all paths awkward, so that the libraries would not meet if one of them encoded or decoded a name. */
+    /**
+     * A namespace with special characters, so that the libraries would use different paths if either of them encoded or
+     * decoded names.
+     */
     private final String namespace = UUID.randomUUID() + "/Köln #7/订单|a%2Fb";
 
     private final List<Instance> instances = new ArrayList<>();
@@ -379,7 +382,7 @@ class SideBySideTest {
             shutdown.complete(true);
         }
 
-        /** Lets the snippet run to its end, and returns its calls. */
+        /** Lets the snippet run to completion, and returns its calls. */
         List<String> finish() throws Exception {
             shutDown();
             run.get();

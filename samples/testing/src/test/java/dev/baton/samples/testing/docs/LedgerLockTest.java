@@ -10,7 +10,7 @@ import dev.baton.testing.TestEnsemble;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Runs the test in the README of the project. */
+/** Runs the test shown in the project's README. */
 @BatonTest
 class LedgerLockTest {
     @Test
