@@ -164,7 +164,7 @@ final class ConfigCheck {
                         Finding.skipped("data", "The files are about to be replaced by a snapshot from the leader."));
                 return;
             }
-            check.refusedSnapshots()
+            check.rejectedSnapshots()
                     .forEach(snapshot -> findings.add(Finding.warn(
                             "data", snapshot + " is corrupt. The server will fall back to an older snapshot.")));
             // A missing directory already has a finding of its own.
