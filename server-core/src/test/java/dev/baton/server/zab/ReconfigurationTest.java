@@ -231,6 +231,24 @@ class ReconfigurationTest {
         assertThat(probe.take()).contains("connect 5");
     }
 
+    /**
+     * Members 1 and 4 are a quorum of the new list only. If member 4 saw the vote, it would lead and wait for member 1
+     * until {@code initLimit}, and would ignore member 2 meanwhile.
+     */
+    @Test
+    void anApacheMemberSeesNoVoteUntilAQuorumOfBothListsIsLooking() {
+        ZabProbe probe = restartedWith("1,2,4/");
+
+        apacheMemberStands(probe, 4, "1,2,4/");
+        assertThat(probe.take())
+                .filteredOn(output -> output.startsWith("to 4:"))
+                .isNotEmpty()
+                .allMatch(output -> output.contains("LOOKING none"));
+
+        apacheMemberStands(probe, 2, "1,2,4/");
+        assertThat(probe.take()).anyMatch(output -> output.startsWith("to 4:") && output.contains("LOOKING 4("));
+    }
+
     /** The new members 4 and 5 were lost during the change, so the operator returns to the previous list. */
     @Test
     void forcingTheActiveListDropsAPendingOne() {

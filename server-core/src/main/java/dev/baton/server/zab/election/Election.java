@@ -56,7 +56,7 @@ public final class Election {
     private final ReceivedVotes settled = new ReceivedVotes();
     private final SortedSet<Long> reachable = new TreeSet<>();
 
-    /** The last notification of each voter since this member began its round, whether or not it was counted. */
+    /** The last notification of each connected voter, whatever its round and whether or not it was counted. */
     private final ReceivedVotes latest = new ReceivedVotes();
 
     /** Voters whose last vote is not counted yet because its candidate {@linkplain #lacksSupport lacks support}. */
@@ -296,7 +296,7 @@ public final class Election {
         finalizeAt = NEVER;
         looking.clear();
         settled.clear();
-        latest.clear();
+
         deferred.clear();
         resendIntervalNanos = settings.notifyMinNanos();
         resendAt = nowNanos + resendIntervalNanos;
@@ -387,6 +387,7 @@ public final class Election {
     /** Handles a closed election connection. */
     public void onUnreachable(long nowNanos, long peer) {
         reachable.remove(peer);
+        latest.remove(peer);
         if (isUndecided()) {
             // The lost peer may be the last one whose vote this member was waiting for.
             reconsider(nowNanos);
@@ -416,8 +417,7 @@ public final class Election {
         }
         if (quorum.isVoter(from)) {
             heardAt.put(from, nowNanos);
-            latest.put(from, notification);
-            deferred.remove(from);
+
             dataHeard |= notification.vote().zxid() > Zxid.NONE
                     || notification.vote().peerEpoch() > 0;
         }
@@ -425,6 +425,10 @@ public final class Election {
         histories.onNotification(from, notification);
         boolean newLoss = !knownLosses.containsAll(histories.votersWithLostData());
         boolean wasHidden = hidesVote();
+        if (quorum.isVoter(from)) {
+            latest.put(from, notification);
+            deferred.remove(from);
+        }
         countVote(nowNanos, from, notification);
         retryDeferredVotes(nowNanos);
         if (wasHidden && !hidesVote()) {
@@ -565,10 +569,10 @@ public final class Election {
                         .isQuorum(voter -> config.isVoter(voter) && (voter == self || accepts(voter, candidate)));
     }
 
-    /** Returns whether a reachable voter has voted for the candidate, or has it as a voter in its file. */
+    /** Returns whether a connected voter has voted for the candidate, or has it as a voter in its file. */
     private boolean accepts(long voter, long candidate) {
         Notification last = latest.of(voter);
-        if (last == null || !reachable.contains(voter)) {
+        if (last == null) {
             return false;
         }
         EnsembleConfig file = Notification.parseConfig(last.config());
@@ -764,15 +768,30 @@ public final class Election {
     }
 
     /**
-     * Returns whether this member hides its vote from Apache ZooKeeper members, because it has lost data and not all
-     * voters are present. Such a member would count the vote, wait for this member until {@code initLimit}, and
-     * meanwhile ignore the voter that has the data.
+     * Returns whether this member hides its vote from Apache ZooKeeper members, because it needs more voters than they
+     * do, and some of those are missing. Such a member would count the vote, wait for this member until
+     * {@code initLimit}, and meanwhile ignore the missing voter when it arrives.
      */
     private boolean hidesVote() {
-        return isUndecided()
-                && histories.hasLostData(self)
+        return isUndecided() && (awaitsAllVoters() || awaitsBothLists());
+    }
+
+    /** Returns whether this member has lost data, and some voter, which may have that data, has not voted yet. */
+    private boolean awaitsAllVoters() {
+        return histories.hasLostData(self)
                 && !histories.isForced()
                 && !histories.includeAllVoters(voter -> voter == self || looking.of(voter) != null);
+    }
+
+    /** Returns whether the member lists differ, and the voters in this election are not a quorum of both. */
+    private boolean awaitsBothLists() {
+        return trustsLeadersMembership && quorum instanceof JointQuorum && !quorum.isQuorum(this::isTakingPart);
+    }
+
+    /** Returns whether a voter is looking for a leader, or has already settled on this member's proposal. */
+    private boolean isTakingPart(long voter) {
+        Notification last = latest.of(voter);
+        return voter == self || last != null && (last.state() == PeerState.LOOKING || agrees(voter));
     }
 
     /**

@@ -20,6 +20,10 @@ final class ReceivedVotes {
         latest.put(voter, notification);
     }
 
+    void remove(long voter) {
+        latest.remove(voter);
+    }
+
     /** Stores a notification only if there already is one from the same voter. */
     void replace(long voter, Notification notification) {
         latest.replace(voter, notification);
