@@ -148,8 +148,8 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
 
     /**
      * Returns a view of this client with a different root. All paths in requests, results, events and errors are
-     * relative to that root. If the root does not exist, the first create makes it a container znode. Closing the view
-     * has no effect.
+     * relative to that root. If the root does not exist, the first create operation creates it as a container znode.
+     * Closing the view has no effect.
      *
      * @param path the new root, relative to the root of this client
      */
@@ -448,9 +448,9 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * have expired the session. Returns zero if there is no session or if the leader may already have expired it.
      *
      * <p>Recipes renew the lease while they hold or wait for something. Otherwise only the application's own writes
-     * extend it, so a client that only reads sees its lease run out even though its session stays alive. Behind an
-     * observer master in an Apache ZooKeeper ensemble the result can be too large; see
-     * {@code docs/explanations/sessions-and-leases.md}.
+     * extend it, so a client that only reads sees its lease run out even though its session stays alive. If the client
+     * is connected to an Apache ZooKeeper observer that follows an observer master, the result can be an overestimate;
+     * see {@code docs/explanations/sessions-and-leases.md}.
      */
     public Duration remainingLease() {
         return Duration.ofNanos(Math.max(0, leaseExpiryNanos() - System.nanoTime()));
@@ -533,7 +533,7 @@ public final class BatonClient extends BlockingOperations implements AutoCloseab
      * elapses. If it reaches no server, the session and its ephemeral znodes remain until the session expires.
      *
      * <p>The returned future never fails. It completes after the futures of all requests and, unless a callback blocks,
-     * at the latest shortly after twice the close timeout. Calling this method on a view has no effect.
+     * within about twice the close timeout. Calling this method on a view has no effect.
      */
     public CompletableFuture<Void> closeAsync() {
         if (owner != this) {

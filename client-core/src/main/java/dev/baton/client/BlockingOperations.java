@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 abstract sealed class BlockingOperations permits BatonClient {
     /**
-     * How long a call must have waited for the watchers before it reports the callback thread as blocked. A shorter
+     * The minimum time a call must have waited for watchers before it reports the callback thread as blocked. A shorter
      * wait proves nothing: the request may have used up most of the timeout while the callback thread is merely busy.
      */
     private static final long BLOCKED_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
@@ -272,7 +272,8 @@ abstract sealed class BlockingOperations permits BatonClient {
             awaitEvents(deadlineNanos);
             throw thrown(e.getCause());
         } catch (InterruptedException e) {
-            // Cancelling tells the request that nobody will receive its result, such as the handle of a watch.
+            // Cancellation tells the request that nobody will receive its result, so it can clean up (remove a watch,
+            // say).
             if (future.cancel(false) || future.isCompletedExceptionally()) {
                 throw e;
             }
@@ -297,7 +298,7 @@ abstract sealed class BlockingOperations permits BatonClient {
             delivered.get(waitNanos, TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             if (waitNanos >= BLOCKED_NANOS_MIN) {
-                delivered.cancel(false); // later calls will not wait for this callback
+                delivered.cancel(false); // mark the callback as blocked, so that later calls do not wait for it
             }
             delivered.complete(null);
         } catch (ExecutionException e) {

@@ -1,6 +1,6 @@
 package dev.baton.client;
 
-/** The kind of code that uses a client view, which determines the thread on which its futures complete. */
+/** Identifies who is calling a client view, which determines the thread on which its futures complete. */
 enum Caller {
     /** User code. Futures complete on the callback thread. */
     USER,

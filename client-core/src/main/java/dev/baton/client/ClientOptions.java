@@ -112,8 +112,8 @@ public final class ClientOptions {
 
     /**
      * Sets the maximum number of requests in flight, that is, awaiting a reply. The default is 8192. Requests from
-     * recipes and caches are counted separately. A higher value also raises their limit, but a lower one does not
-     * reduce it, because they send several requests together.
+     * recipes and caches are counted separately. A value above the default raises their limit too, but a lower value
+     * does not reduce it, because they send requests in bursts.
      */
     public ClientOptions withMaxInFlight(int maxInFlight) {
         Arguments.between("maxInFlight", maxInFlight, 1, 1 << 20);
@@ -337,7 +337,7 @@ public final class ClientOptions {
                 + values.auth + "]";
     }
 
-    /** The option values. Never modified once they belong to an instance of the enclosing class. */
+    /** Holds the option values. Must not be modified after being passed to the options constructor. */
     private static final class Values {
         ConnectString connect;
         String connectText;

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 
 /**
  * Closes a client in an order that is safe for lock holders. Closing the session hands its locks to other clients, so
- * the lease is withdrawn first, then the recipes stop their work, and only then is the session closed. Thread-safe.
+ * the lease is revoked first, then the recipes stop their work, and only then is the session closed. Thread-safe.
  */
 final class CloseSequence {
     private static final Logger LOG = SafeLogger.of(CloseSequence.class);
@@ -90,9 +90,9 @@ final class CloseSequence {
     private void stopWaiting(CompletableFuture<Void> stopped) {
         if (stopped.complete(null)) {
             LOG.warn(
-                    "closing session 0x{} although a recipe's task, listener or cleanup has not finished within {} ms."
-                            + " Work under a lock can overlap with the next holder. Make it react to interrupts, or"
-                            + " raise the close timeout",
+                    "closing session 0x{} although a recipe's task, listener or cleanup has not finished"
+                            + " within {} ms. Work under a lock can overlap with the next holder. Make the task"
+                            + " respond to interrupts, or raise the close timeout",
                     Long.toHexString(driver.sessionId()),
                     timeout.toMillis());
         }

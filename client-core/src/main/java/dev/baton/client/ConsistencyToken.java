@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 
 /**
  * A position in the ensemble's history, for read-your-writes consistency across processes. One process passes the token
- * to another, for example in a header. Reading with {@link #readAtLeast} there returns data at least as recent as what
- * the first process had seen.
+ * to another, for example in a header. The receiver then calls {@link #readAtLeast} to read data that is at least as
+ * recent as what the sender had seen.
  *
  * @param zxid the last transaction that the process has seen
  */

@@ -29,7 +29,7 @@ public final class CreateOptions {
         this.values = values;
     }
 
-    /** The option values. Never modified once they belong to an instance of the enclosing class. */
+    /** Holds the option values. Must not be modified after being passed to the options constructor. */
     private static final class Values {
         private CreateMode mode = CreateMode.PERSISTENT;
         private @Nullable List<Acl> acl;

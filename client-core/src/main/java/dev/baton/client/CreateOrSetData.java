@@ -16,7 +16,7 @@ final class CreateOrSetData {
     private final CompletableFuture<CreateResult> done = new CompletableFuture<>();
     private int rounds;
 
-    /** @param creation how to create the znode if it does not exist */
+    /** @param creation the options for creating the znode if it does not exist */
     CreateOrSetData(BatonClient client, String path, byte @Nullable [] data, CreateOptions creation) {
         this.client = client;
         this.path = path;

@@ -14,7 +14,7 @@ public final class DeleteOptions {
 
     private final Values values;
 
-    /** The option values. Never modified once they belong to an instance of the enclosing class. */
+    /** Holds the option values. Must not be modified after being passed to the options constructor. */
     private static final class Values {
         private int version = BatonClient.ANY_VERSION;
         private boolean children;

@@ -48,7 +48,8 @@ public final class DnsSrvHostProvider implements HostProvider {
      * @throws IllegalStateException if the lookup fails, in which case the client keeps its previous list
      */
     @Override
-    @SuppressWarnings("BanJNDI") // this uses only the DNS provider, which returns text and no objects
+    // only the JNDI DNS provider is used, which returns text and never deserializes objects
+    @SuppressWarnings("BanJNDI")
     public List<ServerAddress> servers() {
         Hashtable<String, String> environment = new Hashtable<>();
         environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
@@ -69,7 +70,7 @@ public final class DnsSrvHostProvider implements HostProvider {
         List<ServerAddress> found = new ArrayList<>();
         Attribute records = attributes.get(SRV);
         for (int i = 0; records != null && i < records.size(); i++) {
-            // "priority weight port target."
+            // An SRV record has the form "priority weight port target."
             String[] fields = records.get(i).toString().split(" ");
             String target = fields[TARGET_FIELD];
             String host = target.endsWith(".") ? target.substring(0, target.length() - 1) : target;

@@ -55,7 +55,7 @@ final class DriverConfigFactory {
                 options.callbackExecutor());
     }
 
-    /** Converts the servers to the values that the state machine uses. */
+    /** Converts server addresses to the state machine's {@code HostPort} values, optionally shuffling them. */
     static List<HostPort> hosts(List<ServerAddress> servers, boolean shuffled) {
         List<HostPort> hosts = new ArrayList<>();
         for (ServerAddress server : servers) {

@@ -18,7 +18,8 @@ final class InterruptibleCall<T extends @Nullable Object> {
     }
 
     T run() throws Exception {
-        // Enter before reading the flag. stop() does the opposite, so a task either does not start or is interrupted.
+        // Register the thread before checking the stop flag. stop() uses the opposite order, so a stopped task either
+        // never starts or is interrupted.
         thread.enter();
         try {
             if (stopped) {
@@ -27,7 +28,7 @@ final class InterruptibleCall<T extends @Nullable Object> {
             return code.call();
         } finally {
             thread.leave();
-            Thread.interrupted(); // the task may have set the flag itself
+            Thread.interrupted(); // clear the interrupt flag, which the task itself may have set
         }
     }
 

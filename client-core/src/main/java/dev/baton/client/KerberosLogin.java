@@ -28,7 +28,7 @@ final class KerberosLogin implements SaslOptions.Mechanism {
     private static final String MECHANISM = "GSSAPI";
     private static final String KERBEROS_5 = "1.2.840.113554.1.2.2";
 
-    /** A ticket is used until only {@code 1 / REST_DIVISOR} of its lifetime remains. */
+    /** A Kerberos ticket is reused until only {@code 1 / REST_DIVISOR} of its lifetime remains. */
     private static final int REST_DIVISOR = 5;
 
     private final Configuration configuration;

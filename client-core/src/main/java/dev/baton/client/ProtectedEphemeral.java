@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 
 /**
- * Deletes a protected ephemeral znode whose name the caller never learned. Nobody else could delete it, so it would
- * block a lock or an election for the rest of the session.
+ * Deletes a protected ephemeral znode whose name the caller never learned. Left in place, it would block a lock or an
+ * election for the rest of the session.
  */
 final class ProtectedEphemeral {
     private static final Logger LOG = SafeLogger.of(ProtectedEphemeral.class);
@@ -34,7 +34,10 @@ final class ProtectedEphemeral {
         this.prefix = RequestSender.protectedPrefix(Objects.requireNonNull(options.protectedId()));
     }
 
-    /** Returns the caller's future. Cancelling it leaves {@code create} running, so that its outcome is still known. */
+    /**
+     * Returns the future to hand to the caller. Cancelling it leaves {@code create} running, so that the client still
+     * learns the outcome.
+     */
     CompletableFuture<CreateResult> guard(CompletableFuture<CreateResult> create) {
         CompletableFuture<CreateResult> result = new CompletableFuture<>();
         create.whenComplete((created, error) -> {

@@ -53,7 +53,7 @@ public final class RecipeContext {
     @FunctionalInterface
     @Incubating
     public interface Timer {
-        /** A timer with nothing to cancel, useful as the initial value of a field. */
+        /** A no-op timer, useful as the initial value of a field. */
         Timer NONE = () -> {};
 
         /**
@@ -69,7 +69,7 @@ public final class RecipeContext {
     private final BooleanSupplier onLoop;
     private final Executor callbackThread;
 
-    /** Whether the recipe is used by another recipe, so that its results stay on the loop. */
+    /** Whether this recipe is nested in another recipe, in which case its futures complete on the event loop. */
     private final boolean nested;
 
     private RecipeContext(
@@ -154,14 +154,14 @@ public final class RecipeContext {
 
     /**
      * Submits a task to the event loop. If the caller is on the loop, the task runs only after this method has
-     * returned. Tasks stay in order with the calling thread's other tasks and requests, and still run after the client
-     * is closed.
+     * returned. Tasks and requests from the same thread run in submission order. Tasks run even after the client is
+     * closed.
      */
     public void execute(Runnable task) {
         loop.execute(task);
     }
 
-    /** Runs a task immediately if the caller is on the event loop, and like {@link #execute} otherwise. */
+    /** Runs a task immediately if called on the event loop; otherwise submits it with {@link #execute}. */
     public void runOnLoop(Runnable task) {
         if (onLoop.getAsBoolean()) {
             task.run();
@@ -221,7 +221,7 @@ public final class RecipeContext {
         });
         due.thenRun(listener::close);
         if (client().state() == ConnectionState.CLOSED) {
-            timer.cancel(); // the listener receives only future changes
+            timer.cancel(); // already closed: the state listener will never fire, so cancel the timer here
         }
         return timer;
     }
@@ -327,8 +327,9 @@ public final class RecipeContext {
     }
 
     /**
-     * Makes a call that waits for other clients, and blocks until it completes. An interrupt cancels the call. If the
-     * call has already succeeded by then, this method returns its result and leaves the interrupt flag set.
+     * Starts a call that may wait for other clients, such as a lock acquisition, and blocks until it completes. An
+     * interrupt cancels the call. If the call has already succeeded by then, this method returns its result and leaves
+     * the interrupt flag set.
      *
      * @throws InterruptedException if the thread is interrupted; if it was interrupted on entry, the call is not made
      */
@@ -434,7 +435,10 @@ public final class RecipeContext {
         return result;
     }
 
-    /** Runs a task on a worker thread, and logs any exception it throws. A task that blocks delays no other. */
+    /**
+     * Runs a task on a worker thread, and logs any exception it throws. The task may block without delaying other
+     * tasks.
+     */
     public void runOffLoop(Runnable task) {
         BackgroundThreads.background(application, task);
     }
@@ -487,10 +491,10 @@ public final class RecipeContext {
     }
 
     /**
-     * Makes the client's server catch up with the current leader, so that later reads include all earlier commits. Use
+     * Makes the connected server catch up with the current leader, so that later reads include all earlier commits. Use
      * it instead of {@code sync} wherever a recipe acts on what it reads: a deposed leader of Apache ZooKeeper answers
-     * a {@code sync} from its outdated state. The request costs a write, changes nothing, needs no permissions, and is
-     * retried like a read.
+     * a {@code sync} from its outdated state. The request is as expensive as a write, but it changes nothing, needs no
+     * permissions, and is retried like a read.
      *
      * @param path the znode that the caller is about to read, for error messages
      */
@@ -527,7 +531,8 @@ public final class RecipeContext {
 
     /**
      * Keeps a closing client's session open, for up to the close timeout, while user code runs under one of its locks
-     * or a recipe finishes other work, such as undoing a cancelled call. Call it before closing starts.
+     * or a recipe finishes other work, such as undoing a cancelled call. Must be called before the client starts
+     * closing.
      */
     public void delayCloseUntil(CompletableFuture<?> workStopped) {
         if (client != null) {

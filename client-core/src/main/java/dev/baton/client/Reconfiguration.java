@@ -62,7 +62,10 @@ public final class Reconfiguration {
         return new Reconfiguration(List.of(), List.of(), members, ANY_VERSION);
     }
 
-    /** Also removes members in the same change, for example the member that a new one replaces. */
+    /**
+     * Returns a copy of this change that also removes the given members, for example to replace one member with
+     * another.
+     */
     public Reconfiguration withLeaving(String... serverNumbers) {
         if (members != null) {
             throw new IllegalArgumentException("withLeaving cannot be combined with a full list of members");

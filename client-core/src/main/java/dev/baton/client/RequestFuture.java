@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The future of one request. It completes on the callback thread if user code can be attached to it, and on the event
- * loop otherwise.
+ * The future of one request. It completes on the callback thread if it is exposed to user code, and on the event loop
+ * otherwise.
  */
 final class RequestFuture<T> extends CompletableFuture<T> implements Completion {
     private static final Logger LOG = SafeLogger.of(RequestFuture.class);

@@ -40,8 +40,8 @@ final class RequestSender implements ParentCreator.Requests {
     private final SessionDriver driver;
     private final Chroot chroot;
     /**
-     * The namespace below the session's chroot. The session does not know it, so watchers are wrapped to strip it from
-     * event paths.
+     * The namespace, relative to the session's chroot. The session is unaware of it, so watchers are wrapped to strip
+     * it from event paths.
      */
     private final Chroot namespace;
 
@@ -51,7 +51,7 @@ final class RequestSender implements ParentCreator.Requests {
     private final Caller caller;
     private final BooleanSupplier abandoned;
 
-    /** Whether the root of the namespace exists. All senders of the namespace share this. */
+    /** Whether the namespace root is known to exist. Shared by all senders for the namespace. */
     private final AtomicBoolean namespaceMade;
 
     /** Creates a sender for the user's requests. */
@@ -107,13 +107,13 @@ final class RequestSender implements ParentCreator.Requests {
         return namespace.prefix();
     }
 
-    /** Sends a request for a path. */
+    /** Sends a request that operates on a path. */
     <T> CompletableFuture<T> call(String path, Function<String, OpRequest> request, RequestFuture.Answer<T> answer) {
 
         return call(path, request, null, answer);
     }
 
-    /** Sends a request for a path that adds or removes a watch. */
+    /** Sends a request that operates on a path and adds or removes a watch. */
     <T> CompletableFuture<T> call(
             String path,
             Function<String, OpRequest> request,
@@ -171,7 +171,7 @@ final class RequestSender implements ParentCreator.Requests {
         return watcher == null ? null : WatchUpdate.register(kind, scoped(watcher));
     }
 
-    /** Returns the watcher in the form in which it is registered with the session. */
+    /** Wraps a watcher so that it receives event paths relative to the namespace. */
     Watcher scoped(Watcher watcher) {
         return new ScopedWatcher(watcher, System.identityHashCode(watcher), namespace, caller == Caller.LIBRARY);
     }
@@ -210,7 +210,7 @@ final class RequestSender implements ParentCreator.Requests {
         return given;
     }
 
-    /** If the first create finds the namespace root missing, creates the root and retries. */
+    /** Creates a znode in the namespace. If the namespace root turns out to be missing, creates it and retries. */
     private CompletableFuture<CreateResult> createdInNamespace(
             CompletableFuture<CreateResult> first, String target, byte @Nullable [] data, CreateOptions options) {
         CompletableFuture<CreateResult> result = new CompletableFuture<>();

@@ -22,7 +22,7 @@ import javax.security.sasl.SaslException;
  * {@code AUTH_FAILED}.
  */
 public final class SaslOptions {
-    /** The service name of all servers. */
+    /** The SASL service name, which is the same for all servers. */
     static final String PROTOCOL = "zookeeper";
 
     /** The server name for DIGEST-MD5. Apache ZooKeeper servers use the same name on every host. */

@@ -29,7 +29,7 @@ public final class TlsOptions {
 
     private final Values values;
 
-    /** The option values. Never modified once they belong to an instance of the enclosing class. */
+    /** Holds the option values. Must not be modified after being passed to the options constructor. */
     private static final class Values {
         private @Nullable Supplier<SSLContext> contexts;
         private @Nullable KeyFiles key;
@@ -115,7 +115,7 @@ public final class TlsOptions {
 
     /** Sets the allowed cipher suites by their JDK names, not OpenSSL's. If not set, the JDK's defaults apply. */
     public TlsOptions withCiphers(List<String> names) {
-        // Check only the form, because the supported suites depend on the provider of the SSLContext.
+        // Validate only the format, because the supported suites depend on the provider of the SSLContext.
         return with(v -> v.ciphers = Arguments.matching(
                 "cipher suite", names, "(TLS|SSL)_\\w+", "a standard name such as TLS_AES_128_GCM_SHA256"));
     }

@@ -11,7 +11,7 @@ import java.util.List;
  */
 public record TransactionResult(List<OpResult> results, long zxid) {
     /**
-     * Returns the znode that an operation created. ZooKeeper 3.6 and early 3.7 and 3.8 releases send no stat for it;
+     * Returns the znode that an operation created. ZooKeeper 3.6 and early 3.7 and 3.8 releases do not return its stat;
      * the client then derives the stat from the transaction, with {@code ctime} and {@code mtime} set to 0.
      *
      * @param index the zero-based position of the operation in the transaction

@@ -62,8 +62,8 @@ public final class NearCache implements AutoCloseable {
     private final AtomicBoolean asking = new AtomicBoolean();
 
     /**
-     * The cache's current epoch, and whether it is receiving events. An entry is valid only if it was read in the
-     * current epoch and the cache is live.
+     * The cache's current epoch, and whether it is receiving watch events (live). An entry is valid only if it was read
+     * in the current epoch and the cache is live.
      */
     private record Trust(long epoch, boolean live) {}
 
@@ -86,7 +86,7 @@ public final class NearCache implements AutoCloseable {
 
         <T> T await(String path, CompletableFuture<T> future);
 
-        /** Returns a future for the user, whose code must not run on the event loop. */
+        /** Returns a future that is safe to hand to user code, which must not run on the event loop. */
         <T> CompletableFuture<T> forUser(CompletableFuture<T> result);
 
         /** Runs a task after a delay. */
@@ -142,7 +142,8 @@ public final class NearCache implements AutoCloseable {
     }
 
     /**
-     * Creates the store. These settings determine which classes it loads, and the native-image metadata must list them.
+     * Creates the backing Caffeine cache. Its settings determine which classes Caffeine loads, and the native-image
+     * metadata must list those.
      */
     static Cache<String, Entry> emptyStore(long bytesMax) {
         return Caffeine.newBuilder()
@@ -363,7 +364,7 @@ public final class NearCache implements AutoCloseable {
 
         @Override
         public <T> T await(String path, CompletableFuture<T> future) {
-            // A cache hit does not block, so it is returned even to a callback or an interrupted thread.
+            // A cache hit does not block, so return it even on the callback thread or an interrupted thread.
             return future.isDone() && !future.isCompletedExceptionally()
                     ? future.join()
                     : context.awaitRead("getData", path, () -> future);

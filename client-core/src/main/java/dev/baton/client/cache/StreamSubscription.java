@@ -28,7 +28,7 @@ final class StreamSubscription implements Flow.Subscription, TreeMirrorDriver.Li
     private final String root;
     private final Executor executor;
 
-    /** A future, because the subscriber can cancel before the driver has returned the registration. */
+    /** This is a future because the subscriber may cancel before the driver has returned the registration. */
     private final CompletableFuture<ListenerRegistration> registration = new CompletableFuture<>();
 
     // guarded by this
@@ -57,7 +57,7 @@ final class StreamSubscription implements Flow.Subscription, TreeMirrorDriver.Li
     @Override
     public void begin(List<StreamItem> state) {
         synchronized (this) {
-            capacity += state.size(); // the initial state is in memory anyway, so none of it is dropped
+            capacity += state.size(); // the initial state is already in memory, so grow the buffer to fit it
             state.forEach(this::add);
         }
         deliverSoon();
@@ -96,8 +96,8 @@ final class StreamSubscription implements Flow.Subscription, TreeMirrorDriver.Li
     }
 
     /**
-     * Returns the zxid after which the gap starts if this item is dropped: the last transaction that the subscriber
-     * receives completely.
+     * Returns the zxid of the last transaction that the subscriber receives in full if this item is dropped. The gap
+     * starts after it.
      */
     private static long lastZxidBefore(StreamItem item, long otherwise) {
         if (item instanceof Change change && change.zxid() > 0) {
@@ -167,7 +167,9 @@ final class StreamSubscription implements Flow.Subscription, TreeMirrorDriver.Li
         }
     }
 
-    /** Returns the next call to the subscriber, which must run without the lock, or null if there is none. */
+    /**
+     * Returns the next signal to deliver to the subscriber, or null if there is none. Run it without holding the lock.
+     */
     private synchronized @Nullable Runnable nextSignal() {
         if (!hasSignal()) {
             delivering = false;

@@ -178,7 +178,7 @@ public final class TreeCache implements AutoCloseable {
 
             @Override
             public void ended() {
-                // the listener is not called again
+                // nothing to do: listeners are not notified when the cache closes
             }
         });
     }

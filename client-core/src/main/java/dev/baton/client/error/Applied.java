@@ -3,8 +3,9 @@ package dev.baton.client.error;
 /** Indicates whether a failed request changed any data. */
 public enum Applied {
     /**
-     * The request changed nothing. Failed reads always have this value. A call that works in several transactions, such
-     * as a recursive delete or a queue's {@code putAll}, keeps the changes of the transactions before the failed one.
+     * The request changed nothing. This is always the case for a failed read. A call that spans several transactions,
+     * such as a recursive delete or a queue's {@code putAll}, does not roll back the transactions that had already
+     * committed.
      */
     NO,
     /**

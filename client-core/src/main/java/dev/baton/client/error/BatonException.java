@@ -43,8 +43,8 @@ public abstract sealed class BatonException extends RuntimeException
     }
 
     /**
-     * Returns whether retrying the same request can succeed without any other change. If {@link #applied()} is
-     * {@code UNKNOWN}, a retry may apply the request twice.
+     * Returns whether the request may succeed if it is simply retried. If {@link #applied()} is {@code UNKNOWN}, a
+     * retry may apply the request twice.
      */
     public abstract boolean retryable();
 
@@ -83,10 +83,11 @@ public abstract sealed class BatonException extends RuntimeException
         return super.getMessage() + " [" + advice().id() + (diagnostics == null ? "" : " " + diagnostics) + "]";
     }
 
-    /** Fills in the stack trace, except when called from the constructor: the exception starts out without one. */
+    /**
+     * Fills in the stack trace, except when called from the constructor, so that creating the exception stays cheap.
+     */
     @Override
-    @SuppressWarnings(
-            "UnsynchronizedOverridesSynchronized") // the method of the superclass synchronizes where this is necessary
+    @SuppressWarnings("UnsynchronizedOverridesSynchronized") // the superclass method is already synchronized
     public final Throwable fillInStackTrace() {
         return constructed ? super.fillInStackTrace() : this;
     }

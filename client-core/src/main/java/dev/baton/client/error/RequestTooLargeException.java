@@ -25,7 +25,7 @@ public final class RequestTooLargeException extends BatonException {
         this.limitBytes = limitBytes;
     }
 
-    /** Creates an exception for a request of a size that has repeatedly made the server close the connection. */
+    /** Creates an exception for a request whose size has repeatedly caused the server to close the connection. */
     public RequestTooLargeException(ErrorContext context, long sizeBytes) {
         super(
                 context + ": the request is " + sizeBytes

@@ -3,9 +3,9 @@ package dev.baton.client.error;
 import java.io.Serial;
 
 /**
- * Thrown when the session expires before the reply arrives, either as reported by the server or because the session
- * timeout has elapsed on the client's clock. The session's ephemeral znodes and watches are gone, and the client opens
- * a new session.
+ * Thrown when the session expires before the reply arrives, either because the server reports it as expired or because
+ * the session timeout has elapsed on the client's clock. The session's ephemeral znodes and watches are gone, and the
+ * client opens a new session.
  */
 public final class SessionExpiredException extends BatonException {
     @Serial

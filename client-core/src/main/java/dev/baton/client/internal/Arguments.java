@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
  * {@link NullPointerException}.
  */
 public final class Arguments {
-    // These check only the characters. Resolvers accept more than RFC 1123 does, such as Docker's underscores.
+    // These patterns check only the character set. Resolvers accept more than RFC 1123 does, such as the underscores in
+    // Docker host names.
     private static final Pattern HOST_NAME = Pattern.compile("[\\p{L}\\p{M}\\p{N}_.-]+");
     private static final Pattern IPV6 = Pattern.compile("\\p{XDigit}*:\\p{XDigit}*:[\\p{XDigit}:.]*(%[\\w.-]+)?");
 
@@ -23,7 +24,7 @@ public final class Arguments {
 
     private Arguments() {}
 
-    /** Accepts the path of any znode, including the root. */
+    /** Validates a znode path, which may be the root. */
     public static String anyPath(String path) {
         String defect = ZnodePath.defectOf(Objects.requireNonNull(path, "path"));
         if (defect != null) {
@@ -32,7 +33,7 @@ public final class Arguments {
         return path;
     }
 
-    /** Accepts a path that a recipe can use, which is any but the root. */
+    /** Validates the path of a recipe, which can be any path except the root. */
     public static String path(String path) {
         if (anyPath(path).equals(ZnodePath.ROOT)) {
             throw invalid("path", path, "a recipe cannot use the root; expected a path such as /locks/orders");
@@ -40,12 +41,12 @@ public final class Arguments {
         return path;
     }
 
-    /** Accepts a name that the application chooses for a znode. */
+    /** Validates a znode name chosen by the application. */
     public static String name(String what, String name) {
         return segment(what, notBlank(what, name));
     }
 
-    /** Accepts everything that can be one segment of a path. Other clients may have created a znode with a blank name. */
+    /** Validates a single path segment. Blank names are allowed, because other clients may have created such znodes. */
     public static String segment(String what, String name) {
         if (Objects.requireNonNull(name, what).isEmpty()
                 || name.indexOf('/') >= 0
@@ -59,7 +60,7 @@ public final class Arguments {
         return name;
     }
 
-    /** Accepts a string that is not blank. */
+    /** Requires a string that is not blank. */
     public static String notBlank(String what, String text) {
         if (Objects.requireNonNull(text, what).isBlank()) {
             throw invalid(what, text, "it must not be blank");
@@ -82,7 +83,9 @@ public final class Arguments {
         return notBlank(what, texts);
     }
 
-    /** Accepts a string that matches a regular expression, which {@code expected} describes in words. */
+    /**
+     * Requires a string that matches a regular expression. {@code expected} describes the format for the error message.
+     */
     public static String matching(String what, String text, String regex, String expected) {
         if (!Objects.requireNonNull(text, what).matches(regex)) {
             throw invalid(what, text, "expected " + expected);
@@ -90,7 +93,7 @@ public final class Arguments {
         return text;
     }
 
-    /** Accepts a host name or an IP address, without brackets. */
+    /** Requires a host name or an IP address, without brackets. */
     public static String host(String host) {
         if (!isHost(Objects.requireNonNull(host, "host"))) {
             throw invalid("host", host, "expected a host name or an IP address, without a scheme, port or path");
@@ -108,7 +111,7 @@ public final class Arguments {
         return IPV6.matcher(text).matches();
     }
 
-    /** Accepts an instant that {@link Instant#toEpochMilli()} can convert. */
+    /** Requires an instant that {@link Instant#toEpochMilli()} can convert. */
     public static Instant inEpochMillis(String what, Instant value) {
         if (Objects.requireNonNull(value, what).isBefore(EARLIEST) || value.isAfter(LATEST)) {
             throw outOfRange(what, value, "be between " + EARLIEST + " and " + LATEST);
@@ -116,12 +119,12 @@ public final class Arguments {
         return value;
     }
 
-    /** Accepts a positive timeout, however long. */
+    /** Requires a positive timeout, with no upper limit. */
     public static Duration positive(Duration timeout) {
         return positive("timeout", timeout);
     }
 
-    /** Accepts a positive duration, however long. */
+    /** Requires a positive duration, with no upper limit. */
     public static Duration positive(String what, Duration value) {
         if (Objects.requireNonNull(value, what).isNegative() || value.isZero()) {
             throw outOfRange(what, Durations.format(value), "be positive");
@@ -129,7 +132,7 @@ public final class Arguments {
         return value;
     }
 
-    /** Accepts zero or a positive duration, however long. */
+    /** Requires a non-negative duration, with no upper limit. */
     public static Duration notNegative(String what, Duration value) {
         if (Objects.requireNonNull(value, what).isNegative()) {
             throw outOfRange(what, Durations.format(value), "not be negative");
@@ -137,7 +140,7 @@ public final class Arguments {
         return value;
     }
 
-    /** Accepts a duration within inclusive bounds. */
+    /** Requires a duration between {@code min} and {@code max}, inclusive. */
     public static Duration between(String what, Duration value, Duration min, Duration max) {
         if (Objects.requireNonNull(value, what).compareTo(min) < 0 || value.compareTo(max) > 0) {
             throw outOfRange(
@@ -148,7 +151,7 @@ public final class Arguments {
         return value;
     }
 
-    /** Accepts a number within inclusive bounds. */
+    /** Requires a number between {@code min} and {@code max}, inclusive. */
     public static int between(String what, int value, int min, int max) {
         if (value < min || value > max) {
             throw outOfRange(what, value, "be between " + min + " and " + max);
@@ -156,12 +159,12 @@ public final class Arguments {
         return value;
     }
 
-    /** Accepts a number that is not below a minimum. */
+    /** Requires a number of at least {@code min}. */
     public static int atLeast(String what, int value, int min) {
         return (int) atLeast(what, (long) value, min);
     }
 
-    /** Accepts a number that is not below a minimum. */
+    /** Requires a number of at least {@code min}. */
     public static long atLeast(String what, long value, int min) {
         if (value < min) {
             throw outOfRange(what, value, "be at least " + min);
@@ -169,7 +172,7 @@ public final class Arguments {
         return value;
     }
 
-    /** Accepts a number from 0 to 1. */
+    /** Requires a number between 0 and 1. */
     public static double fraction(String what, double value) {
         if (Double.isNaN(value) || value < 0 || value > 1) {
             throw outOfRange(what, value, "be between 0 and 1");
@@ -177,7 +180,7 @@ public final class Arguments {
         return value;
     }
 
-    /** Returns an immutable copy of an ACL that the client can encode. */
+    /** Validates an ACL and returns an immutable copy of it. */
     public static List<Acl> acl(List<Acl> acl) {
         List<Acl> copy = List.copyOf(acl);
         for (Acl entry : copy) {

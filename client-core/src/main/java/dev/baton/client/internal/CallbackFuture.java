@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 public final class CallbackFuture<T> extends CompletableFuture<T> {
     private final CompletableFuture<T> source;
 
-    /** Whether a thread is blocking on the source, in which case the callback thread has nothing to do. */
+    /** Whether a thread is blocking directly on the source future, in which case the callback thread is bypassed. */
     private volatile boolean awaited;
 
     /** Ensures that a successful result goes either to the user or to {@code undo}, but never to both. */
@@ -43,7 +43,7 @@ public final class CallbackFuture<T> extends CompletableFuture<T> {
             }
         });
         result.whenComplete((value, error) -> {
-            source.cancel(false); // no effect unless the user has completed the result
+            source.cancel(false); // no-op unless the user completed or cancelled the returned future
             // If the result is stuck behind a blocked callback, undo it now. Otherwise a lock that the user has given
             // up on would stay held until the callback thread is free.
             if (!source.isCompletedExceptionally() && !result.awaited && !result.claimed.getAndSet(true)) {
@@ -53,14 +53,14 @@ public final class CallbackFuture<T> extends CompletableFuture<T> {
         return result;
     }
 
-    /** Returns the source of a future that was made for the user, or the future itself if it is any other kind. */
+    /** Unwraps a {@code CallbackFuture} to its source. Any other future is returned unchanged. */
     public static <T> CompletableFuture<T> sourceOf(CompletableFuture<T> future) {
         return future instanceof CallbackFuture<T> result ? result.source : future;
     }
 
     /**
-     * Returns the source of a user's future for a thread that is about to block on it. The callback thread then no
-     * longer completes the user's future, so that future can only be used to cancel the call.
+     * Unwraps a future like {@link #sourceOf}, for a thread that is about to block on the result. The callback thread
+     * then no longer completes the wrapper, which remains useful only for cancelling the call.
      */
     public static <T> CompletableFuture<T> awaited(CompletableFuture<T> future) {
         if (future instanceof CallbackFuture<T> result) {

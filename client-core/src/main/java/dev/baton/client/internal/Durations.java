@@ -15,7 +15,7 @@ public final class Durations {
         long seconds = value.toSeconds();
         if (value.toNanosPart() != 0) {
             if (seconds > Integer.MAX_VALUE || seconds < Integer.MIN_VALUE) {
-                return "about " + value.toDays() + "d"; // too long for nanoseconds
+                return "about " + value.toDays() + "d"; // too long to express in nanoseconds
             }
             return value.toNanosPart() % 1_000_000 == 0 ? value.toMillis() + "ms" : value.toNanos() + "ns";
         }

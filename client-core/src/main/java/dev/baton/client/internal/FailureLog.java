@@ -30,7 +30,7 @@ public final class FailureLog {
     private int failuresInWindow;
     private boolean warnedInWindow;
 
-    /** Creates a log for the work on one path. */
+    /** Creates a failure log for the background work on the given path. */
     public FailureLog(Logger log, String path) {
         this(log, path, () -> System.nanoTime());
     }
@@ -48,7 +48,7 @@ public final class FailureLog {
      */
     public void failed(String message, Throwable wrapped) {
         Throwable error = CallbackFuture.unwrapped(wrapped);
-        // The client reports its own shutdown once; every recipe would only repeat it.
+        // The client logs its own shutdown, so there is no need for every recipe to repeat it.
         boolean clientStopped = error instanceof ClientClosedException || error instanceof AuthFailedException;
         if (!clientStopped && shouldWarn(isRoutine(error))) {
             log.warn("{} path={} reason={}", message, path, error.toString());
@@ -57,7 +57,7 @@ public final class FailureLog {
         }
     }
 
-    /** Logs a problem that has no exception, at most once a minute. */
+    /** Logs a warning without an exception, at most once a minute. */
     public void warn(String message) {
         if (shouldWarn(false)) {
             log.warn("{} path={}", message, path);

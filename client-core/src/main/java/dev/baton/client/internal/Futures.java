@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Combinators for futures that keep failures unwrapped and pass a cancellation on to the work behind them. */
+/** Future combinators that keep failures unwrapped and propagate cancellation to the underlying work. */
 public final class Futures {
     private Futures() {}
 
@@ -74,8 +74,8 @@ public final class Futures {
     }
 
     /**
-     * Returns a copy of a long-lived future. Unlike {@link CompletableFuture#copy()}, the original forgets the copy when
-     * that is cancelled, so a caller that polls with a timeout does not fill the heap.
+     * Returns a copy of a long-lived future. Unlike with {@link CompletableFuture#copy()}, the original drops its
+     * reference to a cancelled copy, so a caller that polls with a timeout does not leak memory.
      */
     public static <T> CompletableFuture<T> copyOf(CompletableFuture<T> shared) {
         CompletableFuture<T> copy = new CompletableFuture<>();
@@ -99,9 +99,9 @@ public final class Futures {
     }
 
     /**
-     * Waits for a future, and throws its failure unwrapped, with the stack of the caller. An interrupt cancels the
-     * future. If it has succeeded by then, the caller gets the result with the interrupt flag set, since dropping the
-     * result could lose a lock or an item.
+     * Waits for a future and rethrows its failure unwrapped, with the caller's stack trace. An interrupt cancels the
+     * future. If it has already succeeded, the result is returned with the interrupt flag set, since dropping it could
+     * leak a lock or lose an item.
      */
     public static <T> T await(CompletableFuture<T> future) throws InterruptedException {
         CompletableFuture<T> source = CallbackFuture.awaited(future);

@@ -25,7 +25,10 @@ public final class LoopTasks {
         return runner == Thread.currentThread();
     }
 
-    /** Runs a task and its follow-ups, and logs what they throw. Inside another task, this adds a follow-up. */
+    /**
+     * Runs a task and any follow-up tasks that it submits, logging their exceptions. If called from within a task,
+     * queues the new task as a follow-up instead.
+     */
     public void run(Runnable task) {
         if (isCurrent()) {
             followUps.add(task);

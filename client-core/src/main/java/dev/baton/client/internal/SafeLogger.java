@@ -11,7 +11,7 @@ import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.spi.LocationAwareLogger;
 
 /** A logger that drops a message if the log backend throws. Otherwise a log line could stop the client. */
-@SuppressWarnings("serial") // no code serialises it
+@SuppressWarnings("serial") // never serialized
 public final class SafeLogger extends LegacyAbstractLogger {
     @Serial
     private static final long serialVersionUID = 1L;
@@ -81,7 +81,7 @@ public final class SafeLogger extends LegacyAbstractLogger {
                 backend.atLevel(level).setCause(error).log(message, arguments);
             }
         } catch (Throwable e) {
-            // there is no place left to report it
+            // logging itself failed, so there is nowhere to report this
         }
     }
 }

@@ -4,7 +4,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thread of one task, which others can interrupt without blocking, and only while the task is running. Thread-safe.
+ * Tracks the thread that runs a task, so that other threads can interrupt it without blocking, and only while the task
+ * is running. Thread-safe.
  *
  * <p>{@link Thread#interrupt()} can block: it closes the {@link java.nio.channels.InterruptibleChannel} that the thread
  * is using, and closing a file channel waits for the current write or sync. The event loop must not call it.
@@ -16,7 +17,7 @@ public final class TaskThread {
     /** Guarded by this. */
     private boolean interrupted;
 
-    /** @param interrupter delivers the interrupts; its tasks may block */
+    /** @param interrupter the executor that calls {@code Thread.interrupt()}, which may block */
     public TaskThread(Executor interrupter) {
         this.interrupter = interrupter;
     }
@@ -26,7 +27,7 @@ public final class TaskThread {
         thread = Thread.currentThread();
     }
 
-    /** Interrupts the task shortly, if it is running. */
+    /** Interrupts the task asynchronously, if it is running. */
     public void interrupt() {
         if (thread != null) {
             interrupter.execute(this::interruptNow);

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The items to report, in event order. An item stays pending until the read that completes it is answered. */
+/**
+ * The stream items waiting to be emitted, in event order. A change stays pending until the znode it refers to has been
+ * read.
+ */
 final class PendingStreamItems {
     private final Deque<Entry> queue = new ArrayDeque<>();
     private final Map<String, List<Entry>> open = new TreeMap<>();
@@ -34,7 +37,7 @@ final class PendingStreamItems {
         }
     }
 
-    /** Adds a complete item. */
+    /** Adds an item that is ready to be emitted. */
     void add(StreamItem item) {
         queue.addLast(new Entry(item, ChangeType.PRESENT, "", 0));
     }
@@ -75,7 +78,7 @@ final class PendingStreamItems {
         }
     }
 
-    /** Removes the pending changes for a path, because the mirror reports them in another way. */
+    /** Discards the pending changes for a path, when the mirror is going to report the znode's state instead. */
     void drop(String path) {
         List<Entry> entries = open.remove(path);
         if (entries != null) {
@@ -112,7 +115,7 @@ final class PendingStreamItems {
         return created;
     }
 
-    /** Reports the complete items before the first incomplete one. */
+    /** Emits items in order, stopping at the first one that is still waiting for its read. */
     void flush(List<TreeMirrorOutput> out) {
         while (!queue.isEmpty()) {
             Entry head = queue.getFirst();

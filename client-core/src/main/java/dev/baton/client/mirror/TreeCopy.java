@@ -8,7 +8,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The znodes of a copy, by path.  */
+/** The local copy of a subtree: its znodes, keyed by path. */
 public final class TreeCopy {
     /** The value of {@link Node#childOps()} for a znode whose children the client has not listed yet. */
     static final int UNLISTED = -1;

@@ -42,21 +42,22 @@ import org.jspecify.annotations.Nullable;
  * <p>Znodes that the client is not permitted to read are omitted, and their paths are remembered. If the root is
  * unreadable, or every znode is, the copy does not become live and the machine retries.
  *
- * <p>A copy of children contains neither the root nor deeper znodes. It also reads a child after its deletion, because
- * the same transaction may have recreated it. {@link #isReading} is true for that child until the reply arrives.
+ * <p>A mirror that is limited to children contains neither the root nor deeper znodes. It also reads a child after its
+ * deletion, because the same transaction may have recreated it. {@link #isReading} is true for that child until the
+ * reply arrives.
  */
 public final class TreeMirror {
-    /** The placeholder stat of every znode in a copy that keeps only names. */
+    /** The placeholder stat used for all znodes when only names are mirrored. */
     private static final Stat NO_STAT = new Stat(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
-    /** How many names of a listing one step adds to the copy, so that a long listing does not delay pings. */
+    /** The maximum number of child names processed per step, so that a long child list does not delay pings. */
     private static final int NAMES_PER_STEP = 1_000;
 
     /** Which znodes the machine copies, and what it keeps of them. */
     public enum Scope {
         /** The root and all its descendants, with their data. */
         SUBTREE,
-        /** The same znodes, with their stats only. */
+        /** The root and all its descendants, with stats but no data. */
         SUBTREE_STATS,
         /** The children of the root, with their data. */
         CHILDREN,
@@ -72,14 +73,14 @@ public final class TreeMirror {
     private final String root;
     private final Scope scope;
 
-    /** The request that reads one znode. */
+    /** The type of request used to read a single znode. */
     private final What read;
 
     private final TreeCopy copy = new TreeCopy();
     private final PendingStreamItems reports = new PendingStreamItems();
     /** The paths that are being read in response to an event. */
     private final Set<String> pendingReads = new TreeSet<>();
-    /** The paths in {@link #pendingReads} that are compared only once their pending read is answered. */
+    /** The paths in {@link #pendingReads} whose comparison with the server is deferred until the read completes. */
     private final Set<String> deferred = new TreeSet<>();
 
     /** The paths whose children the current comparison did not list, because their stats showed no change. */
@@ -87,7 +88,7 @@ public final class TreeMirror {
     /** The paths that the client was not permitted to read, each with the epoch of the last attempt. */
     private final NavigableMap<String, Long> denied = new TreeMap<>();
 
-    /** In a copy of names, the listed children that have not been compared yet. */
+    /** When only child names are mirrored: the listed children that have not been compared with the local copy yet. */
     private final NavigableSet<String> uncompared = new TreeSet<>();
 
     private final int namesPerStep;
@@ -148,7 +149,7 @@ public final class TreeMirror {
         return denied.navigableKeySet();
     }
 
-    /** Returns whether the copy is live and reflects all events so far. */
+    /** Returns whether the mirror is live and reflects all events received so far. */
     public boolean isSettled() {
         return level == Level.LIVE && pendingReads.isEmpty();
     }
@@ -283,13 +284,13 @@ public final class TreeMirror {
         pendingReads.remove(path);
         deferred.remove(path);
         if (scope == Scope.CHILD_NAMES) {
-            return; // without stats or data, the events have already reported every change
+            return; // when only names are mirrored, the events have already reported every change
         }
         if (stat == null) {
             // The znode has been deleted in the meantime. A separate event reports the deletion.
             reports.resolve(path, null, null);
             if (scope == Scope.CHILDREN) {
-                forget(path); // if it is still in the copy, the client can no longer read it
+                forget(path); // if the znode is still in the copy, it has become unreadable
             }
             return;
         }
@@ -314,7 +315,7 @@ public final class TreeMirror {
             reports.drop(path);
             reports.add(new Change(ChangeType.PRESENT, path, stat.mzxid(), stat, data));
         } else if (before == null && !creationSeen) {
-            // Another client created the znode during the disconnection and has changed it since.
+            // The znode was created during the disconnection and has been modified since.
             reports.drop(path);
             reports.add(gap(path, completeZxid, replyZxid));
             reports.add(new Change(ChangeType.CREATED, path, stat.czxid(), stat, data));
@@ -417,7 +418,7 @@ public final class TreeMirror {
     private void onCompared(String path, Stat stat, byte @Nullable [] data, List<TreeMirrorOutput> out) {
         TreeCopy.Node before = copy.get(path);
         TreeCopy.Node same = before != null && isSameZnode(before.stat(), stat) ? before : null;
-        // If an event has triggered a read of this znode, leave it to that reply to report the change.
+        // If an event has already triggered a read of this znode, let that reply report the change.
         if (same != null && isSameWrite(same.stat(), stat) && Arrays.equals(same.data(), data)) {
             copy.put(path, stat, same.data(), same.childOps());
         } else if (scope == Scope.CHILD_NAMES || !deferIfReading(path)) {
@@ -476,7 +477,8 @@ public final class TreeMirror {
         if (before == null) {
             reportGapIfRoot(path);
         }
-        // The change reported below accounts for one version, or for version 0 of a new znode. Any others were missed.
+        // The change reported below accounts for one version increment, or for version 0 of a new znode. Any further
+        // increments were missed.
         int unseen =
                 before == null ? stat.version() : stat.version() - before.stat().version() - 1;
         if (unseen != 0) {
@@ -515,7 +517,7 @@ public final class TreeMirror {
         }
         if (self != null && isSameZnode(self.stat(), stat)) {
             boolean sameData = isSameWrite(self.stat(), stat);
-            // Leave the newly found children out of the count of child changes. Each is added when its creation is
+            // Exclude the newly discovered children from the child change count. Each is counted when its creation is
             // reported.
             copy.put(path, sameData ? stat : self.stat(), self.data(), stat.cversion() - unknown);
         }
@@ -559,7 +561,7 @@ public final class TreeMirror {
             out.add(new TreeMirrorOutput.Retry());
         } else if (compared) {
             unlisted.clear();
-            if (replyZxid < completeZxid) { // the ensemble was restored or rebuilt
+            if (replyZxid < completeZxid) { // zxids went backward, so the ensemble was restored or rebuilt
                 completeZxid = 0;
                 zxid = 0;
             }
@@ -572,7 +574,7 @@ public final class TreeMirror {
         }
     }
 
-    /** Returns a gap. If zxids have gone backwards, any transaction up to the end of the gap may have been missed. */
+    /** Creates a gap. If zxids have gone backward, the gap covers all transactions up to {@code toZxid}. */
     private static StreamItem.Gap gap(String path, long fromZxid, long toZxid) {
         return new StreamItem.Gap(path, fromZxid <= toZxid ? fromZxid : 0, toZxid);
     }

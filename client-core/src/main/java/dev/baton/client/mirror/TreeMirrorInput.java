@@ -21,7 +21,8 @@ public sealed interface TreeMirrorInput {
     }
 
     /**
-     * The client has connected. The machine must add the watch again unless the session, and so its watch, survived.
+     * The client has connected. The machine must add the watch again unless the session, and with it the watch, has
+     * survived.
      */
     record Up(boolean sameSession) implements TreeMirrorInput {
         @Override
@@ -46,7 +47,7 @@ public sealed interface TreeMirrorInput {
         }
     }
 
-    /** The pause after a {@link TreeMirrorOutput.Yield} is over. */
+    /** Resumes the machine after a {@link TreeMirrorOutput.Yield}. */
     record Resume() implements TreeMirrorInput {
         @Override
         public Kind kind() {
@@ -70,7 +71,7 @@ public sealed interface TreeMirrorInput {
      * @param data the data, for {@link TreeMirrorOutput.What#DATA}
      * @param names the child names, for {@link TreeMirrorOutput.What#CHILDREN}
      * @param zxid the highest zxid that the client had seen when the reply arrived; a missing znode was deleted by then
-     * @param failed whether the client could not find out whether the znode exists
+     * @param failed whether the read failed, leaving it unknown if the znode exists
      * @param denied whether the client is not permitted to read the znode
      */
     record Answer(

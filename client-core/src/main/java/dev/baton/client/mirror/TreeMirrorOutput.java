@@ -36,7 +36,7 @@ public sealed interface TreeMirrorOutput {
     /**
      * Read a znode. The driver answers with Answer, unless the epoch has ended.
      *
-     * @param forSync whether the read is part of a comparison, and not the result of an event
+     * @param forSync whether the read is part of a resync rather than triggered by an event
      */
     record Ask(long epoch, What what, String path, boolean forSync) implements TreeMirrorOutput {
         static Ask afterEvent(long epoch, What what, String path) {
@@ -61,7 +61,7 @@ public sealed interface TreeMirrorOutput {
         }
     }
 
-    /** The freshness of the copy has changed. */
+    /** Signals that the mirror's freshness has changed. */
     record Level(Freshness.Level level) implements TreeMirrorOutput {
         @Override
         public Kind kind() {
@@ -69,7 +69,9 @@ public sealed interface TreeMirrorOutput {
         }
     }
 
-    /** The machine has more work. Let the event loop serve its sockets, and then send Resume. */
+    /**
+     * Asks the driver to yield to the event loop's I/O and then send Resume, because the machine has more work to do.
+     */
     record Yield() implements TreeMirrorOutput {
         @Override
         public Kind kind() {

@@ -5,8 +5,8 @@ import dev.baton.wire.op.OpResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives the result of an {@link Operation}. The machine only carries this object. The driver calls {@link #succeed}
- * or {@link #fail} exactly once, on the callback thread or on the event loop.
+ * Receives the result of an {@link Operation}. The state machine only passes this object along. The driver calls
+ * {@link #succeed} or {@link #fail} exactly once, on the callback thread or on the event loop.
  */
 public interface Completion {
     /**
@@ -36,7 +36,7 @@ public interface Completion {
         return false;
     }
 
-    /** Returns whether the caller has given up. The machine then fails the operation, unless it was already sent. */
+    /** Returns whether the caller has abandoned the operation. If so, it is failed unless it has already been sent. */
     default boolean isAbandoned() {
         return false;
     }

@@ -58,7 +58,10 @@ final class ConnectionLifecycle {
 
     // ---- state ----
 
-    /** Returns the number of the current or most recent attempt. It tells late inputs of earlier attempts apart. */
+    /**
+     * Returns the number of the current or most recent connection attempt, which is used to discard late inputs from
+     * earlier attempts.
+     */
     long attempt() {
         return attempt;
     }
@@ -103,7 +106,7 @@ final class ConnectionLifecycle {
         return phase == Phase.UP && ofAttempt == attempt;
     }
 
-    /** Returns whether the client has stopped connecting for good. */
+    /** Returns whether the client has permanently stopped connecting. */
     boolean isEnded() {
         return phase == Phase.ENDED;
     }
@@ -112,7 +115,7 @@ final class ConnectionLifecycle {
         return phase == Phase.DIALLING || isConnected();
     }
 
-    /** Returns which hosts the last failed attempt or connection involved, and why it failed. */
+    /** Describes the last failed attempt or connection: its hosts and the reason. */
     String lastFailure() {
         return lastFailure;
     }
@@ -200,7 +203,7 @@ final class ConnectionLifecycle {
         }
     }
 
-    /** Records that the attempt is over. The next one is not scheduled yet. */
+    /** Records that the connection attempt is over, without scheduling the next one. */
     void dropped() {
         phase = Phase.IDLE;
         attemptDeadlineNanos = NEVER;
@@ -249,7 +252,7 @@ final class ConnectionLifecycle {
         }
     }
 
-    /** Stops connecting for good. */
+    /** Permanently stops connecting. */
     void ended() {
         phase = Phase.ENDED;
         attemptDeadlineNanos = NEVER;

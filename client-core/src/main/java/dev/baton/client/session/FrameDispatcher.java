@@ -49,7 +49,7 @@ final class FrameDispatcher {
         return zxidSeen < zxidOfEarlierSessions ? zxidOfEarlierSessions : 0;
     }
 
-    /** Accepts the server's current state as the newest one, even if earlier sessions have seen higher zxids. */
+    /** Accepts the server's state as current, even if earlier sessions have seen higher zxids. */
     void caughtUp() {
         zxidOfEarlierSessions = 0;
     }
@@ -61,7 +61,7 @@ final class FrameDispatcher {
         zxidAnswered = 0;
     }
 
-    /** Returns a description of the violation, after {@link ReplyEffect#VIOLATION}. */
+    /** Returns a description of the protocol violation. Valid only after a {@link ReplyEffect#VIOLATION}. */
     String violation() {
         return violation;
     }
@@ -91,8 +91,9 @@ final class FrameDispatcher {
     }
 
     /**
-     * Ignores replies that precede the end of the re-registration, such as a ping reply that overtakes it. The server
-     * has not yet compared the remaining watches with its data, so their events up to this zxid are still to come.
+     * Records the zxid of a reply, unless watches are still being re-registered (a ping reply can overtake the
+     * re-registration). The server has not checked the remaining watches yet, so their events up to this zxid are still
+     * to come.
      */
     private void answered(long zxid) {
         if (watches.isReregistered()) {

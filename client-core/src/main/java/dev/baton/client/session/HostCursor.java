@@ -122,7 +122,7 @@ final class HostCursor {
         return Long.remainderUnsigned(nextRandom(), limit);
     }
 
-    /** SplitMix64. */
+    /** Returns the next pseudorandom number, using the SplitMix64 algorithm. */
     private long nextRandom() {
         randomState += GOLDEN;
         long z = randomState;

@@ -61,7 +61,7 @@ final class Keepalive {
     }
 
     /**
-     * Extends the lease as far as the reply to an operation allows.
+     * Updates the session lease from the reply to an operation.
      *
      * @param body the body of the reply, which this method does not consume
      */

@@ -16,9 +16,9 @@ package dev.baton.client.session;
  *
  * <ol>
  *   <li>The client's server has answered the request, so it will mention the session in its next report.
- *   <li>A sync or write that was sent at least one reporting period later has been answered. That reply travelled
- *       behind a ping, so the report has been sent.
- *   <li>A write that was sent after that reply has been committed. It travelled behind the report, and the leader still
+ *   <li>A sync or write that was sent at least one reporting period later has been answered. That reply traveled behind
+ *       a ping, so the report has been sent.
+ *   <li>A write that was sent after that reply has been committed. It traveled behind the report, and the leader still
  *       knew the session. The lease now lasts for one timeout from when the original request was sent.
  * </ol>
  *
@@ -31,7 +31,8 @@ package dev.baton.client.session;
  */
 final class LeaderLease {
     /**
-     * The size of the ring. Entries are at least {@code timeout / CONTACTS_MAX} apart, so it covers a whole timeout.
+     * The capacity of the ring buffer. Entries are at least {@code timeout / REPLIES_MAX} apart, so it covers a whole
+     * timeout.
      */
     private static final int REPLIES_MAX = 64;
 
@@ -49,7 +50,7 @@ final class LeaderLease {
     private long timeoutNanos;
     private long resumedNanos = NONE;
 
-    /** The time from which every leader waits at least one full timeout before it expires the session. */
+    /** The start of the lease. No leader expires the session until at least one full timeout after this time. */
     private long startNanos = NONE;
 
     /**
@@ -70,7 +71,8 @@ final class LeaderLease {
     }
 
     /**
-     * Records that the handshake sent at the given time has resumed the session. It counts only once a write commits.
+     * Records that the handshake sent at the given time has resumed the session. This extends the lease only after a
+     * write has been committed.
      */
     void resumed(long sentAtNanos) {
         resumedNanos = sentAtNanos;

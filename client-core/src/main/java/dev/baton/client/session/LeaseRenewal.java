@@ -16,10 +16,13 @@ import dev.baton.wire.path.ZnodePath;
 final class LeaseRenewal {
     private static final long NEVER = Keepalive.NEVER;
 
-    /** No renewal is needed while more than this fraction of the timeout remains. */
+    /** The lease needs no renewal while more than this fraction of the session timeout remains. */
     private static final double SUFFICIENT_FRACTION = 0.4;
 
-    /** An extra renewal is needed when only this fraction remains, which is just below what regular renewals leave. */
+    /**
+     * An extra renewal is sent when the lease drops to this fraction of the session timeout, just below the minimum
+     * that regular renewals maintain.
+     */
     private static final double LOW_FRACTION = 0.3;
 
     /** The fraction of the timeout that must pass before an extra renewal or the retry of a rejected one. */
@@ -40,7 +43,7 @@ final class LeaseRenewal {
     private long nextRegularNanos;
     private long notBeforeNanos;
 
-    /** Whether the current or the last renewal is a regular one. */
+    /** Whether the current or most recent renewal is a regularly scheduled one rather than an extra one. */
     private boolean regular;
 
     private boolean failing;
@@ -54,7 +57,7 @@ final class LeaseRenewal {
         wantedUntilNanos = nanos;
     }
 
-    /** Starts a new connection. The requests of an unfinished renewal were dropped with the previous one. */
+    /** Resets the state for a new connection. Any unfinished renewal was lost with the previous connection. */
     void connected() {
         phase = Phase.IDLE;
         regular = true;
@@ -63,7 +66,7 @@ final class LeaseRenewal {
         notBeforeNanos = 0;
     }
 
-    /** Returns when to send the {@link #nextRequest}, or {@link Keepalive#NEVER}. */
+    /** Returns when the {@link #nextRequest} is due, or {@link Keepalive#NEVER} if none is. */
     long dueNanos() {
         if (phase != Phase.IDLE) {
             // Send the check as soon as the sync is answered, but no sooner: only a write sent after that reply is
@@ -97,7 +100,7 @@ final class LeaseRenewal {
     }
 
     /** Returns whether an operation belongs to a renewal. */
-    @SuppressWarnings("ReferenceEquality") // the machine sends equal requests for other purposes
+    @SuppressWarnings("ReferenceEquality") // identity matters: equal requests are also sent for other purposes
     boolean owns(Operation operation) {
         return operation.request() == sync || operation.request() == check;
     }
@@ -105,7 +108,7 @@ final class LeaseRenewal {
     /**
      * Handles the reply to the sync or the check of a renewal.
      *
-     * @param accepted whether the reply counts towards the lease
+     * @param accepted whether the reply counts toward the lease
      */
     void answered(boolean accepted, long nowNanos, SessionOutbox out) {
         if (phase == Phase.SYNCING && accepted) {

@@ -30,9 +30,9 @@ public final class Operation {
         DONE
     }
 
-    /** What the machine must find out before it can send or complete an operation. */
+    /** The lookup or probe that the machine must finish before it can send or complete an operation. */
     enum Resolution {
-        /** Nothing: the request itself is sent. */
+        /** Nothing needs to be resolved; the original request is sent. */
         NONE,
         /**
          * The reply to a protected create was lost. The machine must look for the znode before sending anything else.
@@ -49,7 +49,7 @@ public final class Operation {
          * with a create that has no effect.
          */
         PROBING_CREATE,
-        /** The machine has asked whether the server keeps several watch modes for one path. */
+        /** The machine is probing whether the server supports several watch modes on one path. */
         PROBING_WATCH_MODES
     }
 
@@ -75,11 +75,9 @@ public final class Operation {
 
     long sentNanos;
     boolean everSent;
-    /** The size of the last request that was sent for this operation alone. */
+    /** The size in bytes of the last unbatched request sent for this operation. */
     long sentBytes;
-    /**
-     * The number of operations sent in one request, counting this one and those behind it. One reply answers them all.
-     */
+    /** The number of operations batched into one request, starting with this one. A single reply answers them all. */
     int batchSize = 1;
     /** Whether this read must not be batched. */
     boolean unbatchable;
@@ -140,12 +138,12 @@ public final class Operation {
         return new Operation(request, null, null, Long.MAX_VALUE, null, null, null);
     }
 
-    /** Returns this operation with an effect on the client's watches. */
+    /** Attaches the change that this operation makes to the client's watches. */
     public Operation withWatch(@Nullable WatchUpdate newWatch) {
         return new Operation(request, serverPath, clientPath, deadlineNanos, newWatch, protectedPrefix, completion);
     }
 
-    /** Returns this create with the name prefix by which its znode can be found if the reply is lost. */
+    /** Attaches the name prefix of a protected create, which identifies its znode if the reply is lost. */
     public Operation withProtectedPrefix(@Nullable String namePrefix) {
         return new Operation(request, serverPath, clientPath, deadlineNanos, watch, namePrefix, completion);
     }
@@ -215,7 +213,8 @@ public final class Operation {
         return !mayChangeData();
     }
 
-    @SuppressWarnings("ReferenceEquality") // an equal transaction from the application is an ordinary write
+    // identity matters: an equal transaction from the application is an ordinary write
+    @SuppressWarnings("ReferenceEquality")
     private boolean mayChangeData() {
         return request.op().isWrite() && request != QuorumCheck.REQUEST;
     }

@@ -52,15 +52,21 @@ final class OperationQueue {
     private boolean readOnly;
     private long answered;
 
-    /** The view of the client's watches that the queue needs to build requests. */
+    /** The queue's view of the client's watches, which it needs in order to build requests. */
     interface WatchIndex {
-        /** Returns whether the operation involves a path with several watch modes, which the server may not keep apart. */
+        /**
+         * Returns whether the operation involves a path with several watch modes, which older servers cannot track
+         * separately.
+         */
         boolean mixesModes(Operation operation, Iterable<Operation> inFlight);
 
-        /** Returns whether the server must be probed for its watch modes before such an operation can be sent. */
+        /**
+         * Returns whether the server's support for multiple watch modes must be probed before an operation that mixes
+         * modes is sent.
+         */
         boolean needsProbe();
 
-        /** Records the reply to that probe. */
+        /** Records the reply to the watch mode probe. */
         void probed(ErrorCode code);
 
         /** Returns the request for an operation with a watch, or null if the server cannot support that watch. */
@@ -95,7 +101,7 @@ final class OperationQueue {
         writable = nowWritable;
     }
 
-    /** Records whether the server of the new connection serves only reads. */
+    /** Records a new connection and whether its server is read-only. */
     void connected(boolean toReadOnlyServer) {
         readOnly = toReadOnlyServer;
     }
@@ -126,8 +132,8 @@ final class OperationQueue {
             return false;
         }
         Operation oldest = inFlight.peek();
-        // An isolated request must be the only one in flight: nothing follows it until it is answered, and it waits
-        // until the requests before it are.
+        // An isolated request must be the only one in flight: it waits for all earlier replies, and nothing else is
+        // sent until it has been answered.
         return oldest == null || !(oldest.isolated || waiting.peek() == draining);
     }
 
@@ -215,7 +221,7 @@ final class OperationQueue {
 
     private boolean mayBatch(Operation operation) {
         if (features.isMissing(OpCode.MULTI_READ)) {
-            batcher.disable(); // permanently: batching is not worth another lost connection
+            batcher.disable(); // for good, since batching is not worth losing another connection
         }
         return batcher.canBatch(operation) && (inFlight.isEmpty() || !features.isSuspect(OpCode.MULTI_READ));
     }
@@ -256,7 +262,7 @@ final class OperationQueue {
             ReadBatcher.request(batch).writeTo(frames);
             frames.endFrame(mark);
         } catch (Throwable e) {
-            // An internal error. Requeue the operations, so that they are failed when the client shuts down.
+            // Internal error: requeue the operations so that they are failed when the client shuts down.
             frames.truncate(mark);
             resend(batch);
             throw e;
@@ -288,7 +294,7 @@ final class OperationQueue {
         try {
             size = encode(request, frames, mark);
         } catch (Throwable e) {
-            // An internal error. Requeue the operation, so that it is failed when the client shuts down.
+            // Internal error: requeue the operation so that it is failed when the client shuts down.
             frames.truncate(mark);
             waiting.addFirst(operation);
             throw e;
@@ -404,7 +410,7 @@ final class OperationQueue {
         return null;
     }
 
-    /** Puts reads back at the front of the queue, because they got no reply or must be sent in a different form. */
+    /** Requeues reads at the front of the queue, in their original order. */
     void resend(List<Operation> reads) {
         for (int i = reads.size() - 1; i >= 0; i--) {
             Operation read = reads.get(i);

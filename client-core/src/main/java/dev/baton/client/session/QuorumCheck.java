@@ -8,8 +8,8 @@ import java.util.List;
 
 /**
  * A write that changes nothing: a transaction with a single check. Unlike a {@code sync}, no server can answer it
- * without a quorum. So its reply proves that the leader is current, and that the client's server has applied everything
- * that was committed before.
+ * without a quorum. Its reply therefore proves that the leader is current, and that the client's server has applied
+ * everything that was committed before.
  */
 public final class QuorumCheck {
     /**

@@ -29,7 +29,7 @@ final class ReadBatcher {
     static final int READS_MAX = 64;
     static final int ANSWER_BYTES_MAX = 64 * 1024;
 
-    /** The maximum number of bytes that one {@code char} of a path takes in a request. */
+    /** The maximum number of UTF-8 bytes per {@code char} of a path. */
     private static final int BYTES_PER_CHAR = 3;
 
     private static final int READ_OVERHEAD_BYTES = 96;
@@ -61,7 +61,7 @@ final class ReadBatcher {
         return Math.min(READS_MAX, answerBytesMax / readBytes);
     }
 
-    /** Returns the limit for the sum of {@link #chars} in one request. */
+    /** Returns the maximum total size of the reads in one request, as measured by {@link #chars}. */
     int requestCharsMax() {
         return requestCharsMax;
     }

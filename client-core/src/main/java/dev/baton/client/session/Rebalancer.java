@@ -64,13 +64,13 @@ final class Rebalancer {
         }
     }
 
-    /** Records a server that accepts writes. The client moves to it. */
+    /** Records that a writable server was found, which makes the client move to it. */
     void writableFound(HostPort host) {
         hosts.prefer(host);
         leaving = true;
     }
 
-    /** Returns whether the client must stop sending on this connection. */
+    /** Returns whether the client is about to switch servers and must stop sending on this connection. */
     boolean isLeaving() {
         return leaving;
     }

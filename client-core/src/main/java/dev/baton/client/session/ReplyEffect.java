@@ -13,7 +13,7 @@ enum ReplyEffect {
     SESSION_GONE,
     /** The session has moved to another server. */
     SESSION_MOVED,
-    /** A step of the SASL exchange. */
+    /** The reply is part of the SASL exchange. */
     SASL_ANSWER,
     /** The server rejected the client's credentials. */
     AUTH_REFUSED,

@@ -72,19 +72,19 @@ final class ReplyHandler {
         return credentials;
     }
 
-    /** Returns a description of the violation, after {@link ReplyEffect#VIOLATION}. */
+    /** Returns a description of the protocol violation. Valid only after a {@link ReplyEffect#VIOLATION}. */
     String violation() {
         return violation;
     }
 
-    /** Returns the server's token, after {@link ReplyEffect#SASL_ANSWER}. */
+    /** Returns the server's SASL token. Valid only after a {@link ReplyEffect#SASL_ANSWER}. */
     byte @Nullable [] saslToken() {
         return saslToken;
     }
 
     /**
-     * Passes an event to its watchers, unless the next reply due is the one to the close request. At that point the
-     * server is deleting the session's ephemeral znodes, and their owners must not mistake that for a loss.
+     * Dispatches an event to its watchers, unless the close request is next in line for a reply. At that point the
+     * server is deleting the session's ephemeral znodes, and their owners must not mistake that for a lost lock.
      */
     void onEvent(WatcherEvent event, long eventZxid, SessionOutbox out) {
         Operation due = operations.oldest();
@@ -210,7 +210,7 @@ final class ReplyHandler {
             }
             return ReplyEffect.VIOLATION;
         } catch (Throwable e) {
-            // An internal error. Requeue the operations, so that they are failed when the client shuts down.
+            // Internal error: requeue the operations so that they are failed when the client shuts down.
             operations.resend(batch);
             throw e;
         }
@@ -347,7 +347,8 @@ final class ReplyHandler {
             // The server no longer has the watch, but the client had a watcher to remove, so the removal has succeeded.
             complete(operation, EmptyResponse.INSTANCE, zxid, out);
         } else if (code == ErrorCode.MARSHALLING_ERROR && operation.wireOp() == OpCode.ADD_WATCH) {
-            // Apache ZooKeeper reports any exception with this code. Here, its watch manager does not support the mode.
+            // Apache ZooKeeper uses this code for any exception. Here it means that its watch manager does not support
+            // the mode.
             OperationQueue.fail(operation, ServerFeatures.unsupportedByWatchManager(operation, zxid), out);
         } else {
             OperationQueue.fail(operation, ServerErrorException.of(code, operation.context(zxid)), out);

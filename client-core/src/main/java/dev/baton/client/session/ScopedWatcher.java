@@ -5,8 +5,9 @@ import dev.baton.client.event.Watcher;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watcher with its namespace and its thread. Two instances are equal if they wrap the same object with the same scope
- * and thread; the watcher's own {@code equals} and {@code hashCode} are user code, and are never called.
+ * Wraps a watcher together with its namespace and the thread it runs on. Two instances are equal if they wrap the same
+ * object with the same scope and thread; the watcher's own {@code equals} and {@code hashCode} are user code, and are
+ * never called.
  */
 public final class ScopedWatcher implements Watcher {
     private final Watcher watcher;
@@ -17,7 +18,7 @@ public final class ScopedWatcher implements Watcher {
     /**
      * Wraps a watcher.
      *
-     * @param identityHash the watcher's {@link System#identityHashCode}, which is random and therefore an input
+     * @param identityHash the watcher's {@link System#identityHashCode}, passed in to keep this package deterministic
      */
     public ScopedWatcher(Watcher watcher, int identityHash, Chroot scope, boolean onLoop) {
         this.watcher = watcher;

@@ -32,13 +32,16 @@ import org.jspecify.annotations.Nullable;
 final class ServerFeatures {
     static final int CLOSES_MAX = 3;
 
-    /** The client assumes that every server accepts requests of this size. */
+    /** The request size that every server is assumed to accept. */
     static final int ACCEPTED_BYTES_MIN = 64 * 1024;
 
     private final Set<OpCode> answered = EnumSet.noneOf(OpCode.class);
     private final Set<OpCode> missing = EnumSet.noneOf(OpCode.class);
 
-    /** Operations that have never been answered, with how often the server has closed the connection on them. */
+    /**
+     * For each operation that no server has answered yet, the number of times the server closed the connection after it
+     * was sent.
+     */
     private final Map<OpCode, Integer> closes = new EnumMap<>(OpCode.class);
 
     private boolean closeExpected;
@@ -46,10 +49,13 @@ final class ServerFeatures {
     /** The size of the largest request that a server has answered. */
     private long acceptedBytes = ACCEPTED_BYTES_MIN;
 
-    /** How many connections in a row the server has closed while a larger request was in flight. */
+    /**
+     * The number of consecutive connections that the server closed while a request larger than {@code acceptedBytes}
+     * was in flight.
+     */
     private int largeCloses;
 
-    /** Requests of this size or more fail without being sent. */
+    /** The size from which requests are failed without being sent, because the server is known to reject them. */
     private long rejectedBytes = Long.MAX_VALUE;
 
     /** Returns the name of the feature that an operation belongs to, or null if the client cannot work without it. */
@@ -70,7 +76,10 @@ final class ServerFeatures {
         return nameOf(op) != null;
     }
 
-    /** Returns the operation that the server must support. For a transaction, that is any optional one inside it. */
+    /**
+     * Returns the operation that the server must support to execute a request. For a transaction, this is an optional
+     * operation that it contains, if any.
+     */
     static OpCode neededBy(OpRequest request) {
         if (request instanceof Multi.Request multi) {
             for (OpRequest step : multi.ops()) {
@@ -82,7 +91,10 @@ final class ServerFeatures {
         return request.op();
     }
 
-    /** Returns a create of the given kind that has no effect: the root always exists, and the ACL is invalid. */
+    /**
+     * Returns a create request of the given kind that cannot succeed, because the root always exists and the ACL is
+     * invalid.
+     */
     static OpRequest harmlessCreate(OpCode op) {
         return op == OpCode.CREATE_TTL
                 ? new CreateTtl.Request(ZnodePath.ROOT, null, List.of(), CreateMode.PERSISTENT_WITH_TTL.flag(), 1)
@@ -139,7 +151,7 @@ final class ServerFeatures {
         closes.remove(op);
     }
 
-    /** Records the reply {@code UNIMPLEMENTED}. */
+    /** Records an {@code UNIMPLEMENTED} reply. */
     void refused(OpCode op, SessionOutbox out) {
         // A server that knows TTL znodes but has them disabled gives the same reply, and keeps the connection open.
         if (op == OpCode.CREATE_TTL) {

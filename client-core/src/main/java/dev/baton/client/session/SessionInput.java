@@ -42,7 +42,7 @@ public sealed interface SessionInput {
         }
     }
 
-    /** The driver could not connect, or the connection has been lost. */
+    /** The driver failed to connect, or the connection was lost. */
     record TransportDown(long attempt, String reason) implements SessionInput {
         @Override
         public Kind kind() {
@@ -50,7 +50,7 @@ public sealed interface SessionInput {
         }
     }
 
-    /** The new list of servers, in the order in which the client tries them. It is not empty. */
+    /** The updated, non-empty server list, in the order in which the client tries the servers. */
     record Hosts(List<HostPort> hosts) implements SessionInput {
         @Override
         public Kind kind() {
@@ -86,7 +86,7 @@ public sealed interface SessionInput {
         }
     }
 
-    /** Whether the transport can accept more bytes without buffering them. */
+    /** Reports whether the transport can accept more bytes without buffering them. */
     record Writable(boolean writable) implements SessionInput {
         @Override
         public Kind kind() {
@@ -130,7 +130,10 @@ public sealed interface SessionInput {
         }
     }
 
-    /** A recipe holds or waits for something, so the machine renews the lease for the next third of the timeout. */
+    /**
+     * Asks the machine to keep renewing the lease for the next third of the session timeout, because a recipe is
+     * holding or waiting for something.
+     */
     record RenewLease() implements SessionInput {
         @Override
         public Kind kind() {

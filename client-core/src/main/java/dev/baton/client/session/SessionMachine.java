@@ -46,7 +46,7 @@ public final class SessionMachine {
     /** The side that closed a connection. */
     private enum ClosedBy {
         CLIENT,
-        /** The server or the network, so the transport is already down. */
+        /** The server or the network closed the connection, so the transport is already down. */
         PEER
     }
 
@@ -114,7 +114,7 @@ public final class SessionMachine {
             }
             case RENEW_LEASE -> keepalive.renewal().wantedUntil(nowNanos + timeoutNanos() / 3);
             case DEADLINE -> {
-                // every step checks the deadlines below
+                // nothing to do here: every step checks the deadlines below
             }
             case CLOSE -> close(nowNanos, out);
         }
@@ -141,7 +141,7 @@ public final class SessionMachine {
             closing = true;
             completeClose(why, out);
         }
-        // The step may have failed before it queued these, in which case completeClose() has not seen them.
+        // The failed step may not have queued these operations yet, in which case completeClose() has not failed them.
         for (Operation operation : submitted) {
             if (!operation.isDone()) {
                 OperationQueue.fail(operation, closedException(operation), out);
@@ -423,7 +423,7 @@ public final class SessionMachine {
     private void applyEffect(ReplyEffect effect, long now, SessionOutbox out) {
         switch (effect) {
             case NONE -> {
-                // nothing to do for the connection
+                // the reply does not affect the connection
             }
             case CAUGHT_UP -> {
                 diagnostics.reportIfRewound(frames.zxidToCatchUp(), frames.zxidSeen(), out);
@@ -512,7 +512,7 @@ public final class SessionMachine {
         if (reason == ConnectionStateReason.SERVER_SILENT) {
             connection.recordTimeout();
         } else if (reason != ConnectionStateReason.MOVED_BY_CHOICE) {
-            // A deliberate move is not the server's fault and must not count towards the backoff.
+            // A deliberate move is not the server's fault and must not count toward the backoff.
             connection.recordFailure();
         }
         if (closing && !canCloseSession()) {

@@ -69,7 +69,7 @@ public sealed interface SessionOutput {
         }
     }
 
-    /** An operation succeeded. The response is null if an exists found no znode. For the callback thread. */
+    /** An operation succeeded; delivered as a callback. The response is null if {@code exists} found no znode. */
     record Complete(Operation operation, @Nullable OpResponse response, long zxid) implements SessionOutput {
         @Override
         public Kind kind() {
@@ -77,7 +77,7 @@ public sealed interface SessionOutput {
         }
     }
 
-    /** An operation failed. For the callback thread. */
+    /** An operation failed; delivered as a callback. */
     record Fail(Operation operation, BatonException error) implements SessionOutput {
         @Override
         public Kind kind() {
@@ -85,7 +85,7 @@ public sealed interface SessionOutput {
         }
     }
 
-    /** An event for some watchers. For the callback thread. */
+    /** A watch event to deliver to the given watchers. */
     record Deliver(List<Watcher> watchers, WatchedEvent event) implements SessionOutput {
         @Override
         public Kind kind() {

@@ -38,9 +38,9 @@ final class WatchManager implements OperationQueue.WatchIndex {
     private static final Set<Table> PERSISTENT_TABLES = EnumSet.of(Table.PERSISTENT, Table.RECURSIVE);
 
     /**
-     * Whether the server keeps one-time, persistent and recursive watches on the same path apart. Before 3.9, ZooKeeper
-     * stores one mode for each path and connection: a one-time watch silently replaces a persistent one, and removing
-     * either removes both.
+     * Whether the server tracks one-time, persistent and recursive watches on the same path separately. Before 3.9,
+     * ZooKeeper stores one mode for each path and connection: a one-time watch silently replaces a persistent one, and
+     * removing either removes both.
      */
     private enum Modes {
         UNKNOWN,
@@ -50,10 +50,16 @@ final class WatchManager implements OperationQueue.WatchIndex {
 
     private Modes modes = Modes.UNKNOWN;
 
-    /** The re-registration requests without a reply, or -1 until they are created for the current connection. */
+    /**
+     * The number of watch re-registration requests awaiting a reply, or -1 if they have not been created for this
+     * connection yet.
+     */
     private int unansweredBatches = -1;
 
-    /** The most recently sent {@code addWatch}. Once it is answered, no other one is in flight. */
+    /**
+     * The most recently sent {@code addWatch} request. Replies arrive in order, so once it is answered, no
+     * {@code addWatch} is in flight.
+     */
     private @Nullable Operation lastAdded;
 
     private final WatchRegistry registry = new WatchRegistry();
@@ -77,7 +83,9 @@ final class WatchManager implements OperationQueue.WatchIndex {
         unansweredBatches--;
     }
 
-    /** Returns whether the server of the current connection has all watches, and has reported the missed events. */
+    /**
+     * Returns whether all watches have been re-registered on this connection and the missed events have been reported.
+     */
     boolean isReregistered() {
         return unansweredBatches == 0;
     }
@@ -130,7 +138,7 @@ final class WatchManager implements OperationQueue.WatchIndex {
         }
     }
 
-    /** Records the watch of an exists that found no znode. That watch fires when the znode is created. */
+    /** Records the watch set by an {@code exists} call that found no znode. It fires when the znode is created. */
     void onAbsent(Operation operation) {
         WatchUpdate watch = operation.watch();
         if (watch != null && watch.kind() == WatchUpdate.Kind.EXISTS) {
@@ -191,7 +199,7 @@ final class WatchManager implements OperationQueue.WatchIndex {
         return modes != Modes.SEPARATE && !otherModes(operation, inFlight).isEmpty();
     }
 
-    /** Returns the kinds of watches on the operation's path, registered or in flight, that have a different mode. */
+    /** Returns the other watch modes that are registered or in flight for the operation's path. */
     private Set<Table> otherModes(Operation operation, Iterable<Operation> inFlight) {
         Set<Table> own = tablesOf(Objects.requireNonNull(operation.watch()));
         boolean oneTime = ONE_TIME_TABLES.containsAll(own);
@@ -295,7 +303,7 @@ final class WatchManager implements OperationQueue.WatchIndex {
     private boolean isNeededByOthers(WatchUpdate removal, String path, Collection<Operation> inFlight) {
         Set<Table> tables = WatchRegistry.tablesOf(type(removal));
         if (registry.hasMoreThan(inFlight.size() + 1, tables, path)) {
-            return true; // they cannot all be leaving, which spares a burst of removals the scan below
+            return true; // more watchers than requests in flight, so one must remain; no need to scan
         }
         Set<Watcher> leaving = new LinkedHashSet<>();
         leaving.add(watcher(removal));

@@ -30,7 +30,10 @@ final class WatchRegistry {
 
     private static final int PATH_OVERHEAD_BYTES = 4;
 
-    /** Thousands of waiting calls can watch one path, so adding and removing a watcher must take constant time. */
+    /**
+     * The watchers by table and path. They are kept in sets because thousands of waiting calls can watch one path, so
+     * adding and removing one must take constant time.
+     */
     private final Map<Table, Map<String, Set<Watcher>>> tables = new EnumMap<>(Table.class);
 
     WatchRegistry() {
@@ -102,7 +105,7 @@ final class WatchRegistry {
         return removed;
     }
 
-    /** Returns whether a path has more than a given number of watchers in one of these tables. */
+    /** Returns whether a path has more than {@code count} watchers in any of the given tables. */
     boolean hasMoreThan(int count, Set<Table> in, String path) {
         return in.stream()
                 .anyMatch(table -> table(table).getOrDefault(path, Set.of()).size() > count);
@@ -126,7 +129,7 @@ final class WatchRegistry {
         return table(table).keySet();
     }
 
-    /** Returns the tables that belong to a watcher type. */
+    /** Returns the tables that hold the watches of the given type. */
     static Set<Table> tablesOf(WatcherType type) {
         return switch (type) {
             case CHILDREN -> Set.of(Table.CHILD);
@@ -137,7 +140,7 @@ final class WatchRegistry {
         };
     }
 
-    /** Returns the event that reports the removal to a watcher of this table. */
+    /** Returns the event type that tells a watcher in the given table that its watch was removed. */
     static WatchEventType removalOf(Table table) {
         return switch (table) {
             case DATA, EXIST -> WatchEventType.DATA_WATCH_REMOVED;
@@ -146,7 +149,7 @@ final class WatchRegistry {
         };
     }
 
-    /** Returns the maximum number of bytes that a path takes in a list of strings. */
+    /** Returns an upper bound on the encoded size of a path in a list of strings. */
     static int wireBytes(String path) {
         int bytes = PATH_OVERHEAD_BYTES + path.length();
         for (int i = 0; i < path.length(); i++) {

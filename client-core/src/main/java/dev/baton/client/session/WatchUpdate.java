@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record WatchUpdate(
         Kind kind, @Nullable Watcher watcher, @Nullable WatcherType type) {
-    /** The kinds of effects. */
+    /** The kinds of watch updates. */
     public enum Kind {
         /** A watch set by a successful getData. */
         DATA,

@@ -82,7 +82,7 @@ public sealed interface StreamItem {
      * Indicates that the stream has caught up, after starting or after a disconnection. All differences have been
      * reported before this item.
      *
-     * @param fromZxid the last transaction that the stream reflected before; 0 at the start
+     * @param fromZxid the last transaction that the stream reflected before it resynced; 0 at the start
      * @param toZxid the last transaction that the stream reflects now
      */
     record Resynced(long fromZxid, long toZxid) implements StreamItem {

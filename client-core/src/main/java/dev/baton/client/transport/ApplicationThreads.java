@@ -20,7 +20,10 @@ public final class ApplicationThreads {
     // guarded by the class
     private static final Map<@Nullable ClassLoader, ApplicationThreads> BY_LOADER = new WeakHashMap<>();
 
-    /** Weak, so that a closed client does not retain the loader. The event loop of an open client does. */
+    /**
+     * A weak reference, so that a closed client does not pin the class loader. While a client is open, its event loop
+     * keeps the loader alive.
+     */
     private final WeakReference<ClassLoader> loader;
 
     private final CallbackThreadPool workers = new CallbackThreadPool(this);
@@ -51,8 +54,8 @@ public final class ApplicationThreads {
     }
 
     /**
-     * Wraps the task of a thread so that it clears the context class loader at the end. A closed client or recipe can
-     * still refer to the terminated thread.
+     * Wraps a thread's task so that it clears the context class loader on exit, because a closed client or recipe may
+     * still reference the terminated thread.
      */
     static Runnable clearingLoader(Runnable task) {
         return () -> {
@@ -79,7 +82,10 @@ public final class ApplicationThreads {
         return INHERITS_ACCESS_CONTEXT ? java.security.AccessController.doPrivileged(create) : create.run();
     }
 
-    /** The caller's group may belong to an application, and be interrupted or destroyed with it. */
+    /**
+     * Returns the root thread group. The caller's group is unsuitable because it may belong to an application and be
+     * interrupted or destroyed with it.
+     */
     private static ThreadGroup rootGroup() {
         ThreadGroup group = Thread.currentThread().getThreadGroup();
         while (group.getParent() != null) {

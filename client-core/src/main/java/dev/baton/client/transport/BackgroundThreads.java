@@ -34,7 +34,7 @@ public final class BackgroundThreads {
         return TIMER.schedule(action, Math.max(0, delayNanos), TimeUnit.NANOSECONDS);
     }
 
-    /** Runs an action on a worker thread, and logs what it throws. An action that blocks delays no other. */
+    /** Runs an action on a worker thread and logs any exception. The action may block without delaying others. */
     public static void background(ApplicationThreads application, Runnable action) {
         application.workers().execute(action);
     }

@@ -28,7 +28,7 @@ final class BlockingTasks {
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private volatile List<HostPort> lastHosts = List.of();
 
-    /** Creates the tasks. The machine receives each result on the event loop, in a separate turn. */
+    /** Creates an instance that delivers each result to the state machine on the event loop, in a separate turn. */
     BlockingTasks(DriverConfig config, Dialer.Setup setup, Consumer<SessionInput> machine) {
         this.config = config;
         this.setup = setup;

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Connection {
     /**
-     * The bytes that a reply may have beyond the frame limit, for its header, data length and stat. Without this
-     * allowance, a client could write data that it cannot read back.
+     * The number of bytes by which a reply may exceed the frame limit, to allow for its header, data length and stat.
+     * Without this allowance, a client could write data that it cannot read back.
      */
     private static final int REPLY_OVERHEAD_BYTES = 88;
 
@@ -76,7 +76,7 @@ final class Connection {
         }
     }
 
-    /** Sends the frames of an outbox, and removes them from it before other code can add frames. */
+    /** Writes the outbox's frames to the channel, and clears them before other code can add more. */
     void write(SessionOutbox outbox) {
         WireWriter frames = outbox.frames();
         Channel target = channel;

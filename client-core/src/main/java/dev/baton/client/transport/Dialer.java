@@ -40,7 +40,7 @@ import org.slf4j.Logger;
 final class Dialer {
     private static final Logger LOG = SafeLogger.of(Dialer.class);
 
-    /** The delay between starting one candidate and the next. */
+    /** The delay before starting the connection attempt to the next candidate. */
     static final long STAGGER_MILLIS = 75;
 
     private static final int ACTIVE_MAX = 3;
@@ -76,7 +76,7 @@ final class Dialer {
         void failed(String why);
     }
 
-    /** A host whose addresses are not known yet, or one of its addresses with the TLS engine for it. */
+    /** A connection candidate: either an unresolved host, or one of its addresses together with its TLS engine. */
     private record Candidate(
             HostPort host,
             @Nullable InetAddress address,

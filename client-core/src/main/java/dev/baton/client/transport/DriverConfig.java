@@ -33,7 +33,7 @@ public record DriverConfig(
         @Nullable Supplier<List<HostPort>> hostSource,
         @Nullable Listener listener,
         @Nullable Executor callbackExecutor) {
-    /** Is notified of each completed or failed operation, on the event loop. */
+    /** A listener that is notified on the event loop when an operation completes or fails. */
     @FunctionalInterface
     public interface Listener {
         void onEnd(String operation, @Nullable String path, long elapsedNanos, @Nullable BatonException error);

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 final class FrameReader {
     private static final int CAPACITY_START = 8 * 1024;
     private static final int CAPACITY_KEPT = 256 * 1024;
-    /** The largest frame that is skipped. Anything larger is treated as garbage. */
+    /** The maximum size of an oversized frame that can be skipped. Anything larger is treated as corrupt data. */
     private static final int SKIPPED_BYTES_MAX = 256 << 20;
 
     private final long attempt;

@@ -20,12 +20,17 @@ final class PendingCallbacks {
         forCallbackThread = new ArrayList<>(sizeMax);
     }
 
-    /** Adds a request's result, for the thread that its caller has chosen. */
+    /**
+     * Adds a request's result, to be delivered on the event loop or the callback thread as its completion specifies.
+     */
     void add(SessionOutput end, Completion completion) {
         (completion.isOnEventLoop() ? onEventLoop : forCallbackThread).add(end);
     }
 
-    /** Adds an event for each watcher, on the thread that the watcher has chosen. */
+    /**
+     * Adds an event for each watcher, to be delivered on the event loop or the callback thread as the watcher
+     * specifies.
+     */
     void add(SessionOutput.Deliver event) {
         List<Watcher> onLoop = List.of();
         for (Watcher watcher : event.watchers()) {

@@ -40,7 +40,10 @@ final class SerialCallbackExecutor {
     private final Queue<Batch> batches = new ConcurrentLinkedQueue<>();
     private final AtomicInteger batchCount = new AtomicInteger();
     private final AtomicInteger itemCount = new AtomicInteger();
-    /** How many events and state changes the event loop has announced. The next field counts the delivered ones. */
+    /**
+     * The number of events and state changes that the event loop has announced; {@code delivered} counts how many have
+     * been delivered.
+     */
     private final AtomicLong announced = new AtomicLong();
 
     private final AtomicLong delivered = new AtomicLong();
@@ -58,7 +61,7 @@ final class SerialCallbackExecutor {
     /** A thread that is waiting until the given number of events has been delivered. */
     private record EventWaiter(long events, CompletableFuture<@Nullable Void> done) {}
 
-    /** Several outputs, or one callback. */
+    /** A queue entry: either a list of outputs or a single callback. */
     private record Batch(
             List<SessionOutput> outputs, @Nullable Runnable callback) {
         int items() {
@@ -66,7 +69,7 @@ final class SerialCallbackExecutor {
         }
     }
 
-    /** Is notified of progress, on the callback thread. */
+    /** Receives progress notifications on the callback thread. */
     interface Listener {
         /** Called just before an operation is completed. */
         void completing(Operation operation);
@@ -91,7 +94,7 @@ final class SerialCallbackExecutor {
         this.listener = listener;
     }
 
-    /** Adds outputs. Only the event loop calls this method. */
+    /** Enqueues outputs for delivery. Must be called on the event loop. */
     void offer(List<SessionOutput> outputs) {
         offer(new Batch(outputs, null));
     }
@@ -109,7 +112,7 @@ final class SerialCallbackExecutor {
         }
     }
 
-    /** Delivers the outputs that {@link PendingCallbacks} has selected for the event loop, immediately. */
+    /** Immediately delivers the outputs that {@link PendingCallbacks} has selected for the event loop. */
     void deliverOnEventLoop(List<SessionOutput> outputs) {
         for (SessionOutput output : outputs) {
             if (output instanceof SessionOutput.StateChanged changed) {

@@ -83,7 +83,7 @@ public final class SessionDriver {
 
     private final LoopTasks tasks = new LoopTasks();
 
-    /** Stands in for the event loop once that has shut down with its last client. */
+    /** Runs tasks in place of the event loop after the loop has shut down along with its last client. */
     private final Executor afterLoop = new SerialWorker(application.workers());
 
     private final AtomicBoolean drainScheduled = new AtomicBoolean();
@@ -356,7 +356,9 @@ public final class SessionDriver {
         endTurn();
     }
 
-    /** Runs the submitted tasks, and returns the submitted operations in order with those that the tasks made. */
+    /**
+     * Runs the submitted tasks, and returns both the submitted operations and those that the tasks issued, in order.
+     */
     private List<Operation> takeSubmitted() {
         // Clear the flag before polling, so that a concurrent submission either is seen below or schedules a new drain.
         drainScheduled.set(false);
@@ -682,7 +684,7 @@ public final class SessionDriver {
         @Override
         public void drained(int itemsLeft) {
             if (readingPaused && itemsLeft < CALLBACK_ITEMS_MAX / 2) {
-                scheduleDrain(); // reading resumes at the end of the turn that this triggers
+                scheduleDrain(); // the drain triggers an event loop turn, at the end of which reading resumes
             }
         }
     }

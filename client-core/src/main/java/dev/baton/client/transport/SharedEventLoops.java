@@ -57,8 +57,8 @@ final class SharedEventLoops {
     }
 
     /**
-     * Creates the thread of an event loop. Netty's buffer caches need its own thread class, which always inherits from
-     * its creator.
+     * Creates an event loop thread. Netty's buffer caches require Netty's own thread class, which always inherits
+     * thread-locals from the creating thread.
      */
     private static Thread newThread(ApplicationThreads application, Runnable task) {
         String name = "baton-client-loop-" + NAMED.incrementAndGet();

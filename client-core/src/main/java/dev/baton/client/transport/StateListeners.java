@@ -17,13 +17,10 @@ import org.slf4j.Logger;
 final class StateListeners {
     private static final Logger LOG = SafeLogger.of(StateListeners.class);
 
-    /**
-     * A linked set, because every lock object in use has a listener, so adding and removing one must take constant
-     * time.
-     */
+    /** A linked set for constant-time adds and removes, because every lock object in use registers a listener. */
     private final Set<Entry> entries = Collections.synchronizedSet(new LinkedHashSet<>());
 
-    /** The last change that the listeners have received. Only the thread that calls them uses it. */
+    /** The last change delivered to the listeners. Confined to the thread that calls them. */
     private ConnectionStateChange last = new ConnectionStateChange(
             ConnectionState.CONNECTING, ConnectionState.CONNECTING, ConnectionStateReason.NEW_SESSION_SOUGHT, "", 0, 0);
 

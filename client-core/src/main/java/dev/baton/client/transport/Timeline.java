@@ -27,7 +27,7 @@ public final class Timeline {
                     0,
                     0));
 
-    /** One event. */
+    /** A timestamped connection event. */
     public record Entry(Instant at, String what) {}
 
     /** A connection state change, or the initial state, with its time. */

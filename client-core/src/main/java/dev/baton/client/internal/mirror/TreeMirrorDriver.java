@@ -96,16 +96,22 @@ public final class TreeMirrorDriver implements AutoCloseable {
         void ended();
     }
 
-    /** Observes the copy for a recipe, bypassing the callback thread. Its methods must be fast and run no user code. */
+    /**
+     * Observes the cached tree on behalf of a recipe, bypassing the callback thread. Its methods must be fast and must
+     * not run user code.
+     */
     public interface Observer {
-        /** Called for each change to the copy, with the lock held. */
+        /** Called for each change to the cached tree, with the lock held. */
         void changed(StreamItem.Change change);
 
-        /** Called after each step and on close, with the lock held. May read the copy, but must not call other code. */
+        /**
+         * Called after each step of the mirror and on close, with the lock held. May read the cached tree, but must not
+         * call out to other code.
+         */
         void stepped();
     }
 
-    /** A listener. The lock guards its fields, except for {@code closed}. */
+    /** A registered listener. All fields except {@code closed} are guarded by the driver's lock. */
     private final class Subscription implements ListenerRegistration {
         final Listener listener;
         boolean begun;
@@ -159,13 +165,13 @@ public final class TreeMirrorDriver implements AutoCloseable {
         this.failureLog = new FailureLog(LOG, root);
     }
 
-    /** Returns a copy of a znode and all its descendants. */
+    /** Creates a driver that mirrors a znode and all its descendants. */
     public static TreeMirrorDriver ofSubtree(BatonClient client, String root, boolean withData) {
         return new TreeMirrorDriver(
                 client, root, withData ? TreeMirror.Scope.SUBTREE : TreeMirror.Scope.SUBTREE_STATS, null);
     }
 
-    /** Returns a copy of the children of a znode. Without data, it has only their names. */
+    /** Creates a driver that mirrors the children of a znode, either with their data or as names only. */
     public static TreeMirrorDriver ofChildren(BatonClient client, String root, boolean withData, Observer observer) {
         return new TreeMirrorDriver(
                 client, root, withData ? TreeMirror.Scope.CHILDREN : TreeMirror.Scope.CHILD_NAMES, observer);
@@ -217,7 +223,7 @@ public final class TreeMirrorDriver implements AutoCloseable {
         }
     }
 
-    /** Adds a listener, which is first called once the copy is loaded. */
+    /** Adds a listener, which is first called when the initial load has finished. */
     public ListenerRegistration addListener(Listener listener) {
         Subscription added = new Subscription(listener);
         underLock(() -> {
@@ -239,7 +245,7 @@ public final class TreeMirrorDriver implements AutoCloseable {
         return freshness;
     }
 
-    /** Reads from the copy. Returns null until the initial load has finished. */
+    /** Runs a query against the mirror. Returns null until the initial load has finished. */
     public <T> @Nullable T look(Function<TreeMirror, T> question) {
         start();
         lock.lock();
@@ -266,12 +272,12 @@ public final class TreeMirrorDriver implements AutoCloseable {
         return node == null ? null : new NodeData(node.data(), node.stat());
     }
 
-    /** See {@link TreeMirror#isReading}. Must be called on the event loop. */
+    /** Delegates to {@link TreeMirror#isReading}. Must be called on the event loop. */
     public boolean isReading(String path) {
         return mirror.isReading(path);
     }
 
-    /** See {@link TreeMirror#isSettled}. Must be called on the event loop. */
+    /** Delegates to {@link TreeMirror#isSettled}. Must be called on the event loop. */
     public boolean isSettled() {
         return mirror.isSettled();
     }
@@ -401,8 +407,8 @@ public final class TreeMirrorDriver implements AutoCloseable {
     }
 
     /**
-     * Throws a {@link NoAuthException} if a path is missing from the copy because the client is not permitted to read
-     * it or one of its ancestors.
+     * Throws a {@link NoAuthException} if a path is missing from the cached tree because the client is not permitted to
+     * read it or one of its ancestors.
      */
     public void requireReadable(String path) {
         underLock(() -> {
@@ -541,8 +547,8 @@ public final class TreeMirrorDriver implements AutoCloseable {
     }
 
     /**
-     * Returns whether to treat a failed read as a missing znode. A copy of children skips a child whose data exceeds
-     * the frame limit, but an oversized list of children remains a failure.
+     * Returns whether to treat a failed read as a missing znode. A mirror of children skips a child whose data exceeds
+     * the frame limit, but an oversized child list is still a failure.
      */
     private boolean countsAsMissing(TreeMirrorOutput.Ask ask, Throwable error) {
         if (scope.isChildren()

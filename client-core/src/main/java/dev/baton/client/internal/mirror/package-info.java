@@ -1,4 +1,6 @@
-/** The driver of the copies that caches and recipes keep. The module exports this package to the recipes only. */
+/**
+ * Drives the in-memory tree mirrors that back caches and recipes. This package is exported only to the recipes module.
+ */
 @NullMarked
 package dev.baton.client.internal.mirror;
 
