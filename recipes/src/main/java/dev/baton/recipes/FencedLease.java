@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Something that a client holds and can lose: a lock, semaphore permits, a leadership, a partition or a job run.
+ * A lease that a client holds and may lose, such as a lock, semaphore permits, a leadership, a partition or a job run.
  *
  * <p>The client can lose it at any time, for example when its process pauses for longer than the session timeout. There
  * are three ways to protect shared data from a former holder, listed from strongest to weakest:
@@ -36,7 +36,7 @@ public interface FencedLease {
      * Returns the fencing token, which is the zxid of the transaction that created the holder's znode. Each new holder
      * has a larger token than all previous holders, even if the path was deleted and recreated in between.
      *
-     * <p>Tokens go backwards if the ensemble is rebuilt, or restored with tools that reset its zxids. The client logs a
+     * <p>Tokens go backward if the ensemble is rebuilt, or restored with tools that reset its zxids. The client logs a
      * warning when it detects this.
      *
      * @throws IllegalStateException for a multi-lock, which has

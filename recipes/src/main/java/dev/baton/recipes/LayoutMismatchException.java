@@ -6,8 +6,8 @@ import dev.baton.client.error.RecipeException;
 import java.io.Serial;
 
 /**
- * Thrown when a lock or an election finds a participant of another client library that would not wait for it, so that
- * both could hold the lock or lead at the same time.
+ * Thrown when a lock or an election finds a participant from another client library that would ignore this client's
+ * znode, so that both could hold the lock or be the leader at the same time.
  *
  * <p>Curator and kazoo wait only for znodes that are named like their own. The message names the recipe or the layout
  * option that creates such znodes.

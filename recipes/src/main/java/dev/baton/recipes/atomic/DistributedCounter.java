@@ -45,7 +45,7 @@ import java.util.function.LongUnaryOperator;
  *       an unknown outcome if a write was in flight.
  * </ul>
  *
- * <p>Each update is limited by the {@linkplain BatonClient#withTimeout client's timeout}.
+ * <p>Each update is bounded by the {@linkplain BatonClient#withTimeout client's timeout}.
  */
 public final class DistributedCounter {
     private final BatchedNodeUpdater updater;
@@ -214,7 +214,7 @@ public final class DistributedCounter {
                         BatchedNodeUpdater.Outcome::written));
     }
 
-    /** Applies a function that runs no user code. */
+    /** Updates the value with an internal function, which is safe to run on the event loop. */
     CompletableFuture<Long> change(String verb, LongUnaryOperator function) {
         return updater.context()
                 .call(() -> Futures.mapped(

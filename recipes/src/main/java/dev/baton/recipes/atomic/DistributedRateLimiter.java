@@ -172,7 +172,7 @@ public final class DistributedRateLimiter {
             waiters.add(waiter);
             serve();
             endIfExpired(waiter);
-            // A later task, because serve() and its callers complete waiters while they iterate over them.
+            // Defer to a separate task, because serve() and its callers complete waiters while iterating over them.
             waiter.result().whenComplete((done, error) -> context.execute(() -> waiters.remove(waiter)));
             return waiter.result();
         });
@@ -281,7 +281,7 @@ public final class DistributedRateLimiter {
 
             @Override
             public boolean noOpHoldsForLaterStates() {
-                return true; // a newer state can only have fewer permits left, so a rejection needs no write
+                return true; // a newer state can only have fewer permits left, so it is safe to reject without a write
             }
 
             @Override
@@ -320,7 +320,7 @@ public final class DistributedRateLimiter {
                 });
     }
 
-    /** The state of the limiter when it requested a batch. */
+    /** A snapshot of the limiter's state at the time it requested a batch. */
     private record BatchRequest(
             boolean learning, boolean unwanted, long latestMicros, long begunMicros, long fromMicros) {}
 

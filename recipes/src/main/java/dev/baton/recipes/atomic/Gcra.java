@@ -27,7 +27,7 @@ final class Gcra {
     private final LeaderClock clock;
 
     /**
-     * The grant of a batch.
+     * The result of reserving a batch of permits.
      *
      * @param bytes the new data of the znode; null if the batch would come too late
      * @param fromMicros the monotonic time from which the permits are valid
@@ -39,7 +39,10 @@ final class Gcra {
         this.clock = clock;
     }
 
-    /** Computes the grant of the next batch, unless the batch would become valid after the given monotonic time. */
+    /**
+     * Computes the reservation of the next batch, unless its permits would become valid only after the given monotonic
+     * time.
+     */
     Step advance(NodeSnapshot snapshot, long latestMicros) {
         if (snapshot.exists()) {
             clock.atLeast(snapshot.mtimeMillis());
@@ -55,7 +58,7 @@ final class Gcra {
         return new Step(encode(snapshot, next, now), from);
     }
 
-    /** Returns the data for a write that grants nothing. */
+    /** Returns the data for a write that reserves no permits. */
     byte[] unchanged(NodeSnapshot snapshot) {
         return snapshot.exists() ? snapshot.bytes() : encode(snapshot, 0, 0);
     }

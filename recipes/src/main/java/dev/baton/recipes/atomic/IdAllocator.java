@@ -56,7 +56,9 @@ public final class IdAllocator {
     private @Nullable Long nextBlockEnd;
     private boolean reserving;
 
-    /** The ids after {@code start}, up to and including {@code end}. */
+    /**
+     * A block of reserved ids. {@code last} is the most recently allocated id, and {@code end} is the block's final id.
+     */
     private record Block(AtomicLong last, long end) {
         Block(long start, long end) {
             this(new AtomicLong(start), end);
@@ -125,7 +127,7 @@ public final class IdAllocator {
 
     private void serve() {
         while (!waiting.isEmpty() && (block.remaining() > 0 || beginNextBlock())) {
-            if (waiting.element().isDone()) { // a cancelled call leaves its id to the next one
+            if (waiting.element().isDone()) { // skip a cancelled call without consuming an id
                 dequeue();
             } else {
                 block.take().ifPresent(id -> dequeue().complete(id));
@@ -169,9 +171,7 @@ public final class IdAllocator {
                 }));
     }
 
-    /**
-     * Skips the ids that this allocator has already reserved, which would be repeated if the counter went backwards.
-     */
+    /** Skips the ids that this allocator has already reserved, which would be repeated if the counter went backward. */
     private long atLeast(long reserved, long number) {
         if (reserved == 0 || number >= reserved) {
             return number;

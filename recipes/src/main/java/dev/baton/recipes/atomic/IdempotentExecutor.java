@@ -77,7 +77,10 @@ public final class IdempotentExecutor {
     private final String path;
     private final CreateOptions resultOptions;
 
-    /** Shared by a client's executors, because applications may create one for each call. */
+    /**
+     * Tracks the warnings that have been logged. Shared by all executors of a client, because applications may create
+     * one executor per call.
+     */
     private static final class Warnings {
         boolean ofMissingTtl;
     }
@@ -171,7 +174,7 @@ public final class IdempotentExecutor {
         return answer;
     }
 
-    /** Waits for the lock only as long as the caller is waiting for the result. */
+    /** Acquires the lock, giving up as soon as the caller stops waiting for the result. */
     private static CompletableFuture<LockHandle> acquire(Mutex mutex, Duration timeout, CompletableFuture<?> answer) {
         if (answer.isDone()) {
             return CompletableFuture.failedFuture(new CancellationException());
@@ -210,11 +213,15 @@ public final class IdempotentExecutor {
         return context.offload(
                         () -> Objects.requireNonNull(task.run(token), "the task returned null instead of a future"),
                         answer)
-                // The task's future can complete on any thread.
+                // Hop back to the event loop, because the task's future may complete on any thread.
                 .thenCompose(result -> result.whenCompleteAsync((value, error) -> {}, context::execute));
     }
 
-    /** @param mayBeStored whether an earlier attempt may have been applied, or may still be */
+    /**
+     * The state of an attempt to store a task's result.
+     *
+     * @param mayBeStored whether an earlier write may have been applied, or may still be applied
+     */
     private record Storing(
             String path,
             LockHandle lock,
@@ -261,8 +268,8 @@ public final class IdempotentExecutor {
                         Runnable notStored = () -> storing.stored()
                                 .completeExceptionally(new ResultNotStoredException(context(storing), error));
                         if (storing.mayBeStored()) {
-                            // The write of an earlier session can have arrived since the last lookup. Now that the lock
-                            // is gone, it no longer can.
+                            // A write from an earlier session may have arrived since the last lookup, so check once
+                            // more. Now that the lock is gone, no further write can succeed.
                             lookUp(storing, notStored);
                         } else {
                             notStored.run();
@@ -285,7 +292,10 @@ public final class IdempotentExecutor {
                 });
     }
 
-    /** Returns the failure to create the parent if it is permanent. Other failures say nothing about the result. */
+    /**
+     * Returns the error from creating the parent if it is permanent, and the original error otherwise, because a
+     * transient failure says nothing about the result.
+     */
     private static Throwable refusalOr(@Nullable Throwable parentFailure, Throwable otherwise) {
         Throwable cause = parentFailure == null ? otherwise : CallbackFuture.unwrapped(parentFailure);
         return Failures.failureOf(cause) == NodeFailure.REFUSED ? cause : otherwise;

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>The znode is compatible with Curator's {@code DistributedBarrier}. {@code setBarrier} and {@code removeBarrier}
- * are limited by the {@linkplain BatonClient#withTimeout client's timeout}.
+ * are bounded by the {@linkplain BatonClient#withTimeout client's timeout}.
  */
 public final class DistributedBarrier {
     private final RecipeContext context;

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <ul>
  *   <li><b>Guarantee:</b> {@code await} returns true only after the ensemble has confirmed a count of zero. A latch
- *       with neither a stored nor an initial count stays shut, and counting it down fails with
+ *       with neither a stored nor an initial count stays closed, and counting it down fails with
  *       {@link CountNotSetException}.
  *   <li><b>If the connection is lost or the session expires</b>, {@code await} continues after reconnecting. The count
  *       is persistent.
@@ -35,7 +35,7 @@ import java.util.concurrent.CompletableFuture;
  *   <li><b>If the client is closed</b>, calls fail with {@link dev.baton.client.error.ClientClosedException}.
  * </ul>
  *
- * <p>The znode stores the count as eight big-endian bytes, like a {@code DistributedCounter}. Each update is limited by
+ * <p>The znode stores the count as eight big-endian bytes, like a {@code DistributedCounter}. Each update is bounded by
  * the {@linkplain BatonClient#withTimeout client's timeout}.
  */
 public final class DistributedCountDownLatch {

@@ -55,7 +55,10 @@ import org.slf4j.Logger;
 public final class DistributedCyclicBarrier {
     private static final Logger LOG = SafeLogger.of(DistributedCyclicBarrier.class);
 
-    /** An arrival outlives its session and would let the others pass, so no outage may end its removal. */
+    /**
+     * Withdrawing an arrival never times out: an arrival outlives its session, and a leftover one would let the other
+     * parties pass.
+     */
     private static final Duration REMOVAL_TIMEOUT = ChronoUnit.FOREVER.getDuration();
 
     private final RecipeContext context;
@@ -90,7 +93,10 @@ public final class DistributedCyclicBarrier {
             return new State(phase, fewer, before);
         }
 
-        /** Returns whether an arrival was counted in a phase; null if the following phase has ended, too. */
+        /**
+         * Returns whether an arrival was counted in the given phase, or null if that is unknown because the next phase
+         * has also completed.
+         */
         @Nullable
         Boolean wasCounted(String id, long itsPhase) {
             if (arrived.contains(id) || before.contains(id)) {
@@ -99,7 +105,9 @@ public final class DistributedCyclicBarrier {
             return phase > itsPhase + 1 ? null : false;
         }
 
-        /** Returns whether a phase has completed with the given arrival; null if the data does not show it. */
+        /**
+         * Returns whether a phase has completed and included the given arrival, or null if the data is inconclusive.
+         */
         @Nullable
         Boolean hasEndedWith(String id, long itsPhase, boolean certain) {
             if (phase <= itsPhase) {
@@ -156,14 +164,18 @@ public final class DistributedCyclicBarrier {
     }
 
     /**
-     * One call to {@link #await}. It records the arrival, waits for the phase to complete, and withdraws on timeout.
+     * The state of one call to {@link #await}, which records the arrival, waits for the phase to complete, and
+     * withdraws on timeout.
      */
     private final class Arrival implements NodeUpdate.Change {
         private final String id = UUID.randomUUID().toString();
         private final CompletableFuture<Long> result = new CompletableFuture<>();
         private final Duration timeout;
 
-        /** Completes when the client has nothing more to send for this arrival, which can be after the call has ended. */
+        /**
+         * Completes when the client has no more requests to send for this arrival, which may be after the call has
+         * returned.
+         */
         private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
         /** The phase in which the client last tried to arrive. */
@@ -173,8 +185,8 @@ public final class DistributedCyclicBarrier {
         private boolean certain;
 
         /**
-         * Whether the phase has ended or the client has started to withdraw this arrival. From then on, a phase can end
-         * without the arrival.
+         * Whether the phase has completed or the client has started to withdraw this arrival. From then on, a phase may
+         * complete without it.
          */
         private boolean decided;
 
@@ -225,7 +237,7 @@ public final class DistributedCyclicBarrier {
          */
         private boolean hasEnded(NodeSnapshot snapshot, long czxid) {
             State state = State.of(snapshot);
-            // A new or restored znode reuses the phase numbers, and its phase would end without this party.
+            // A recreated or restored znode reuses phase numbers, so its phase could complete without this party.
             if (snapshot.czxid() != czxid || Boolean.FALSE.equals(state.wasCounted(id, phase))) {
                 throw new OutcomeUnknownException(
                         Failures.context("await barrier", path, client),
@@ -263,7 +275,7 @@ public final class DistributedCyclicBarrier {
         }
 
         /**
-         * Removes the arrival, unless the phase has ended with it.
+         * Removes the arrival, unless the phase has already completed with it.
          *
          * @param stored whether the client knows that the ensemble has stored the arrival
          */
@@ -274,8 +286,9 @@ public final class DistributedCyclicBarrier {
             NodeUpdate.Change removal = snapshot -> {
                 State state = State.of(snapshot);
                 if (!state.arrived().contains(id)) {
-                    // The pending arrival can still be written: it may be creating the parent znodes, or belong to a
-                    // session that the client has given up before the server has. Write the znode, so that it fails.
+                    // The in-flight arrival may still be written: it may be creating the parent znodes, or belong to a
+                    // session that the client has abandoned but the server has not yet expired. Rewrite the znode so
+                    // that its version check fails.
                     return stored ? null : state.bytes();
                 }
                 // From here on the arrival may be gone, even if the reply to this removal is lost.

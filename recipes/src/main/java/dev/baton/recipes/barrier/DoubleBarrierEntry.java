@@ -42,7 +42,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     private final CompletableFuture<DoubleBarrierEntry> entered = new CompletableFuture<>();
     private final CompletableFuture<Void> left = new CompletableFuture<>();
 
-    /** Completes when this member starts to wait for others to enter. */
+    /** Completes when this member starts waiting for the others to enter. */
     private final CompletableFuture<Boolean> awaiting = new CompletableFuture<>();
 
     private EphemeralNode node;
@@ -57,7 +57,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     /** Whether {@code ready} is known to admit all the members that this client counted. */
     private boolean announced;
 
-    @SuppressWarnings("NullAway.Init") // enter() sets the node
+    @SuppressWarnings("NullAway.Init") // the node field is initialized by enter()
     private DoubleBarrierEntry(BatonClient client, String path, int members) {
         this.context = RecipeContext.of(client);
         this.client = context.client();
@@ -262,7 +262,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * The state of the barrier after all members have left.
+     * What remains of the barrier after all members have left.
      *
      * @param onlyReady whether {@code ready} is the only child. Otherwise it does not exist, or a member of the next
      *     round may need it
@@ -347,7 +347,8 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Removes {@code ready} if no member is left. A member that left earlier will have kept it if it saw this member.
+     * Removes {@code ready} if no members remain. A member that left earlier will have left it in place if this member
+     * was still present.
      */
     private void cleanUpAfter(CompletableFuture<Void> removal) {
         removal.thenCompose(done -> Requests.retry(
@@ -355,8 +356,7 @@ public final class DoubleBarrierEntry implements AutoCloseable {
     }
 
     /**
-     * Returns how long the client keeps trying to remove {@code ready}, which in any case disappears with its creator's
-     * session.
+     * Returns how long to keep trying to remove {@code ready}. The znode disappears with its creator's session anyway.
      */
     private Duration cleanUpLimit() {
         return client.sessionTimeout().multipliedBy(2);

@@ -42,7 +42,7 @@ final class ReadyNode {
     private final String path;
 
     /**
-     * Returns the znode of a barrier.
+     * Creates a handle for the {@code ready} znode of a barrier.
      *
      * @param member the znode of the member that makes announcements
      */
@@ -70,7 +70,7 @@ final class ReadyNode {
         }
     }
 
-    /** Waits until the znode admits members that arrived up to a zxid. */
+    /** Waits until the znode admits the members that arrived up to the given zxid. */
     CompletableFuture<NodeSnapshot> await(long zxid) {
         return NodeWatch.awaitAsync(
                 client, path, snapshot -> snapshot.exists() && admits(zxid, snapshot.data(), snapshot.czxid()), false);
@@ -88,7 +88,8 @@ final class ReadyNode {
      * znode, because otherwise it could create {@code ready} after the last member has left, and nobody would remove
      * it.
      *
-     * @return a future of whether the znode is certain to exist; it fails if the server rejects the request
+     * @return a future that completes with true if the znode is known to exist; it fails if the server rejects the
+     *     request
      */
     CompletableFuture<Boolean> announce(long completeZxid) {
         Transaction first = whilePresent().setData(barrier, NO_DATA).create(path, bytes(completeZxid), EPHEMERAL);

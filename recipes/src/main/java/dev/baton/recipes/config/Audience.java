@@ -10,7 +10,7 @@ import java.util.TreeSet;
 /**
  * The instances that see a version during a rollout.
  *
- * @param labels an instance must have one of these labels; empty to match all instances
+ * @param labels the labels of which an instance must have at least one; empty to match all instances
  * @param percent the percentage of the matching instances. They are selected by a stable hash, so an instance that is
  *     in the first 5 percent is also in the first 20 percent
  */
@@ -45,7 +45,7 @@ public record Audience(Set<String> labels, int percent) {
 
     /**
      * Returns an instance's bucket, from 0 to 9,999. It is stable for a given key and instance, and uniformly
-     * distributed. An instance belongs to the first {@code n} ten-thousandths if its bucket is below {@code n}.
+     * distributed. To select {@code n} in 10,000 instances, take those whose bucket is below {@code n}.
      */
     static int placeOf(String key, String instance) {
         long hash = 0xcbf29ce484222325L;

@@ -66,7 +66,7 @@ final class ConfigStateJson {
         }
     }
 
-    /** The fields other than those of the active version. */
+    /** The JSON fields that are not part of the active version. */
     private static final class Extras implements VersionJson.Others {
         long last;
 
@@ -91,7 +91,10 @@ final class ConfigStateJson {
         int percent;
         Set<String> labels = Set.of();
 
-        /** Ignores blank labels. If there are no others, it selects nobody, because an empty set means everybody. */
+        /**
+         * Converts the fields to an audience, ignoring blank labels. If all labels are blank, the audience is empty,
+         * because an empty label set would match every instance.
+         */
         Audience toAudience() {
             Set<String> valid = new TreeSet<>(labels);
             valid.removeIf(String::isBlank);

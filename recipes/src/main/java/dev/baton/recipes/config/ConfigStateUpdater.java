@@ -50,7 +50,7 @@ final class ConfigStateUpdater {
      * The result of a change.
      *
      * @param state the next state; null if there is nothing to change
-     * @param version the version for the caller
+     * @param version the version to return to the caller
      * @param isNew whether the version must be added to the history
      */
     record Next(@Nullable ConfigState state, ConfigVersion version, boolean isNew) {}
@@ -97,8 +97,8 @@ final class ConfigStateUpdater {
     }
 
     /**
-     * Returns the state stored in the znode, or the last state in the history if another client has deleted or emptied
-     * it.
+     * Returns the state stored in the znode. If the znode has been deleted or emptied, falls back to the latest version
+     * in the history.
      */
     private CompletableFuture<ConfigState> stateOf(NodeSnapshot snapshot) {
         return snapshot.bytes().length == 0 ? history.lastState() : CompletableFuture.completedFuture(parse(snapshot));
@@ -114,7 +114,10 @@ final class ConfigStateUpdater {
         return change(timeout, change, () -> {});
     }
 
-    /** Changes the state, and runs {@code undo} if the call fails or is cancelled after a write that may be applied. */
+    /**
+     * Changes the state, and runs {@code undo} if the call fails or is cancelled after a write that may have been
+     * applied.
+     */
     CompletableFuture<ConfigVersion> change(Duration timeout, Function<ConfigState, Next> change, Runnable undo) {
         context.checkOnLoop();
         long deadline = System.nanoTime() + RecipeContext.nanos(Arguments.positive(timeout));
@@ -126,8 +129,8 @@ final class ConfigStateUpdater {
             }
         });
         attempt(attempt, 1);
-        // Requests have their own timeouts. This one covers the caller's functions, and can also come first after a
-        // pause.
+        // Each request has its own timeout. This overall timeout also covers the caller's functions, and may fire first
+        // after a process pause.
         context.onTimeout(
                 attempt.result,
                 timeout.plus(FUNCTION_MARGIN),
@@ -148,11 +151,11 @@ final class ConfigStateUpdater {
         /** Whether a write is in flight. */
         boolean writing;
 
-        /** The last write that may or may not have been applied. */
+        /** The most recent write whose outcome is unknown. */
         @Nullable
         Next unresolved;
 
-        /** The last version number that turned out to be in use already. The next try chooses a higher one. */
+        /** The last version number that turned out to be taken. The next attempt picks a higher one. */
         long taken;
 
         Attempt(Function<ConfigState, Next> change, long deadline) {
@@ -190,7 +193,8 @@ final class ConfigStateUpdater {
         if (attempt.result.isDone()) {
             return;
         }
-        // Until its number is used, a retry competes with an unresolved version for it, so only one can succeed.
+        // While the number of an unresolved version is still free, a retry competes with it for that number, so only
+        // one of them can succeed.
         Next lost = attempt.unresolved;
         if (lost != null && lost.isNew() && now.last() >= lost.version().number()) {
             findOut(
@@ -206,7 +210,7 @@ final class ConfigStateUpdater {
         ConfigState state = now.after(attempt.taken);
         // Instances keep a staged version when the znode is deleted, so restore the znode even if nothing else changes.
         boolean restore = snapshot.bytes().length == 0 && now.last() > 0;
-        // The change calls the user's validator and update function.
+        // Run the change off the event loop, because it calls the user's validator and update function.
         context.offload(() -> attempt.change.apply(state), attempt.result)
                 .thenApply(next -> restore && next.state() == null ? new Next(state, next.version(), false) : next)
                 .thenAccept(next -> commit(attempt, number, snapshot, next))
@@ -274,10 +278,11 @@ final class ConfigStateUpdater {
     }
 
     /**
-     * Looks in the history for a version whose write has an unknown outcome. The id shows whose version it is.
+     * Looks in the history for a version whose write has an unknown outcome. The id shows whether the version found is
+     * ours.
      *
-     * @param ifAbsent runs if no version has this number. That proves nothing: the write can still arrive if the client
-     *     has replaced its session before the server has expired it, and the version can have been pruned
+     * @param ifAbsent runs if no version has this number. That proves nothing: the write may still arrive if the client
+     *     replaced its session before the server expired it, or the version may have been pruned
      */
     private void findOut(Attempt attempt, int number, ConfigVersion own, Runnable ifAbsent) {
         Requests.retry(

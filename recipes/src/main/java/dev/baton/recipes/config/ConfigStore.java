@@ -45,7 +45,7 @@ import org.slf4j.Logger;
  * individually with {@link #stage}, {@link #changeAudience}, {@link #promote} and {@link #unstage}. Instances take part
  * by calling {@link #subscribe}.
  *
- * <p>Each change is limited by the {@linkplain BatonClient#withTimeout client's timeout}.
+ * <p>Each change is bounded by the {@linkplain BatonClient#withTimeout client's timeout}.
  */
 public final class ConfigStore {
     private static final Logger LOG = SafeLogger.of(ConfigStore.class);
@@ -206,7 +206,10 @@ public final class ConfigStore {
                         version -> RolloutDriver.start(steps, updater, version, plan)));
     }
 
-    /** Unstages the version with this id, if it is staged. Its rollout failed or was cancelled during the first write. */
+    /**
+     * Unstages the version with this id, if it is staged. Called when a rollout fails or is cancelled during its first
+     * write.
+     */
     private void withdraw(String id) {
         CompletableFuture<ConfigVersion> withdrawal = updater.change(timeout(), now -> {
             StagedVersion staged = now.staged();
@@ -350,7 +353,7 @@ public final class ConfigStore {
      *
      * @param fraction from 0 to 1; at least one instance must see the version
      * @return the latest acknowledgements. If the timeout expired first, {@link Acknowledgements#isApplied} is false
-     * @throws ConfigRefusedException if no instance can see the version any more
+     * @throws ConfigRefusedException if no instance can see the version anymore
      * @throws dev.baton.client.error.NoAuthException if this client lacks permission to read all acknowledgements
      */
     @Incubating

@@ -65,7 +65,7 @@ public final class ConfigSubscriber implements AutoCloseable {
         });
     }
 
-    /** Returns a future that completes after the calls to the applier that are running or queued. */
+    /** Returns a future that completes when all running and queued calls to the applier have returned. */
     private CompletableFuture<Void> applierReturned() {
         return CompletableFuture.runAsync(() -> {}, worker);
     }

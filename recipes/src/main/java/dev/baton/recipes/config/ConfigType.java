@@ -36,7 +36,7 @@ public final class ConfigType<T> {
         return new ConfigType<>(codec, value -> {});
     }
 
-    /** Sets a check, which throws an exception to prevent a value from being published or used. */
+    /** Sets a validation check, which throws an exception to prevent a value from being published or used. */
     public ConfigType<T> withCheck(Consumer<T> newCheck) {
         Objects.requireNonNull(newCheck, "check");
         return new ConfigType<>(codec, newCheck);

@@ -57,7 +57,7 @@ public final class ConfigView implements AutoCloseable {
         this.instance = instance;
         this.savesAll = savesAll;
         this.file = lastKnown == null ? null : new LastKnownFile(lastKnown, context.newWorker());
-        load(); // on the caller's thread, which needs the version immediately
+        load(); // load synchronously, because the caller needs the version immediately
         this.watch =
                 NodeWatch.start(client, path, this::onSnapshot, () -> ready.completeExceptionally(updater.closed()));
     }

@@ -11,7 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Runs a {@link RolloutMachine} for a version that its first audience already sees. Confined to the event loop. */
+/**
+ * Runs a {@link RolloutMachine} for a version that is already staged for its first audience. Confined to the event
+ * loop.
+ */
 final class RolloutDriver implements RolloutMachine.Commands {
     private static final Logger LOG = SafeLogger.of(RolloutDriver.class);
 
@@ -32,10 +35,10 @@ final class RolloutDriver implements RolloutMachine.Commands {
     private Timer timer = Timer.NONE;
     private Timer soakTimer = Timer.NONE;
 
-    /** The incarnations of the instances when the current soak time began. */
+    /** The incarnation of each instance at the start of the soak period, used to detect restarts. */
     private Map<String, Long> soaking = Map.of();
 
-    /** Whether the step has timed out, in which case its soak time cannot restart. */
+    /** Whether the step has timed out, in which case its soak period cannot restart. */
     private boolean overdue;
 
     private @Nullable RolloutMonitor monitor;
@@ -120,8 +123,8 @@ final class RolloutDriver implements RolloutMachine.Commands {
     }
 
     /**
-     * Confirms the end of a soak time with a quorum sync. Silence is no proof of health, and the sync ensures that this
-     * client has heard of every lost instance.
+     * Confirms the end of a soak period with a quorum sync. The absence of events does not prove that the instances are
+     * healthy; the sync ensures that this client has heard about every lost instance.
      */
     private void confirmSoak(int ticket) {
         context.quorumSync(updater.path())
@@ -209,7 +212,7 @@ final class RolloutDriver implements RolloutMachine.Commands {
         }
     }
 
-    /** Stops the rollout because the client is closed. The last audience still sees the version. */
+    /** Stops the rollout because the client is closed. The version stays staged for the last audience. */
     private void stop(Throwable error) {
         timer.cancel();
         soakTimer.cancel();

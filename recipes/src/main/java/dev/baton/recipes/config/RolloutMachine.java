@@ -16,10 +16,15 @@ package dev.baton.recipes.config;
 final class RolloutMachine {
     /** The commands that the machine issues. */
     interface Commands {
-        /** Shows the version to the audience of a step. {@link RolloutMachine#staged} follows. */
+        /**
+         * Stages the version for the audience of a step. The driver responds by calling {@link RolloutMachine#staged}.
+         */
         void stage(int step);
 
-        /** Waits for the soak time. {@link RolloutMachine#soaked} follows with the same ticket, and then a new count. */
+        /**
+         * Starts the soak timer. When it fires, the driver calls {@link RolloutMachine#soaked} with the same ticket and
+         * then reports a new count.
+         */
         void soak(int ticket);
 
         /** Makes the version active for all instances. */
@@ -67,7 +72,7 @@ final class RolloutMachine {
         return step;
     }
 
-    /** Returns whether the last command has been issued. */
+    /** Returns whether the rollout has finished, that is, whether the promotion or rollback has been issued. */
     boolean isOver() {
         return over;
     }
@@ -108,7 +113,10 @@ final class RolloutMachine {
         }
     }
 
-    /** Returns whether enough instances have the version, and the step only waits for the soak time to pass. */
+    /**
+     * Returns whether enough instances have applied the version and the step is just waiting for the soak time to
+     * elapse.
+     */
     boolean isSoaking() {
         return soak != Soak.NOT_STARTED;
     }

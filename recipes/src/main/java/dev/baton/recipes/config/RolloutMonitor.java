@@ -40,13 +40,13 @@ final class RolloutMonitor implements AutoCloseable {
     private boolean closed;
 
     /**
-     * The state of the version.
+     * A snapshot of the rollout's progress.
      *
      * @param visible whether any instance can see the version
      * @param audience the audience; null if all instances or none can see the version
-     * @param acknowledgements those of the instances that see it
+     * @param acknowledgements the acknowledgements of the instances that see it
      * @param incarnations by instance id, the zxid that created the acknowledgement; it changes with each restart
-     * @param unreadable as {@link RolloutMonitor#unreadable()}
+     * @param unreadable see {@link RolloutMonitor#unreadable()}
      */
     record Report(
             boolean visible,
@@ -122,7 +122,9 @@ final class RolloutMonitor implements AutoCloseable {
         return denied.isEmpty() ? null : denied.get(0);
     }
 
-    /** Reports the state again, immediately if it is current, and otherwise as soon as it is. */
+    /**
+     * Notifies the listener again: immediately if the monitor is up to date, and otherwise as soon as it has caught up.
+     */
     void reportAgain() {
         updater.context().execute(this::report);
     }

@@ -18,7 +18,10 @@ import java.util.List;
 public final class RolloutPlan {
     private static final Duration YEAR = Duration.ofDays(365);
 
-    /** Longer than the default session timeout, which is how long a killed instance still appears to be present. */
+    /**
+     * The default soak time. It exceeds the default session timeout, because a killed instance still appears to be
+     * present until its session expires.
+     */
     private static final Duration DEFAULT_SOAK_TIME = Duration.ofSeconds(30);
 
     private final List<Audience> audiences;
@@ -46,7 +49,7 @@ public final class RolloutPlan {
         this.soakTime = capped(Arguments.notNegative("soakTime", soakTime));
     }
 
-    /** Caps a step's timeout, because it is also used for the step's requests, which the client limits to a year. */
+    /** Caps a step's timeout at one year, which is the client's limit for the step's requests. */
     private static Duration capped(Duration time) {
         return time.compareTo(YEAR) > 0 ? YEAR : time;
     }

@@ -33,22 +33,22 @@ public final class TypedConfigView<T> implements AutoCloseable {
     private final ConfigType<T> type;
     private final ConfigView view;
 
-    /** Runs the conversions, which call user code. */
+    /** The worker that converts versions to values, since that calls user code. */
     private final Executor worker;
 
     private final Listeners<State<T>> listeners = new Listeners<>();
     private volatile State<T> state = new State<>(null, ConfigVersion.NONE, null);
-    private ConfigVersion converted = ConfigVersion.NONE; // only the worker uses it
+    private ConfigVersion converted = ConfigVersion.NONE; // confined to the worker
 
     /**
      * A version that cannot be converted to a value.
      *
      * @param version the version
-     * @param cause what the codec or the check has thrown
+     * @param cause the exception thrown by the codec or the check
      */
     public record Failure(ConfigVersion version, Throwable cause) {}
 
-    /** The last valid value with its version, and the failure of a later version. */
+    /** The last valid value with its version, plus the conversion failure of any later version. */
     private record State<T>(
             @Nullable T value,
             ConfigVersion version,
@@ -73,7 +73,7 @@ public final class TypedConfigView<T> implements AutoCloseable {
         return state.version();
     }
 
-    /** Returns why the active version cannot be converted. Empty if it can. */
+    /** Returns the reason why the active version could not be converted, or empty if it was converted successfully. */
     public Optional<Failure> failure() {
         return Optional.ofNullable(state.failure());
     }

@@ -81,7 +81,7 @@ final class ValuesJson {
         return Json.text(out -> out.writeString(text));
     }
 
-    /** Returns the bytes of the structure unchanged, since a generator would round numbers. */
+    /** Returns a JSON object or array as its original text, since a generator would round its numbers. */
     private static String structure(JsonParser in, byte[] json) throws IOException {
         int from = (int) in.currentTokenLocation().getByteOffset();
         in.skipChildren();

@@ -48,7 +48,7 @@ final class VersionHistory {
         return ZnodePath.child(path, String.format(Locale.ROOT, FORMAT, number));
     }
 
-    /** Returns the parent's data for the given active version. */
+    /** Returns the data to store in the parent znode to mark a version as active. */
     static byte[] mark(ConfigVersion active) {
         return String.valueOf(active.number()).getBytes(StandardCharsets.UTF_8);
     }
@@ -75,7 +75,10 @@ final class VersionHistory {
                 : version(NodeWatch.readEvenIfReadOnlyAsync(client, path(number)), number);
     }
 
-    /** Reads a version for an update, which must not miss it because a deposed leader answered the read. */
+    /**
+     * Reads a version for use in an update. The read is confirmed by a quorum, so that a deposed leader cannot hide the
+     * version.
+     */
     CompletableFuture<ConfigVersion> version(long number, Duration timeout) {
         return number == 0
                 ? CompletableFuture.completedFuture(ConfigVersion.NONE)
@@ -118,7 +121,9 @@ final class VersionHistory {
         return candidates.isEmpty() ? 0 : candidates.last();
     }
 
-    /** Removes some of the oldest versions if there are more than a maximum, but never the active or the staged one. */
+    /**
+     * Prunes the oldest versions if there are more than {@code max}. Never removes the active or the staged version.
+     */
     void prune(int max, ConfigStateUpdater updater) {
         // Read the numbers before the state. A version that becomes active afterwards is then either already staged, or
         // newer than all the numbers we have read.

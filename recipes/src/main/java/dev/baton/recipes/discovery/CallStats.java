@@ -5,7 +5,7 @@ final class CallStats {
     /** The weight of the latest call in the moving average of the latency. */
     private static final double NEWEST_WEIGHT = 0.2;
 
-    /** Statistics expire after this time. Otherwise a slow instance would never get another call. */
+    /** How long statistics remain valid. Without expiry, a slow instance would never get another call. */
     private static final long VALID_NANOS = 10_000_000_000L;
 
     private static final int FAILURES_COUNTED_MAX = 10;
@@ -56,7 +56,7 @@ final class CallStats {
         return true;
     }
 
-    /** Ends a call that counts neither as a success nor as a failure. */
+    /** Records the end of a call that counts as neither a success nor a failure. */
     void end() {
         inFlight = Math.max(0, inFlight - 1);
     }

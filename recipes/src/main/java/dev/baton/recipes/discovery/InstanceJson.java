@@ -33,7 +33,7 @@ final class InstanceJson {
      * @param disabled whether an operator has set {@code enabled} to false, which takes precedence over the state
      */
     record Entry(ServiceInstance instance, boolean disabled) {
-        /** Returns the instance with the state that clients must use. */
+        /** Returns the instance with its effective state, which takes an operator's override into account. */
         ServiceInstance effective() {
             return disabled && instance.state() == InstanceState.UP
                     ? instance.withState(InstanceState.DRAINING)
@@ -122,7 +122,7 @@ final class InstanceJson {
     }
 
     /**
-     * Reads an instance, with the state that clients must use.
+     * Reads an instance with its effective state, which takes an operator's override into account.
      *
      * @throws IOException if the data is not a valid instance
      */
@@ -131,7 +131,7 @@ final class InstanceJson {
     }
 
     /**
-     * Reads an instance, and whether an operator has disabled it.
+     * Reads an instance together with whether an operator has disabled it.
      *
      * @throws IOException if the data is not a valid instance
      */
@@ -139,7 +139,7 @@ final class InstanceJson {
         return readEntry(json, new Switches());
     }
 
-    /** Returns whether Baton has written an instance, as opposed to Curator or a library that builds on it. */
+    /** Returns whether the instance was written by Baton rather than by Curator or a library built on it. */
     static boolean hasExtensions(byte[] json) throws IOException {
         Switches switches = new Switches();
         readEntry(json, switches);
@@ -217,7 +217,7 @@ final class InstanceJson {
         return ServiceType.DYNAMIC;
     }
 
-    /** The JSON fields that together determine the state. */
+    /** The JSON fields that together determine an instance's state. */
     private static final class Switches {
         boolean enabled = true;
         String state = "";

@@ -14,7 +14,7 @@ final class LoadBalancingPolicies {
     static final class RoundRobin implements LoadBalancingPolicy {
         private String last = "";
 
-        /** Chooses the next id after the last one, so the order holds when instances join and leave. */
+        /** Chooses the id that follows the last one chosen, so the rotation is stable as instances join and leave. */
         @Override
         public LoadBalancingCandidate choose(List<LoadBalancingCandidate> candidates) {
             LoadBalancingCandidate next = candidates.get(0);

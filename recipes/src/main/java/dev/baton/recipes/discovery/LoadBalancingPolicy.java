@@ -77,7 +77,7 @@ public interface LoadBalancingPolicy {
     /**
      * Chooses among a stable subset of the instances. Use it for a service with so many instances that each client
      * should connect to only some of them. Clients with different names use different subsets. An instance that leaves
-     * or is ejected is replaced by one other. See {@link ServiceSnapshot#subset}.
+     * or is ejected is replaced by a single other instance. See {@link ServiceSnapshot#subset}.
      *
      * @param client the name of this client, which should stay the same across restarts
      * @param size the number of instances in the subset

@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Retains a service's instances for a while if many of them vanish within a short time, because then it is more likely
- * that the registry has failed than that they have. Such instances are called suspects. An instance that vanishes on
- * its own is removed immediately.
+ * Retains a service's instances for a while if many of them vanish within a short time, because that suggests a
+ * registry failure rather than a failure of the instances. Such instances are called suspects. An instance that
+ * vanishes on its own is removed immediately.
  *
  * <p>An instance that was closed or drained never becomes a suspect, nor does any instance of a service with fewer than
- * three. Does no I/O; not thread-safe.
+ * three instances. Does no I/O; not thread-safe.
  */
 final class MassExpiryGuard {
     private static final int INSTANCES_MIN = 3;
@@ -67,8 +67,8 @@ final class MassExpiryGuard {
             vanished.poll();
         }
         int before = present.size() + vanished.size();
-        // Check only when another instance has vanished unexpectedly. A closed instance also raises the fraction, by
-        // shrinking the total, but is no sign of a registry failure.
+        // Check only when an additional instance has vanished unexpectedly. A closed instance also raises the fraction,
+        // by shrinking the total, but does not indicate a registry failure.
         if (moreVanished && before >= INSTANCES_MIN && vanished.size() > expiryFraction * before) {
             for (Vanished one : vanished) {
                 suspects.putIfAbsent(one.instance().id(), one);
@@ -82,7 +82,7 @@ final class MassExpiryGuard {
         return suspects.values().removeIf(suspect -> nowNanos - suspect.sinceNanos() >= suspectNanos);
     }
 
-    /** Returns the nanoseconds until {@link #expire} removes a suspect, or -1. */
+    /** Returns the nanoseconds until the next suspect expires, or -1 if there are no suspects. */
     long nextExpiryNanos(long nowNanos) {
         long next = -1;
         for (Vanished suspect : suspects.values()) {

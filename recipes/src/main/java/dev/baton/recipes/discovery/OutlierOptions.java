@@ -22,7 +22,7 @@ public final class OutlierOptions {
 
     private final Values values;
 
-    /** The option values, which are never modified once they belong to an options object. */
+    /** Holds the option values. Must not be modified after being passed to the options constructor. */
     private static final class Values {
         private int consecutiveFailures = 5;
         private Duration baseEjectionTime = Duration.ofSeconds(10);
@@ -56,7 +56,7 @@ public final class OutlierOptions {
     }
 
     /**
-     * Sets how long an instance stays ejected. For tests.
+     * Sets how long an instance stays ejected. Intended for tests.
      *
      * @param base the duration of the first ejection, which doubles with each consecutive one
      * @param max the maximum duration

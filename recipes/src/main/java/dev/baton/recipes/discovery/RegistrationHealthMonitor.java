@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Updates a registration according to the results of a {@link HealthCheck}. A timer checks whether the last result is
- * still valid, so an instance whose check hangs does not stay up. Confined to the event loop, except for reporting and
- * reading the status, so that what the application reports is visible when its call returns.
+ * still valid, so an instance whose check hangs does not stay up. Confined to the event loop, except that any thread
+ * may report or read the status, so that a report takes effect before the application's call returns.
  */
 final class RegistrationHealthMonitor {
     private final RecipeContext context;
@@ -43,7 +43,7 @@ final class RegistrationHealthMonitor {
         }
     }
 
-    /** Returns whether the application reports its health. */
+    /** Returns whether the application reports its own health instead of being polled. */
     boolean isReportedByApplication() {
         return checker == null;
     }

@@ -24,7 +24,7 @@ import java.util.function.UnaryOperator;
  * need to be closed.
  *
  * <p>A service calls {@link #register} for itself, and {@link #loadBalancer} or {@link #view} for each service that it
- * depends on. The other methods are for tools, and for managing services that do not use Baton. Each change is limited
+ * depends on. The other methods are for tools, and for managing services that do not use Baton. Each change is bounded
  * by the {@linkplain BatonClient#withTimeout client's timeout}.
  */
 public final class ServiceDiscovery {
@@ -136,8 +136,8 @@ public final class ServiceDiscovery {
      * Writes a {@link ServiceType#PERMANENT} or {@link ServiceType#STATIC} instance, which stays until a client removes
      * it. Replaces an instance with the same id.
      *
-     * @throws dev.baton.client.error.OutcomeUnknownException if the reply was lost, and the client could not find out
-     *     in time or because another client has changed the instance since
+     * @throws dev.baton.client.error.OutcomeUnknownException if the reply was lost and the client could not determine
+     *     the outcome, either because it timed out or because another client has changed the instance since
      */
     public void put(ServiceInstance instance) {
         context.awaitWrite("put", base, () -> putAsync(instance));
@@ -160,7 +160,7 @@ public final class ServiceDiscovery {
 
             @Override
             public boolean keepsContainer() {
-                return false; // an instance with a child could not be removed
+                return false; // a child znode would prevent the instance from being removed
             }
         };
         return context.call(view -> NodeUpdate.runAsync(
@@ -214,7 +214,7 @@ public final class ServiceDiscovery {
                 });
     }
 
-    /** Returns an empty result if the znode does not contain a valid instance. */
+    /** Parses an instance, or returns empty if the znode does not contain a valid one. */
     private static Optional<ServiceInstance> instance(NodeData node) {
         byte[] data = node.data();
         try {

@@ -113,7 +113,7 @@ public final class ServiceInstance {
         weight = Arguments.between("weight", builder.weight, 1, WEIGHT_MAX);
     }
 
-    /** Accepts one or more path segments, with an optional leading slash. */
+    /** Validates a service name: one or more path segments, with an optional leading slash. */
     static String checkName(String name) {
         for (String segment : relativePath(name).split("/", -1)) {
             Arguments.segment("service name", segment);
@@ -285,7 +285,7 @@ public final class ServiceInstance {
         return type;
     }
 
-    /** Returns the template of {@link #withUriTemplate} as Curator's JSON, or null. */
+    /** Returns the {@linkplain #withUriTemplate URI template} in Curator's JSON format, or null if there is none. */
     public @Nullable String uriSpec() {
         return uriSpec;
     }

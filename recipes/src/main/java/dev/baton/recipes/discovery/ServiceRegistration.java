@@ -272,7 +272,7 @@ public final class ServiceRegistration implements AutoCloseable {
                 entry = InstanceJson.readEntry(kept);
             } catch (IOException e) {
                 throw new UncheckedIOException(
-                        "cannot parse the instance data that this client wrote", e); // impossible
+                        "cannot parse the instance data that this client wrote", e); // cannot happen
             }
         }
     }

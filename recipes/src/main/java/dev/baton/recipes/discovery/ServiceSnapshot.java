@@ -14,7 +14,7 @@ import java.util.Set;
  *     read-only; otherwise these are the last known instances
  */
 public record ServiceSnapshot(List<ServiceInstance> instances, List<String> suspectIds, boolean current) {
-    /** The snapshot before the first read. */
+    /** The empty snapshot that a view has before its first read. */
     static final ServiceSnapshot NONE = new ServiceSnapshot(List.of(), List.of(), false);
 
     public ServiceSnapshot {
@@ -34,8 +34,8 @@ public record ServiceSnapshot(List<ServiceInstance> instances, List<String> susp
      * client should connect to all of them.
      *
      * <p>The result depends only on the client's name and the instance ids. Across many clients, each instance appears
-     * in about the same number of subsets. An instance that leaves is replaced by one other, and an instance that joins
-     * displaces at most one.
+     * in about the same number of subsets. An instance that leaves is replaced by a single other instance, and one that
+     * joins displaces at most one.
      *
      * @param client the name of the client, which should stay the same across restarts
      * @param size the maximum number of instances to return

@@ -59,7 +59,10 @@ public final class ServiceView implements AutoCloseable {
     private final MassExpiryGuard guard;
     private final @Nullable LastKnownFile file;
 
-    /** The state lives on this worker instead of the event loop, since parsing thousands of instances takes time. */
+    /**
+     * The view's state is confined to this worker rather than the event loop, because parsing thousands of instances is
+     * slow.
+     */
     private final Executor worker;
 
     private final Listeners<ServiceSnapshot> listeners = new Listeners<>();
@@ -73,7 +76,11 @@ public final class ServiceView implements AutoCloseable {
     private volatile ServiceSnapshot latest = ServiceSnapshot.NONE;
     private volatile boolean closed;
 
-    /** @param announcesClose whether the owner of the instance marks a deliberate close, which only Baton does */
+    /**
+     * A parsed instance znode.
+     *
+     * @param announcesClose whether the instance's owner signals a deliberate close, which only Baton clients do
+     */
     private record Parsed(
             ChildrenSnapshots.Entry entry, @Nullable ServiceInstance instance, boolean announcesClose) {}
 
@@ -87,7 +94,7 @@ public final class ServiceView implements AutoCloseable {
         Path snapshotFile = options.snapshotFile();
         this.file = snapshotFile == null ? null : new LastKnownFile(snapshotFile, context.newWorker());
         if (file != null) {
-            loadFile(); // synchronously, since the caller needs the instances immediately
+            loadFile(); // load synchronously, because the caller needs the instances immediately
         }
         this.children =
                 ChildrenSnapshots.start(client, path, true, snapshot -> worker.execute(() -> onSnapshot(snapshot)));
@@ -183,7 +190,7 @@ public final class ServiceView implements AutoCloseable {
         worker.execute(() -> timer.cancel());
     }
 
-    /** Explains why a load balancer finds no instance. */
+    /** Returns an exception that explains why a load balancer found no instance. */
     NoInstanceException noInstance() {
         ServiceSnapshot now = latest;
         String reason;
@@ -232,8 +239,8 @@ public final class ServiceView implements AutoCloseable {
     }
 
     /**
-     * Returns the instances whose disappearance does not suggest a failure of the registry. That includes all of
-     * Curator's, or callers would keep using the stopped instances of a rolling deployment for minutes.
+     * Returns the ids of the instances whose disappearance does not suggest a registry failure. This includes all
+     * Curator instances, or callers would keep using the stopped instances of a rolling deployment for minutes.
      */
     private Set<String> idsThatMayLeave(Set<String> closedNames) {
         Set<String> ids = new HashSet<>();

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Options for a {@link ServiceView}. Immutable: each {@code with} method returns a modified copy.
  *
- * <p>If many instances vanish within a short time, it is more likely that the registry has failed than that they have.
- * The view then retains them for a while as <em>suspects</em>.
+ * <p>If many instances vanish within a short time, a registry failure is more likely than a failure of the instances
+ * themselves. The view then retains them for a while as <em>suspects</em>.
  */
 public final class ServiceViewOptions {
     /**
@@ -23,7 +23,7 @@ public final class ServiceViewOptions {
 
     private final Values values;
 
-    /** The option values, which are never modified once they belong to an options object. */
+    /** Holds the option values. Must not be modified after being passed to the options constructor. */
     private static final class Values {
         private double massExpiryFraction = 0.5;
         private Duration massExpiryWindow = Duration.ofSeconds(30);

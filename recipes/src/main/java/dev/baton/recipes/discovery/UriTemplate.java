@@ -16,13 +16,15 @@ import org.jspecify.annotations.Nullable;
  * variables. In the text form, braces enclose the variables.
  */
 final class UriTemplate {
-    /** The variables that {@link #valueOf} knows. The last two are Curator's escapes for braces. */
+    /** The variables that {@link #valueOf} supports. The last two are Curator's escapes for braces. */
     private static final List<String> VARIABLES = List.of(
             "scheme", "name", "id", "address", "port", "ssl-port", "registration-time-utc", "service-type", "[", "]");
 
     private UriTemplate() {}
 
-    /** Converts the text form of the application's template to JSON. Stored templates are not validated. */
+    /**
+     * Converts an application-supplied template from text to JSON. Templates read from the registry are not validated.
+     */
     static String parse(String template) {
         Arguments.notBlank("URI template", template);
         byte[] json = Json.object(out -> {

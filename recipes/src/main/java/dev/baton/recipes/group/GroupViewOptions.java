@@ -11,7 +11,7 @@ public final class GroupViewOptions {
 
     private final Values values;
 
-    /** The option values, which are never modified once they belong to an options object. */
+    /** Holds the option values. Must not be modified after being passed to the options constructor. */
     private static final class Values {
         private boolean readsData = true;
         private Duration quietPeriod = Duration.ZERO;

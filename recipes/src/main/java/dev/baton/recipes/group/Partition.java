@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A partition that this member of a {@link PartitionAssigner} works on, from its assignment to its revocation.
+ * A partition that a {@link PartitionAssigner} has assigned to this member, valid until it is revoked or lost.
  * Thread-safe.
  */
 @Incubating

@@ -90,7 +90,7 @@ public final class PartitionAssigner implements AutoCloseable {
     /** The number of claims that are still being released. */
     private int releasing;
 
-    /** The partitions that this member works on. {@link #held} is a copy. */
+    /** The partitions that this member is working on. {@link #held} is a snapshot of this set. */
     private final Set<Partition> working = new LinkedHashSet<>();
 
     private volatile SortedMap<String, String> assignment = Collections.emptySortedMap();
@@ -159,7 +159,7 @@ public final class PartitionAssigner implements AutoCloseable {
         return assigner;
     }
 
-    /** Returns the partitions that this member works on, in the order of their assignment. */
+    /** Returns the partitions that this member is working on, in the order in which they were assigned. */
     public List<Partition> held() {
         return held;
     }
@@ -191,7 +191,7 @@ public final class PartitionAssigner implements AutoCloseable {
 
     private void onAssignment(NodeSnapshot snapshot) {
         if (!snapshot.exists()) {
-            return; // the leader will write the assignment
+            return; // no assignment yet: wait for the leader to write one
         }
         SortedMap<String, String> next;
         try {
@@ -214,7 +214,7 @@ public final class PartitionAssigner implements AutoCloseable {
      * only those that are also in its list.
      */
     private void warnIfPartitionsDiffer(Set<String> assigned) {
-        // The assignment is empty while the leader knows no member.
+        // The assignment is empty until the leader has seen a member.
         if (assigned.isEmpty() || assigned.equals(partitions)) {
             return;
         }
@@ -323,8 +323,8 @@ public final class PartitionAssigner implements AutoCloseable {
     }
 
     /**
-     * Updates {@link #held()} and then calls the listener. It does so in a later task, so that one copy serves all the
-     * partitions that a new assignment takes away.
+     * Updates {@link #held()} and then calls the listener. Both are deferred to a later task, so that the list is
+     * copied only once for all the partitions that a new assignment revokes.
      */
     private void notifyListener(Runnable call) {
         heldIsOutdated = true;

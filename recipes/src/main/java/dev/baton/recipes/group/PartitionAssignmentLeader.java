@@ -148,7 +148,7 @@ final class PartitionAssignmentLeader implements LeaderListener {
                         LOG.info("partitions assigned path={} members={} token={}", path, ids, present.fencingToken()));
     }
 
-    /** Returns null if the znode does not exist or has no valid assignment. */
+    /** Parses the assignment, or returns null if the znode does not exist or its data is invalid. */
     private @Nullable SortedMap<String, String> parse(NodeSnapshot snapshot) {
         try {
             return snapshot.exists() ? AssignmentJson.read(snapshot.bytes()) : null;

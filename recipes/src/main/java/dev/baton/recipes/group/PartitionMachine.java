@@ -22,13 +22,13 @@ import java.util.TreeSet;
  */
 final class PartitionMachine {
     /**
-     * The commands that the machine issues. A ticket identifies one claim. The driver reports each result later, never
-     * during the call.
+     * The commands that the machine issues. A ticket identifies one claim. The driver reports each result
+     * asynchronously, never from within the call.
      */
     interface Commands {
         /**
-         * Claims a partition. {@link PartitionMachine#granted} or {@link PartitionMachine#refused} follows, unless the
-         * machine drops the claim.
+         * Claims a partition. The driver responds with {@link PartitionMachine#granted} or
+         * {@link PartitionMachine#refused}, unless the machine drops the claim first.
          */
         void claim(String partition, int ticket);
 
@@ -39,7 +39,7 @@ final class PartitionMachine {
         void begin(String partition, int ticket);
 
         /**
-         * Ends the work on a partition. {@link PartitionMachine#ended} follows.
+         * Stops the work on a partition. The driver responds with {@link PartitionMachine#ended}.
          *
          * @param lost whether the member has lost the claim
          */
@@ -100,7 +100,7 @@ final class PartitionMachine {
         }
     }
 
-    /** Reports that the work on a partition has ended. */
+    /** Reports that the work on a partition has stopped. */
     void ended(String partition, int ticket) {
         if (isIn(State.ENDING, partition, ticket)) {
             entries.remove(partition);
@@ -113,7 +113,7 @@ final class PartitionMachine {
         return new Entry(state, ticket).equals(entries.get(partition));
     }
 
-    /** Claims or releases a partition if the assignment requires that. */
+    /** Claims or releases a partition, as the current assignment requires. */
     private void settle(String partition) {
         Entry entry = entries.get(partition);
         boolean wanted = assigned.contains(partition);

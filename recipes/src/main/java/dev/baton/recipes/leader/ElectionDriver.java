@@ -133,7 +133,8 @@ final class ElectionDriver implements ElectionMachine.Commands {
     }
 
     CompletableFuture<Leadership> elected() {
-        // A leadership whose lease has run out may already be over, which only the event loop can tell.
+        // Go through the event loop unless the leadership is held: if its lease has run out, only the loop can tell
+        // whether it is over.
         return leadership()
                 .filter(Leadership::isHeld)
                 .map(CompletableFuture::completedFuture)
@@ -192,7 +193,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
     private void post(Runnable event) {
         context.execute(() -> {
             event.run();
-            // Stop the machine if the client is closing. An active participation detects that itself, but there is none
+            // Stop the machine if the client is closing. An active participant detects that itself, but there is none
             // during a cooldown or while the health check is failing.
             if (run == null && (context.isClosing() || client.state().isFinal())) {
                 machine.stop(EndReason.CLIENT_CLOSED);
@@ -217,13 +218,13 @@ final class ElectionDriver implements ElectionMachine.Commands {
 
     private ContentionSpec spec() {
         byte[] data = options.id().getBytes(StandardCharsets.UTF_8);
-        // Unlike a mutex, a writer lists the participants again before it is admitted. A follower must do that too,
-        // because its predecessor may have stepped down for a participant with another layout.
+        // Use the writer rule: unlike a mutex, it lists the participants again before admission. That is needed here
+        // because the predecessor may have stepped down for a participant with another layout.
         return ContentionSpec.of(path, options.layout().label(), AdmissionRule.WRITER, true, FOREVER)
                 .withData(() -> data);
     }
 
-    /** Steps down if a participant joins that ignores our znode, and so considers itself the leader. */
+    /** Steps down if a participant joins that ignores our znode and therefore considers itself the leader. */
     private ListenerRegistration watchLayouts(Leadership elected) {
         ContentionSpec spec = spec();
         return NodeWatch.follow(client, path, this::children, names -> {
@@ -247,7 +248,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
         context.schedule(ExponentialBackoff.randomised(PAUSE_AFTER_REJECTION), () -> post(machine::backoffElapsed));
     }
 
-    /** One participation in the election, from the creation of a znode to its deletion. */
+    /** One candidacy in the election, from the creation of its znode to its deletion. */
     private final class Run implements ContentionDriver.Listener {
         private @Nullable ContentionDriver driver;
         private @Nullable HeldNode node;
@@ -293,7 +294,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
 
         @Override
         public void lost(LostReason reason) {
-            // Nothing to do: the machine is notified when the participation finishes.
+            // Nothing to do: the machine is notified when this run finishes.
         }
 
         /**
@@ -342,7 +343,7 @@ final class ElectionDriver implements ElectionMachine.Commands {
         current.leadership = elected;
         LOG.info("elected path={} id={} {}", path, options.id(), held);
         if (closed) {
-            elected.renounce(); // close() was called before it could see this leadership
+            elected.renounce(); // close() ran too early to see this leadership
         }
         events.elected(elected);
         var unused = held.addListener(Runnable::run, state -> events.leaseChanged(elected, state));

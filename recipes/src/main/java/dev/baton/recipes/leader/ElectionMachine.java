@@ -2,25 +2,27 @@ package dev.baton.recipes.leader;
 
 /**
  * Takes part in successive elections: it waits, leads, and rejoins when the leadership ends. It stays out while the
- * process is unhealthy, during the cooldown after a resignation, and after {@link #stop}. A run is one participation;
- * the next run begins once the previous run's znode is deleted.
+ * process is unhealthy, during the cooldown after a resignation, and after {@link #stop}. A run is one candidacy; the
+ * next run begins once the previous run's znode is deleted.
  *
  * <p>The machine ends each announced leadership exactly once, before its znode is removed. It does no I/O, handles one
  * event at a time, and ignores stale events that do not match its current phase.
  */
 final class ElectionMachine {
-    /** The commands that the machine issues. The driver reports each result later, never during the call. */
+    /**
+     * The commands that the machine issues. The driver reports each result asynchronously, never from within the call.
+     */
     interface Commands {
-        /** Begins a run. */
+        /** Starts a new run by joining the election. */
         void contend();
 
-        /** Announces the leadership. */
+        /** Announces that this participant has become the leader. */
         void announce();
 
         /** Ends the leadership. */
         void end(EndReason reason);
 
-        /** Ends the run and removes its node. */
+        /** Withdraws from the election and deletes this run's znode. */
         void withdraw();
 
         /** Calls {@link ElectionMachine#backoffElapsed} after a backoff. */
@@ -97,7 +99,7 @@ final class ElectionMachine {
         }
     }
 
-    /** Reports that the participant has lost its node. */
+    /** Reports that the participant has lost its znode. */
     void lost(EndReason reason) {
         if (phase == Phase.LEADING) {
             phase = Phase.LEAVING;
@@ -105,7 +107,7 @@ final class ElectionMachine {
         }
     }
 
-    /** Reports that the run is over, and its node is deleted. */
+    /** Reports that the run is over and its znode has been deleted. */
     void finished() {
         if (phase == Phase.LEAVING || phase == Phase.CONTENDING) {
             phase = Phase.IDLE;
@@ -156,12 +158,12 @@ final class ElectionMachine {
         return stopped;
     }
 
-    /** Returns whether there is an announced leadership. */
+    /** Returns whether this participant has been announced as the leader and still is. */
     boolean isLeading() {
         return phase == Phase.LEADING;
     }
 
-    /** Returns whether a cooldown is running. */
+    /** Returns whether the participant is in the cooldown period after resigning. */
     boolean isCooling() {
         return cooling;
     }

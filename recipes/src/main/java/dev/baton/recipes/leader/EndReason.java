@@ -34,13 +34,14 @@ public enum EndReason {
     /** The client was closed, and its session with it. */
     CLIENT_CLOSED,
     /**
-     * A participant of another library has joined that does not wait for this leader, and may already be leading. See
-     * {@link LeaderOptions#withLayout}.
+     * A participant from another client library has joined that ignores this leader and may already consider itself the
+     * leader. See {@link LeaderOptions#withLayout}.
      */
     LAYOUT_MISMATCH;
 
     /**
-     * Returns whether the leadership was lost, as opposed to ended at the request of the application or another client.
+     * Returns whether the leadership was lost, rather than given up at the request of the application or another
+     * client.
      */
     boolean isLoss() {
         return this == UNHEALTHY

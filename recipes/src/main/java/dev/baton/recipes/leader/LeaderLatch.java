@@ -102,10 +102,10 @@ public final class LeaderLatch implements AutoCloseable {
      * on a new daemon thread, and never before the previous call has returned.
      *
      * <ul>
-     *   <li><b>If the leadership ends</b>, or the client is about to become unable to prove it, the latch interrupts
-     *       the task. {@link #close}, {@link #resign}, a failed health check and a revocation all end the leadership,
-     *       but the znode remains until the task has returned. No other process can lead in the meantime, unless the
-     *       session expires or {@link LeaderOptions#withRevocationGrace} sets a limit.
+     *   <li><b>If the leadership ends</b>, or its lease is about to expire, the latch interrupts the task.
+     *       {@link #close}, {@link #resign}, a failed health check and a revocation all end the leadership, but the
+     *       znode remains until the task has returned. No other process can lead in the meantime, unless the session
+     *       expires or {@link LeaderOptions#withRevocationGrace} sets a limit.
      *   <li><b>If the client is closed</b>, the latch interrupts the task. To allow a graceful shutdown, the session
      *       stays open until the task has returned or the close timeout has elapsed.
      *   <li><b>If the task returns</b>, the leadership ends and the latch rejoins behind the waiting participants.

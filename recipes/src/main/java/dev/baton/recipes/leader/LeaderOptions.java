@@ -34,7 +34,7 @@ public final class LeaderOptions {
 
     private final Values values;
 
-    /** The option values, which are never modified once they belong to an options object. */
+    /** Holds the option values. Must not be modified after being passed to the options constructor. */
     private static final class Values {
         private String id = "";
         private Layout layout = Layout.LATCH;

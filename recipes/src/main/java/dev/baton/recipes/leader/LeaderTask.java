@@ -6,9 +6,9 @@ public interface LeaderTask {
     /**
      * Does the leader's work. Returning gives up the leadership, so a task normally loops until it is interrupted.
      *
-     * <p>The latch interrupts the thread when the leadership ends, or when the client is about to become unable to
-     * prove it. Return promptly when interrupted: as long as the session is alive, no other leader is elected until the
-     * task has returned. Pass {@link Leadership#fencingToken()} to every resource that the task writes to.
+     * <p>The latch interrupts the thread when the leadership ends, or when its lease is about to expire. Return
+     * promptly when interrupted: as long as the session is alive, no other leader is elected until the task has
+     * returned. Pass {@link Leadership#fencingToken()} to every resource that the task writes to.
      */
     void lead(Leadership leadership) throws InterruptedException;
 }

@@ -156,7 +156,7 @@ final class LeaderTaskRunner implements LeaderListener {
             }
         }
 
-        /** Removes the znode although the task has not returned. */
+        /** Logs a warning and has the znode removed, because the task has not returned within the grace period. */
         private void removeNodeDuringTask(Duration period) {
             synchronized (this) {
                 if (phase != Phase.RUNNING) {

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One period during which this process is the leader. See {@link FencedLease} for how to protect shared data with it.
- * Thread-safe.
+ * A term of leadership: one continuous period during which this process is the leader. See {@link FencedLease} for how
+ * to use it to protect shared data. Thread-safe.
  */
 public final class Leadership implements FencedLease {
     private static final Duration PUBLISH_LIMIT = Duration.ofMinutes(1);
@@ -35,13 +35,16 @@ public final class Leadership implements FencedLease {
     /** The value most recently passed to {@link #publishAsync}. */
     private @Nullable LeaderMetadata metadata;
 
-    /** Set by the resigning thread, so that the leadership is already over when its call returns. */
+    /**
+     * Whether the leader has resigned. Set by the resigning thread, so that the leadership is over by the time its call
+     * returns.
+     */
     private volatile boolean renounced;
 
     /**
      * Creates a leadership.
      *
-     * @param hasTask whether the znode stays until {@link #endTask}
+     * @param hasTask whether a leader task runs, in which case the znode is kept until {@link #endTask}
      */
     Leadership(HeldNode held, boolean hasTask) {
         this.held = held;
@@ -128,14 +131,14 @@ public final class Leadership implements FencedLease {
         });
     }
 
-    /** One call of {@link #publishAsync}. Confined to the event loop. */
+    /** The state of one call to {@link #publishAsync}. Confined to the event loop. */
     private final class Publication {
         /** Whether any write of this call may have been applied. */
         private Applied applied = Applied.NO;
 
         CompletableFuture<Void> write() {
             return Requests.retry(held.client(), PUBLISH_LIMIT, this::attempt).thenCompose(written -> {
-                // a later call may have changed the value in the meantime
+                // Write again if a later call has changed the value in the meantime.
                 return written.equals(metadata) ? CompletableFuture.completedFuture(null) : write();
             });
         }

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports one acquisition, and the later release or loss, to a {@link LockListener}. It only observes the caller's
- * future and handle, so locks without a listener bypass it. Confined to the event loop.
+ * Reports one acquisition, and the later release or loss, to a {@link LockListener}. It merely observes the caller's
+ * future and handle, and is not used for locks without a listener. Confined to the event loop.
  */
 final class AcquisitionReporter {
     private final String path;
@@ -28,7 +28,7 @@ final class AcquisitionReporter {
         this.target = listener;
     }
 
-    /** Starts and reports an acquisition, and returns its future. */
+    /** Starts an acquisition, reports its outcome to the listener, and returns its future. */
     static CompletableFuture<LockHandle> waiting(
             RecipeContext context,
             String path,

@@ -88,7 +88,8 @@ final class CohortHandle extends DerivedHandle {
     @Override
     public Transaction fence(Transaction transaction) {
         Transaction fenced = shared.fence(transaction);
-        // The znode outlives this member's turn, so add a check that always fails: an ephemeral znode has no children.
+        // The znode outlives this member's turn, so once the member has released the lock, add a check that always
+        // fails: an ephemeral znode cannot have children.
         return released.get() ? fenced.check(path() + "/released") : fenced;
     }
 

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * before you release the handle, because its check passes for as long as any member holds the znode.
  */
 public final class CohortLock implements FencedLock {
-    /** The timeout of one acquisition for the whole process. The members have separate timeouts. */
+    /** The timeout for acquiring the shared lock on behalf of the whole process. Each member has its own timeout. */
     private static final Duration PROCESS_TIMEOUT = Duration.ofDays(1);
 
     private final FencedLock lock;
@@ -43,9 +43,10 @@ public final class CohortLock implements FencedLock {
     private final RecipeContext context;
 
     /**
-     * Guards the machine and the fields below. They are not confined to the event loop, because fast local hand-overs
-     * are the point of this class, and a detour through the loop makes them a third slower. If the application
-     * implements the shared lock, the steps run on a worker, because a caller may be a client's event loop.
+     * Serializes access to the machine and the fields below. They are not confined to the event loop, because fast
+     * local hand-overs are the point of this class, and a detour through the loop makes them a third slower. If the
+     * application implements the shared lock, the steps run on a worker, because the caller may be a client's event
+     * loop.
      */
     private final Executor steps;
 
@@ -89,7 +90,7 @@ public final class CohortLock implements FencedLock {
      * Returns a lock that shares the given lock among the threads of this process, for a limited time per acquisition.
      *
      * @param maxHandOvers how many times the process hands the lock over before releasing it; at least 1
-     * @param handOverTime for how long after acquiring the lock the process keeps handing it over; positive. The last
+     * @param handOverTime how long after acquiring the lock the process keeps handing it over; positive. The last
      *     holder keeps the lock until it releases it
      */
     public static CohortLock of(FencedLock lock, int maxHandOvers, Duration handOverTime) {

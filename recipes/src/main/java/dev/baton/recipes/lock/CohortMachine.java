@@ -6,23 +6,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Shares one remote lock among the members of a process. The holder hands the lock to the next waiting member without
- * contacting the ensemble. The process releases the remote lock after the maximum number of hand-overs, after a recall,
- * or when no member is waiting. At most one member holds the lock at a time. The machine does no I/O and handles one
- * event at a time.
+ * contacting the ensemble. The process releases the remote lock after the maximum number of hand-overs, when it is
+ * recalled, or when no member is waiting. At most one member holds the lock at a time. The machine does no I/O and
+ * handles one event at a time.
  *
  * @param <M> the type of the members
  */
 final class CohortMachine<M> {
-    /** The commands that the machine issues. The driver reports each result later, never during the call. */
+    /**
+     * The commands that the machine issues. The driver reports each result asynchronously, never from within the call.
+     */
     interface Commands<M> {
         /**
-         * Acquires the remote lock. {@link CohortMachine#granted} or {@link CohortMachine#refused} follows.
+         * Acquires the remote lock. The driver responds with {@link CohortMachine#granted} or
+         * {@link CohortMachine#refused}.
          *
          * @param first the member that has waited longest
          */
         void acquire(M first);
 
-        /** Cancels the acquisition of the remote lock, because no member waits for it. */
+        /** Cancels the acquisition of the remote lock, because no member is waiting for it anymore. */
         void cancel();
 
         /** Releases the remote lock. */
@@ -60,7 +63,7 @@ final class CohortMachine<M> {
         this.maxHandOvers = maxHandOvers;
     }
 
-    /** A member waits for the lock. */
+    /** Adds a member that is waiting for the lock. */
     void join(M member) {
         waiting.add(member);
         settle();
@@ -71,13 +74,13 @@ final class CohortMachine<M> {
         return waiting.size();
     }
 
-    /** The process must release the remote lock after the current holder. */
+    /** Requests that the remote lock be released after the current holder instead of being handed over. */
     void recall() {
         recalled = remote == Remote.HELD;
         settle();
     }
 
-    /** A member releases the lock or stops waiting. */
+    /** Removes a member that has released the lock or stopped waiting. */
     void leave(M member) {
         if (member.equals(holder)) {
             holder = null;
@@ -87,7 +90,7 @@ final class CohortMachine<M> {
         settle();
     }
 
-    /** The process has acquired the remote lock. */
+    /** Reports that the process has acquired the remote lock. */
     void granted() {
         remote = Remote.HELD;
         handOvers = -1;
@@ -95,7 +98,7 @@ final class CohortMachine<M> {
         settle();
     }
 
-    /** The remote lock could not be acquired, which fails all waiting members. */
+    /** Reports that the remote lock could not be acquired, which fails all waiting members. */
     void refused(Throwable error) {
         boolean wanted = remote == Remote.ACQUIRING;
         remote = Remote.NONE;
@@ -105,7 +108,7 @@ final class CohortMachine<M> {
         settle();
     }
 
-    /** The process has lost the remote lock. The holder finds out through its handle. */
+    /** Reports that the process has lost the remote lock. The holder finds out through its handle. */
     void lost() {
         holder = null;
         if (remote == Remote.HELD) {

@@ -15,7 +15,7 @@ abstract sealed class DerivedHandle implements LockHandle permits CohortHandle, 
     final Listeners<LockState> states = new Listeners<>(LockState.HELD);
     final RecipeContext context;
 
-    /** @param source the handle whose callback thread this one uses */
+    /** @param source the handle whose client provides the callback thread */
     DerivedHandle(LockHandle source) {
         context = contextOf(source);
     }
@@ -31,7 +31,7 @@ abstract sealed class DerivedHandle implements LockHandle permits CohortHandle, 
     /**
      * Listens to a handle, bypassing the callback thread. The listener receives the current state first.
      *
-     * @param thread as in {@link Listeners#add}
+     * @param thread the executor that runs the listener; see {@link Listeners#add}
      */
     static ListenerRegistration follow(LockHandle handle, Executor thread, Consumer<LockState> listener) {
         if (handle instanceof DerivedHandle derived) {

@@ -92,7 +92,8 @@ public final class DistributedReadWriteLock {
     @CheckReturnValue
     public LockHandle downgrade(LockHandle writer) {
         LockHandle reader = context.awaitRead("downgrade", path, () -> downgradeAsync(writer));
-        writer.release(); // this thread may have woken up before the event loop released the writer
+        // release here too, since this thread may wake up before the event loop has released the writer
+        writer.release();
         return reader;
     }
 
@@ -123,7 +124,7 @@ public final class DistributedReadWriteLock {
                 .withReplaced(new ContentionSpec.ReplacedNode(name, writer.fencingToken()))
                 .withData(own.owner()::encode);
         CompletableFuture<LockHandle> reader = context.call(() -> readers.contend(spec, own), LockHandle::release);
-        // Only a result that reaches the caller releases the writer; a cancelled call must leave it held.
+        // Release the writer only if the result reaches the caller; a cancelled call must leave it held.
         CallbackFuture.sourceOf(reader).thenRun(writer::release);
         return reader;
     }

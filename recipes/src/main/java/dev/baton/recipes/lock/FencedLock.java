@@ -116,7 +116,8 @@ public interface FencedLock {
     @CheckReturnValue
     default Optional<LockHandle> tryAcquire(Duration timeout) throws InterruptedException {
         QueueLock.checkBlockingCall(this);
-        // The default tryAcquireAsync(timeout) completes on the callback thread, which a listener may block.
+        // Avoid the default tryAcquireAsync(timeout), which completes on the callback thread and could be held up by a
+        // blocked listener.
         return QueueLock.contextOf(this)
                 .await(() -> timeout.isZero() || this instanceof QueueLock
                         ? tryAcquireAsync(timeout)

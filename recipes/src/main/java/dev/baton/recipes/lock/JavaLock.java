@@ -14,8 +14,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
 /**
- * Adapts a distributed lock to the JDK's lock interface; see {@link FencedLock#asJavaLock()}. The lock is reentrant and
- * owned by a thread. Thread-safe.
+ * Adapts a distributed lock to the JDK's {@code Lock} interface; see {@link FencedLock#asJavaLock()}. The lock is
+ * reentrant and owned by a thread. Thread-safe.
  *
  * <ul>
  *   <li><b>Instances for the same lock and client are interchangeable.</b> A thread that has locked one of them also
@@ -39,7 +39,7 @@ public final class JavaLock implements Lock {
     private final FencedLock lock;
     private final Object identity;
 
-    /** A lock that a thread has locked more often than it has unlocked it. */
+    /** A thread's reentrant hold on a lock. */
     private static final class Hold {
         LockHandle handle;
         int count = 1;
@@ -49,7 +49,10 @@ public final class JavaLock implements Lock {
             this.handle = handle;
         }
 
-        /** Without a lease, another client may already hold the lock, although this one has not been told yet. */
+        /**
+         * Returns whether the lock counts as lost. Once the lease has run out, another client may already hold it, even
+         * though this client has not been told yet.
+         */
         boolean isLost() {
             return handle.state() == LockState.LOST || handle.remainingLease().isZero();
         }
@@ -219,7 +222,7 @@ public final class JavaLock implements Lock {
         return hold;
     }
 
-    /** Forgets the hold of this thread, if there is one. */
+    /** Discards the current thread's hold, if there is one. */
     private void forget() {
         Map<Object, Hold> holds = HOLDS.get();
         holds.remove(identity);

@@ -84,7 +84,7 @@ final class LimitNode {
     }
 
     private void take(NodeSnapshot node) {
-        // A znode that has never had data was created as the parent of another one.
+        // A znode that has never had data was only created as a parent of another znode, so it stores no limit.
         if (!node.exists() || (node.version() == 0 && node.bytes().length == 0)) {
             settle(initially);
         } else {

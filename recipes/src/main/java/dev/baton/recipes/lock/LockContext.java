@@ -26,7 +26,7 @@ import org.slf4j.Logger;
  */
 public final class LockContext implements FencedLease {
     /**
-     * How long before the lease expires the client cancels the task, unless an eighth of the initial lease is shorter.
+     * How long before the lease expires the task is cancelled. The margin is capped at an eighth of the initial lease.
      */
     private static final Duration CANCEL_AHEAD_MAX = Duration.ofMillis(500);
 
@@ -35,7 +35,10 @@ public final class LockContext implements FencedLease {
     private final LockHandle handle;
     private final RecipeContext recipe;
 
-    /** Runs the cancellation actions and then the interrupt, because the thread that cancels may be the event loop. */
+    /**
+     * The executor that runs the cancellation actions and then interrupts the task, because the cancelling thread may
+     * be the event loop.
+     */
     private final Executor canceller;
 
     private final TaskThread thread;

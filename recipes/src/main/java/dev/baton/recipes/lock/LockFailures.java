@@ -35,7 +35,7 @@ final class LockFailures {
         };
     }
 
-    /** Returns the error of a participant that has lost its znode before the caller received the handle. */
+    /** Returns the exception for a participant that lost its znode before the caller received the handle. */
     static Throwable lostDuringAcquisition(BatonClient client, ContentionSpec spec, LostReason reason) {
         return new LockLostException(
                 Failures.context("lock", spec.parent(), client), "lost while it was being acquired: " + reason);
@@ -49,7 +49,7 @@ final class LockFailures {
                 now == LockState.HELD ? "the session lease has expired" : now.toString()));
     }
 
-    /** Returns the result of an acquisition, which is empty after a {@link LockTimeoutException}. */
+    /** Converts an acquisition's result to an optional, mapping a {@link LockTimeoutException} to empty. */
     static CompletableFuture<Optional<LockHandle>> emptyAfterTimeout(CompletableFuture<LockHandle> acquisition) {
         CompletableFuture<Optional<LockHandle>> outcome = acquisition
                 .thenApply(Optional::of)

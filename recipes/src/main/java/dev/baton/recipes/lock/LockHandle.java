@@ -56,7 +56,7 @@ public interface LockHandle extends FencedLease, AutoCloseable {
         return fencingToken();
     }
 
-    /** Returns the id of the session that owns the znode. The lock is lost when that session ends. */
+    /** Returns the id of the session that owns the znode. The lock is lost when that session expires or is closed. */
     long sessionId();
 
     /** Returns the last known state. Unlike this method, {@link #isHeld()} also checks the session lease. */
@@ -84,7 +84,8 @@ public interface LockHandle extends FencedLease, AutoCloseable {
     /**
      * Returns a future that completes when another client asks the holder to release the lock, using
      * {@link Mutex#requestRevocation()} or Curator's {@code Revoker}. The lock stays held until you release it, unless
-     * {@link LockOptions#withRevocationGrace} sets a limit. The request can take 250 ms to be noticed.
+     * {@link LockOptions#withRevocationGrace} sets a limit. It can take up to 250 ms for the holder to notice the
+     * request.
      */
     @CheckReturnValue
     CompletableFuture<Void> revocationRequested();

@@ -112,7 +112,7 @@ public final class LockInspector {
         return context.call(view -> LockParticipants.remove(view, holder));
     }
 
-    /** Reads the locks under some paths, with a bounded number of requests in flight. */
+    /** Scans the locks under the given paths, with a bounded number of requests in flight. */
     private static final class LockScan {
         private final BatonClient client;
         private final CompletableFuture<List<LockStatus>> result = new CompletableFuture<>();
@@ -174,7 +174,7 @@ public final class LockInspector {
 
         private void read(String path, NodeData node) {
             if (node.stat().ephemeralOwner() == 0) {
-                // This is not a participant, but a lock or a parent whose name looks like one.
+                // The znode is not a participant, but a lock or a parent whose name looks like a participant's.
                 unlisted.add(path);
                 return;
             }
@@ -190,7 +190,8 @@ public final class LockInspector {
                 List<String> names =
                         inOrder.stream().map(one -> ZnodePath.name(one.path())).toList();
                 if (isPermit(path, names.get(0))) {
-                    // A semaphore's waiters queue for a mutex beside its permits, so even that mutex's holder waits.
+                    // A semaphore's waiters queue on a mutex next to its permits, so even the holder of that mutex is a
+                    // waiter.
                     String queue = ZnodePath.child(ZnodePath.parent(path), "locks");
                     queues.add(queue);
                     List<LockParticipant> waiters = inOrder(queue);
@@ -230,8 +231,8 @@ public final class LockInspector {
                 LockParticipant permit = permits.get(i);
                 boolean mayBeRequested =
                         permit.sessionId() == first.sessionId() && permit.fencingToken() > first.fencingToken();
-                // Curator requests one permit at a time. Baton requests several at once, all with the same owner.
-                // The oldest of several permits is within any limit but zero.
+                // Curator requests one permit at a time, while Baton requests several at once, all with the same owner.
+                // The oldest of several permits is always granted, unless the limit is zero.
                 boolean isOfSameOwner =
                         first.owner().isPresent() && first.owner().equals(permit.owner());
                 if (!mayBeRequested || i < permits.size() - 1 && (i == 0 || !isOfSameOwner)) {

@@ -20,7 +20,7 @@ public interface LockListener {
      */
     default void onAcquired(String path, Duration waited) {}
 
-    /** Called when an acquisition ends without the lock. */
+    /** Called when an attempt to acquire the lock fails or is abandoned. */
     default void onGaveUp(String path, Duration waited, GaveUpReason reason) {}
 
     /** Called when the client has released the lock. */

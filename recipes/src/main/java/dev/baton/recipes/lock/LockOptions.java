@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Options for a lock. Immutable: each {@code with} method returns a modified copy. Clients with different options still
- * exclude each other, provided that their {@link Layout} is compatible.
+ * exclude each other, provided that their {@linkplain Layout layouts} are compatible.
  */
 public final class LockOptions {
     /**
@@ -26,8 +26,9 @@ public final class LockOptions {
         /** A layout that kazoo's {@code Lock} understands: {@code _c_<uuid>-__lock__<number>}. */
         KAZOO("__lock__", false),
         /**
-         * Curator's layout, on a path where all kazoo clients have {@code extra_lock_patterns} that match it. Baton
-         * cannot verify that setting, so with {@link #CURATOR} it fails when it finds one of kazoo's participants.
+         * Curator's layout, for a path on which all kazoo clients are configured with matching
+         * {@code extra_lock_patterns}. Baton cannot verify that setting, so with {@link #CURATOR} an acquisition fails
+         * if it finds a kazoo participant.
          */
         CURATOR_AND_KAZOO("lock-", false);
 
@@ -56,7 +57,7 @@ public final class LockOptions {
 
     private final Values values;
 
-    /** The option values, which are never modified once they belong to an options object. */
+    /** Holds the option values. Must not be modified after being passed to the options constructor. */
     private static final class Values {
         private LockOwner owner = LockOwner.UNNAMED;
         private Layout layout = Layout.CURATOR;
@@ -66,7 +67,7 @@ public final class LockOptions {
         private @Nullable Supplier<@Nullable String> trace;
         private @Nullable LockListener listener;
 
-        /** Whether the owner already names the caller of one acquisition. */
+        /** Whether the owner has already been filled in with the caller of a specific acquisition. */
         private boolean ofCaller;
 
         /** The thread that will hold the lock, used to detect a thread waiting for itself; null if unknown. */
@@ -178,7 +179,7 @@ public final class LockOptions {
         return values.owner;
     }
 
-    /** Returns the owner with the host, the process, the calling thread and the current trace. */
+    /** Returns the owner with the host, the process id, the calling thread and the current trace id filled in. */
     LockOwner ownerForCurrentThread() {
         if (values.ofCaller) {
             return values.owner;
@@ -195,7 +196,7 @@ public final class LockOptions {
         return values.maxHold;
     }
 
-    /** Returns how long a holder can keep the lock after a request for revocation; null for no limit. */
+    /** Returns how long a holder may keep the lock after a revocation request, or null for no limit. */
     @Nullable
     Duration revocationGrace() {
         return values.revocationGrace;

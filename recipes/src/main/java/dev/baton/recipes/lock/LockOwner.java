@@ -105,7 +105,7 @@ public final class LockOwner {
             known = readHostName(Path.of("/proc/sys/kernel/hostname"));
             thisHost = known;
             if (known.isEmpty()) {
-                // this lookup may query the network
+                // Look the name up in the background, because that may query the network.
                 RecipeContext.withoutClient().newWorker().execute(() -> thisHost = fromSystem());
             }
         }

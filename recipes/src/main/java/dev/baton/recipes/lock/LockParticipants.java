@@ -41,10 +41,7 @@ final class LockParticipants {
         return Futures.unwrapFailures(asked.thenApply(stat -> holder));
     }
 
-    /**
-     * Deletes the znode of a participant if it is still the one with this token. The result is false if it does not
-     * exist.
-     */
+    /** Deletes a participant's znode if it still has the same token. The result is false if it no longer exists. */
     static CompletableFuture<Boolean> remove(BatonClient client, LockParticipant holder) {
         return client.existsAsync(holder.path())
                 .thenCompose(found -> found.filter(stat -> stat.czxid() == holder.fencingToken())

@@ -8,8 +8,8 @@ import java.time.Duration;
 
 /**
  * Thrown when the timeout expires before the lock is acquired. The client has given up its place in the queue. The
- * message names the holder, or says that the client was disconnected. Having its own type distinguishes this from a
- * timeout inside a task run by {@link FencedLock#withLock}.
+ * message names the holder, or says that the client was disconnected. This dedicated type distinguishes an acquisition
+ * timeout from a timeout inside a task run by {@link FencedLock#withLock}.
  */
 public final class LockTimeoutException extends DeadlineExceededException {
     @Serial

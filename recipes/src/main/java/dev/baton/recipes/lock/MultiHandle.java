@@ -60,7 +60,7 @@ final class MultiHandle extends DerivedHandle {
         return state == LockState.LOST || state == LockState.RELEASED;
     }
 
-    /** Ends the handle unless it has already ended, and returns its final state. */
+    /** Sets the handle's final state unless it already has one, and returns the final state. */
     private synchronized LockState end(LockState state) {
         if (finalState != null) {
             return finalState;
@@ -115,7 +115,7 @@ final class MultiHandle extends DerivedHandle {
         return parts.get(index).fencingToken();
     }
 
-    /** Returns the path of the znode in the lock acquired last. */
+    /** Returns the path of this client's znode in the most recently acquired lock. */
     @Override
     public String path() {
         return parts.get(parts.size() - 1).path();

@@ -121,7 +121,7 @@ public final class MultiLock implements FencedLock {
         Pending acquire(FencedLock lock);
     }
 
-    /** Acquires one lock after the other, and releases them when one acquisition fails or one lock is lost. */
+    /** Acquires the locks one at a time, and releases them all if an acquisition fails or a lock is lost. */
     private static final class SequentialAcquisition<T> {
         private final List<FencedLock> locks;
         private final Step step;
@@ -190,7 +190,7 @@ public final class MultiLock implements FencedLock {
 
         private void take(LockHandle handle) {
             if (result.isDone()) {
-                // the caller has given up meanwhile
+                // the caller has given up in the meantime
                 handle.release();
                 return;
             }

@@ -33,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
  *   <li><b>If the client is closed</b>, the call fails with {@link dev.baton.client.error.ClientClosedException}.
  *   <li><b>If the server rejects a request</b>, for example for lack of permission, the call fails with the
  *       corresponding exception.
- *   <li><b>If it finds a participant of another library that would not wait for it</b>, the call fails with
+ *   <li><b>If it finds a participant from another library that would ignore its znode</b>, the call fails with
  *       {@link dev.baton.recipes.LayoutMismatchException}.
  * </ul>
  *

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** The handle of a lock or a permit with one znode. */
+/** The handle of a lock or permit that is backed by a single znode. */
 final class NodeHandle implements LockHandle {
     final HeldNode held;
 
@@ -33,7 +33,7 @@ final class NodeHandle implements LockHandle {
                 node.revocation().thenRun(() -> part.giveUpAfter(grace, LostReason.REVOKED));
             }
             if (parts.isEmpty()) {
-                part.limitHold(options); // Once per handle is enough, because losing one part loses all of them.
+                part.limitHold(options); // limit only the first part, because losing one part loses all of them
             }
             parts.add(part);
         }

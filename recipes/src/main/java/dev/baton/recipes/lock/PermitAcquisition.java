@@ -30,9 +30,10 @@ import org.jspecify.annotations.Nullable;
  * free. This is safe, since admission depends only on the order of the permit znodes. Nor can it overtake a blocked
  * acquisition, whose znodes already exist.
  *
- * <p>A name that the client has not used recently is probably free. The acquisition then creates its permits early,
- * pipelined behind its place in the queue, which saves a round trip. It keeps them only if it is at the head of the
- * queue by the time they are admitted. Under contention that would waste writes, so other names do without it.
+ * <p>A semaphore that the client has not used recently is probably uncontended. The acquisition then creates its
+ * permits early, pipelined behind its place in the queue, which saves a round trip. It keeps them only if it is at the
+ * head of the queue by the time they are admitted. Under contention that would waste writes, so recently used
+ * semaphores skip this optimization.
  *
  * <p>Created on the caller's thread, and confined to the event loop from {@link #start} on.
  */
@@ -46,7 +47,7 @@ final class PermitAcquisition {
     private final LockOwner owner;
     private final Thread caller = Thread.currentThread();
 
-    /** Empty if the acquisition ends without permits and without an error. */
+    /** The result, which is empty if the acquisition gives up without an error. */
     private final CompletableFuture<Optional<LockHandle>> outcome = new CompletableFuture<>();
 
     /** The pending wait, either for the limit or for the head of the queue. */
@@ -109,7 +110,7 @@ final class PermitAcquisition {
         waiting = queue;
         queue.whenComplete((place, error) -> {
             if (waiting != queue) {
-                return; // cancelled by leave()
+                return; // leave() has cancelled this wait
             }
             if (error != null) {
                 fail(error);
@@ -211,7 +212,7 @@ final class PermitAcquisition {
             this.early = early;
         }
 
-        /** Takes over the handle for the head of the queue. */
+        /** Takes ownership of the lock handle that represents the head of the queue. */
         void occupy(LockHandle head) {
             place = head;
             head.lost().thenAccept(this::lost);
@@ -223,7 +224,8 @@ final class PermitAcquisition {
                 return false;
             }
             if (early && place == null) {
-                // The permit belongs to those ahead in the queue, which would wait for it forever if we kept it.
+                // The permits belong to acquisitions ahead of us in the queue, which would wait forever if we kept
+                // them.
                 returnPermits();
                 return false;
             }
@@ -247,7 +249,7 @@ final class PermitAcquisition {
                 return;
             }
             if (early && place == null) {
-                returnPermits(); // the wait in the queue continues, and reports any lasting problem
+                returnPermits(); // keep waiting in the queue, which reports any persistent problem
             } else if (early && reason == NotAdmittedReason.BUSY) {
                 take(place);
             } else if (reason == NotAdmittedReason.BUSY && !waits) {

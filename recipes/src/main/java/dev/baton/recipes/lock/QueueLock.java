@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 
 /**
  * A lock whose participants wait in a queue of znodes: a {@link Mutex}, or one side of a
- * {@link DistributedReadWriteLock}. They differ in the names of their znodes and in the {@link AdmissionRule}.
+ * {@link DistributedReadWriteLock}. These differ only in the names of their znodes and in the {@link AdmissionRule}.
  */
 sealed class QueueLock implements FencedLock permits Mutex {
     final SessionMonitor monitor;
@@ -85,7 +85,7 @@ sealed class QueueLock implements FencedLock permits Mutex {
                 .withKazooWaits(options.layout() == LockOptions.Layout.CURATOR_AND_KAZOO);
     }
 
-    /** Returns the same lock with other options. */
+    /** Returns a copy of this lock with different options. */
     QueueLock with(LockOptions newOptions) {
         return new QueueLock(monitor, path, label, rule, newOptions);
     }
@@ -143,7 +143,7 @@ sealed class QueueLock implements FencedLock permits Mutex {
         return isBuiltIn(lock) ? partsOf(lock).get(0).monitor.context() : RecipeContext.withoutClient();
     }
 
-    /** Returns whether a lock has no part that the application implements. */
+    /** Returns whether a lock consists only of Baton's own implementations, with no application-provided parts. */
     static boolean isBuiltIn(FencedLock lock) {
         if (lock instanceof CohortLock cohort) {
             return isBuiltIn(cohort.shared());
@@ -154,7 +154,8 @@ sealed class QueueLock implements FencedLock permits Mutex {
     }
 
     /**
-     * Returns a lock for one acquisition that continues on another thread, see {@link LockOptions#forCaller()}.
+     * Returns a copy of a lock that captures the caller, for an acquisition that continues on another thread; see
+     * {@link LockOptions#forCaller()}.
      *
      * @param keptByCaller false if the lock is passed on to other threads
      */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * nothing. Confined to the event loop.
  */
 final class TimeoutReport {
-    /** Short, because the caller's timeout has already expired. */
+    /** The timeout for reading the queue. It is short because the caller's timeout has already expired. */
     private static final Duration READ_TIMEOUT = Duration.ofMillis(250);
 
     private static final String REMEDY = "; raise the timeout, or find out why the holder takes so long";
@@ -35,14 +35,14 @@ final class TimeoutReport {
     private TimeoutReport() {}
 
     /**
-     * Describes who holds a lock, how many wait for it, and for how long the waiter has seen that holder. The future
-     * never fails.
+     * Describes who holds a lock, how many participants are waiting, and how long the waiter has observed that holder.
+     * The future never fails.
      *
      * @param thread the thread that made the call, if known
      */
     static CompletableFuture<String> ofLock(
             BatonClient client, String path, ContentionDriver waiter, @Nullable Object thread) {
-        // A waiter that gives up forgets its name, and a cohort's waiter may not have received its name yet.
+        // A waiter clears its znode name when it gives up, and a cohort's waiter may not have one yet.
         String nameAtTimeout = waiter.ownName();
         return describe(
                 client,
@@ -83,8 +83,8 @@ final class TimeoutReport {
         QueueLock lock = locks.get(0);
         BatonClient client = lock.monitor.client();
         RecipeContext context = RecipeContext.of(client);
-        // A timer fires after the tasks that are already queued, so an acquisition that has only just begun sends its
-        // requests first.
+        // Wait for a timer, which fires after the tasks already queued, so that an acquisition that has only just begun
+        // sends its requests first.
         CompletableFuture<Boolean> begun = new CompletableFuture<>();
         CompletableFuture<String> report = begun.thenCompose(unused -> {
             ContentionDriver waiter = ContentionDriver.longestWaiting(context, lock.path());

@@ -53,7 +53,7 @@ import org.slf4j.Logger;
  *       listeners are no longer called.
  * </ul>
  *
- * <p>Each update is limited by the {@linkplain BatonClient#withTimeout client's timeout}.
+ * <p>Each update is bounded by the {@linkplain BatonClient#withTimeout client's timeout}.
  *
  * @param <T> the type of the value
  */
@@ -79,8 +79,8 @@ public final class NodeValue<T> implements AutoCloseable {
      * @param <T> the type of the value
      * @param value the value; empty if the znode did not exist
      * @param zxid the transaction that wrote the value; 0 if the znode did not exist
-     * @param modifiedMillis the server's time of that transaction, which tells equal zxids of a rebuilt ensemble apart;
-     *     0 if the znode did not exist
+     * @param modifiedMillis the server's time of that transaction, which disambiguates zxids that a rebuilt ensemble
+     *     has reused; 0 if the znode did not exist
      */
     public record Versioned<T>(Optional<T> value, long zxid, long modifiedMillis) {}
 
@@ -160,7 +160,9 @@ public final class NodeValue<T> implements AutoCloseable {
         return readAndDecode(this::versioned);
     }
 
-    /** The user's codec runs on the callback thread, so that results keep their order. */
+    /**
+     * Reads the znode and decodes it. The user's codec runs on the callback thread, so that results keep their order.
+     */
     private <R> CompletableFuture<R> readAndDecode(Function<NodeSnapshot, R> decode) {
         return Futures.mapped(context.call(() -> NodeWatch.readEvenIfReadOnlyAsync(updater.client(), path())), decode);
     }

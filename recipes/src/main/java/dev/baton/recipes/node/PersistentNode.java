@@ -102,9 +102,8 @@ public final class PersistentNode implements AutoCloseable {
 
     /**
      * Returns a znode that outlives this process for a limited time, so that other clients do not notice a quick
-     * restart. Instead of being ephemeral, the znode has a time to live (TTL), which the client renews twice as often
-     * as necessary. If the server does not support TTL nodes, {@link #created()} fails with
-     * {@link UnimplementedException}.
+     * restart. Instead of being ephemeral, the znode has a time to live (TTL), which the client renews at half that
+     * interval. If the server does not support TTL nodes, {@link #created()} fails with {@link UnimplementedException}.
      *
      * <ul>
      *   <li><b>If the session expires</b>, the znode remains, unless its TTL runs out before the client reconnects.
@@ -117,7 +116,7 @@ public final class PersistentNode implements AutoCloseable {
      */
     @CheckReturnValue
     public static PersistentNode withTtl(BatonClient client, String path, byte[] data, Duration ttl) {
-        var unused = CreateOptions.of(CreateMode.PERSISTENT_WITH_TTL).withTtl(ttl); // validates the TTL
+        var unused = CreateOptions.of(CreateMode.PERSISTENT_WITH_TTL).withTtl(ttl); // called only to validate the TTL
         byte[] own = data.clone();
         return new PersistentNode(
                 client, Arguments.path(path), listener -> new TtlNode(client, path, own, ttl, listener));

@@ -8,7 +8,8 @@ import java.util.Arrays;
  * An unfinished attempt on an unclaimed item means that its consumer crashed.
  *
  * @param count the number of attempts, excluding those that were given back by a release
- * @param forgiven how many of them crashed alongside other items, any of which may have been the cause
+ * @param forgiven the number of attempts that crashed while the consumer also held other items, any of which may have
+ *     been the cause
  * @param error the last error, or an empty string
  */
 record Attempts(int count, int forgiven, Phase phase, String error) {
@@ -20,9 +21,9 @@ record Attempts(int count, int forgiven, Phase phase, String error) {
     /** The state of the latest attempt. */
     enum Phase {
         FINISHED,
-        /** In progress, and its client has held no other item since it began. */
+        /** The attempt is in progress, and its client has held no other item since it began. */
         ALONE,
-        /** In progress, and its client has also held other items. */
+        /** The attempt is in progress, and its client has also held other items. */
         SHARED
     }
 
@@ -51,13 +52,13 @@ record Attempts(int count, int forgiven, Phase phase, String error) {
         return maxAttempts != Integer.MAX_VALUE
                 && switch (phase) {
                     case FINISHED -> count - forgiven >= maxAttempts;
-                    // The item has now crashed a consumer on its own, so the earlier crashes count against it, too.
+                    // The item has now crashed a consumer on its own, so the earlier crashes count against it too.
                     case ALONE -> count >= maxAttempts;
                     case SHARED -> false;
                 };
     }
 
-    /** Returns why an exhausted item is a dead letter. */
+    /** Returns the error to record in the dead letter of an item that has exhausted its attempts. */
     String lastError() {
         return isUnfinished()
                 ? "the consumer crashed or lost its session during attempt " + count
@@ -96,7 +97,8 @@ record Attempts(int count, int forgiven, Phase phase, String error) {
                 text.append(depth == 0 ? "" : "; caused by ").append(truncate(next.toString(), limit));
             }
         } catch (RuntimeException | Error e) {
-            // For example, a message that prints cyclic objects overflows the stack. The attempt must still end.
+            // Building the message can fail, for example with a stack overflow on cyclic objects. The failure of the
+            // attempt must still be recorded.
             return error.getClass().getName();
         }
         return truncate(text.toString(), ERROR_BYTES_MAX);
@@ -107,7 +109,7 @@ record Attempts(int count, int forgiven, Phase phase, String error) {
         byte[] bytes = text.substring(0, Math.min(text.length(), maxBytes)).getBytes(StandardCharsets.UTF_8);
         int end = Math.min(bytes.length, maxBytes);
         while (end < bytes.length && (bytes[end] & 0xC0) == 0x80) {
-            end--; // in the middle of a character
+            end--; // do not split a multi-byte character
         }
         return new String(Arrays.copyOf(bytes, end), StandardCharsets.UTF_8);
     }

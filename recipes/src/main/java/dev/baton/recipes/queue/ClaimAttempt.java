@@ -39,7 +39,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
     private static final Logger LOG = SafeLogger.of(ClaimAttempt.class);
     private static final Duration LOOKUP_TIMEOUT = Duration.ofMinutes(5);
 
-    /** How often a call that is waiting for an isolated item checks whether it still needs to. */
+    /** How often a call that is blocked by an isolated item checks whether it can proceed. */
     private static final Duration RECHECK = Duration.ofMillis(250);
 
     // operation indexes in the claim transaction
@@ -51,7 +51,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
         /** Returns an empty result if no item is available, instead of waiting. */
         POLL,
         WAIT,
-        /** Waits, on behalf of a {@link WorkQueueConsumer}. */
+        /** Waits for an item on behalf of a {@link WorkQueueConsumer}. */
         HANDLER
     }
 
@@ -106,7 +106,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
         private @Nullable Stat attemptsStat;
         private List<ItemNote> delays = List.of();
 
-        /** Null if the item has no attempts left and is claimed only to move it to the dead letters. */
+        /** The item's slot, or null if the item has no attempts left and is claimed only to be dead-lettered. */
         private HeldItems.@Nullable Slot slot;
 
         private boolean awaitsAdmission;
@@ -298,7 +298,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
         }
 
         private void deliver(WorkItem<T> item) {
-            // The item has no attempts left. Move it to the dead letters, and keep this call waiting for the next item.
+            // The item has no attempts left. Dead-letter it, and keep this call waiting for the next item.
             if (slot == null) {
                 item.deadLetter().whenComplete((done, error) -> {
                     if (error == null || error instanceof LockLostException || isTransient(error)) {
@@ -391,7 +391,7 @@ final class ClaimAttempt<T> implements QueueReader.Taker {
                         if (error != null) {
                             tryAgain(CallbackFuture.unwrapped(error));
                         } else if (holder.isPresent()) {
-                            // The claim succeeded. Undo it and start over, which also gives the attempt back.
+                            // The claim succeeded. Undo it, which also refunds the attempt, and start over.
                             giveUp(claimOf(holder.get()), null);
                         } else {
                             leave();

@@ -36,7 +36,7 @@ final class DeadLetterStore<T> {
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
     private static final int SEQUENCE_DIGITS = 10;
 
-    // The transaction that moves an item has five operations, each with a header and a name, and one ACL.
+    // The transaction that dead-letters an item has five operations, each with a header and a name, and one ACL.
     private static final int OPERATIONS = 5;
     private static final int OPERATION_BYTES = 90;
     private static final int ACL_BYTES = 256;
@@ -95,7 +95,7 @@ final class DeadLetterStore<T> {
         this.path = queue.layout.deadPath;
     }
 
-    /** Returns how much of a frame an item must leave free, so that it can become a dead letter and be requeued. */
+    /** Returns the number of bytes to reserve in a frame, so that an item can still be dead-lettered and requeued. */
     static int reserveBytes(QueueLayout layout) {
         return OPERATIONS * (layout.parentBytes() + OPERATION_BYTES) + ACL_BYTES + ERROR_BYTES_MIN;
     }
@@ -202,7 +202,7 @@ final class DeadLetterStore<T> {
                                 .toList());
     }
 
-    /** Returns how many of the names are those of dead letters. */
+    /** Returns the number of dead letters among the given znode names. */
     static int count(List<String> names) {
         return parse(names).size();
     }

@@ -21,7 +21,10 @@ import java.util.concurrent.ThreadLocalRandom;
 final class DelayedPuts {
     private static final Duration PRODUCERS_TURN = Duration.ofSeconds(1);
 
-    /** Producers also sweep occasionally, because all consumers may be Curator clients, which do not. */
+    /**
+     * The number of puts between sweeps for orphaned notes. Producers sweep too, because all consumers may be Curator
+     * clients, which never do.
+     */
     private static final int PUTS_PER_SWEEP = 256;
 
     private final WorkQueue<?> queue;

@@ -48,7 +48,10 @@ final class DueTimeCheck {
         }
     }
 
-    /** Checks a consumer's clock, which matters in every order because it determines when failed items are retried. */
+    /**
+     * Checks a consumer's clock against its claim. The clock matters for every queue order, because it determines when
+     * failed items are retried.
+     */
     void compareWithClaim(String node, Stat created, long beforeMillis) {
         if (created.ctime() == 0) {
             compareForDelay(node, beforeMillis); // older servers omit the stat from the reply to a transaction

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * items wait for it.
  */
 final class HeldItems {
-    /** How long an optional isolation may keep other items waiting, both before and during its attempt. */
+    /**
+     * How long a previously crashed item may block the client's other items so that it can run alone. The limit applies
+     * once to the wait and once to the attempt. It does not apply to an item's last attempt.
+     */
     private static final long ISOLATION_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
     enum Isolation {
@@ -37,9 +40,9 @@ final class HeldItems {
 
     enum Admission {
         GRANTED,
-        /** A request is in flight; ask again after its reply. */
+        /** A request is in flight; try again after its reply. */
         SOON,
-        /** Another item must be finished first. */
+        /** The item cannot be claimed until another item has been processed. */
         BLOCKED
     }
 
@@ -49,7 +52,7 @@ final class HeldItems {
     private final Set<Slot> active = new LinkedHashSet<>();
     private final CompletableFuture<Void> emptyAfterClose = new CompletableFuture<>();
 
-    /** The slot whose attempt the ensemble may have recorded as running alone. */
+    /** The slot of the item that the ensemble may have recorded as the only one held by this client. */
     private @Nullable Slot sole;
 
     private long session;
@@ -65,9 +68,9 @@ final class HeldItems {
     }
 
     /**
-     * Returns a slot that waits for admission.
+     * Creates a slot for an item that is about to be claimed.
      *
-     * @param onChange runs in a later task when it is worth asking again
+     * @param onChange called asynchronously when {@code Slot#enter} should be tried again
      */
     Slot newSlot(Isolation isolation, boolean forHandler, Runnable onChange) {
         Slot slot = new Slot(isolation, forHandler, onChange);
@@ -93,7 +96,8 @@ final class HeldItems {
     }
 
     /**
-     * Returns how long a shutdown waits for a release. Getting an attempt back is not worth waiting for a connection.
+     * Returns how long a shutdown waits for an item to be released. Refunding an attempt is not worth waiting for a
+     * connection.
      */
     static Duration releaseTimeout(BatonClient client) {
         return client.state() == ConnectionState.CONNECTED ? Duration.ofSeconds(5) : Duration.ZERO;
@@ -146,10 +150,10 @@ final class HeldItems {
             this.onChange = onChange;
         }
 
-        /** Asks whether the item may be claimed now. If so, the claim must be sent in the same task. */
+        /** Checks whether the item may be claimed now. If so, the claim must be sent in the same event loop task. */
         Admission enter() {
             dropLostItems();
-            // Claim nothing while closing, because the end of the session would look like a crash. Also wait while the
+            // Claim nothing while closing, because closing the session would look like a crash. Also wait while the
             // sole item is being claimed or finished, because a transaction that refers to its znodes would probably
             // fail.
             if (context.isClosing() || (sole != null && (sole.item == null || sole.ending))) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param token the zxid of the transaction
  * @param session the session that owns the znodes
  * @param incarnation the czxid of the queue's znode
- * @param attemptsPath the note in which the transaction counted the attempt
+ * @param attemptsPath the path of the note that records the attempt count
  * @param before the previous contents of that note
  */
 record ItemClaim(
@@ -70,7 +70,7 @@ record ItemClaim(
                         : CompletableFuture.failedFuture(error));
     }
 
-    /** Removes the claim, and undoes the counting of its attempt. The future never fails. */
+    /** Removes the claim and refunds its attempt. The future never fails. */
     CompletableFuture<Void> releaseAsync(BatonClient client) {
         return removeAsync(client, /* giveBack= */ true);
     }
@@ -99,7 +99,7 @@ record ItemClaim(
             return CompletableFuture.completedFuture(null);
         }
         Transaction none = client.transaction();
-        // Keep the note even if it is empty again. A recreated note would reuse version numbers, on which claims rely.
+        // Keep the note even if it is empty again. A recreated note would reuse version numbers, which claims rely on.
         Transaction changes = giveBack ? none.setData(attemptsPath, before.encode()) : none;
         return client.existsAsync(path)
                 .thenCompose(stat -> stat.isPresent() && stat.get().czxid() == token

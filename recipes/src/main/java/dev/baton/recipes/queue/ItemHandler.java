@@ -13,8 +13,8 @@ public interface ItemHandler<T, E extends Exception> {
      * exception, the attempt has {@linkplain WorkItem#fail failed}, and the item is retried after a backoff or becomes
      * a dead letter.
      *
-     * <p>The consumer calls this method on its own threads, with up to the configured concurrency. It may block, and it
-     * may settle the item itself, for example with {@link WorkItem#postpone}. Do not close the item, as
+     * <p>The consumer calls this method on its own threads, up to the configured number of calls at a time. It may
+     * block, and it may settle the item itself, for example with {@link WorkItem#postpone}. Do not close the item, as
      * try-with-resources would: closing releases it, so it is redelivered without any backoff or attempt limit.
      */
     void handle(WorkItem<T> item) throws E;

@@ -61,7 +61,7 @@ final class ItemRemoval {
         long session = client.sessionId();
         return Futures.unwrapFailures(Requests.retry(client, TIMEOUT, this::attempt)
                 .handle((outcome, error) -> {
-                    // The request of an earlier session can still arrive after the claim has been released.
+                    // A request from an earlier session may still arrive after the claim has been released.
                     boolean settled =
                             outcome == Outcome.REMOVED || (outcome == Outcome.CLAIMED && client.sessionId() == session);
                     if (outcomeUnknown && !settled) {

@@ -37,7 +37,7 @@ final class LeaseRenewer {
         return context.client().sessionId() == session ? remaining : 0;
     }
 
-    /** Begins to renew the lease, unless the queue is closed. */
+    /** Starts renewing the lease, unless the queue is closed. */
     void start() {
         if (closed || inUse) {
             return;
@@ -47,7 +47,7 @@ final class LeaseRenewer {
         context.renewLease();
     }
 
-    /** Stops renewing once no item is held. */
+    /** Stops renewing the lease as soon as no item is held. */
     void close() {
         closed = true;
         inUse = false;

@@ -32,7 +32,7 @@ final class QueueIndex {
     /** The items that this client could not read. They must not block the ones behind them. */
     private final Set<String> deferred = new HashSet<>();
 
-    /** The items that are due and in none of the other sets. */
+    /** The items that are due and available: not claimed, reserved or deferred. */
     private final NavigableSet<String> free;
 
     /** The items that become free when they are due. */
@@ -45,7 +45,7 @@ final class QueueIndex {
     /** Notes left over from an earlier queue at this path. */
     private final Set<ItemNote> outdatedNotes = new HashSet<>();
 
-    /** The markers whose item is not known, with their czxids. */
+    /** The delay markers that have not been matched to an item yet, with their czxids. */
     private final Map<ItemNote, Long> unmatchedMarkers = new LinkedHashMap<>();
 
     private final Map<ItemNote, String> matchedMarkers = new HashMap<>();
@@ -97,7 +97,7 @@ final class QueueIndex {
         set(reserved, name, isReserved);
     }
 
-    /** Hides an item until {@link #restoreDeferred}. */
+    /** Hides an item until {@link #restoreDeferred} is called. */
     void defer(String name) {
         set(deferred, name, items.contains(name));
     }
@@ -118,7 +118,7 @@ final class QueueIndex {
         return reserved.contains(name);
     }
 
-    /** Returns whether an item exists, is due and has no claim, whatever this client is doing with it. */
+    /** Returns whether an item exists, is due and is unclaimed, regardless of this client's local state for it. */
     boolean isClaimable(String name) {
         return items.contains(name) && !claims.contains(name) && dueMillis(name) <= nowMillis;
     }
@@ -127,7 +127,7 @@ final class QueueIndex {
         return claims.size();
     }
 
-    /** Frees the items that have become due. */
+    /** Advances the clock, making the items that have become due available. */
     void advanceTo(long newNowMillis) {
         boolean backwards = newNowMillis < nowMillis;
         nowMillis = newNowMillis;
@@ -251,7 +251,7 @@ final class QueueIndex {
         return null;
     }
 
-    /** Returns whether there are notes for this item although it does not exist. */
+    /** Returns whether there are notes for an item that no longer exists. */
     boolean isOrphaned(String item) {
         return notesByItem.containsKey(item) && !items.contains(item);
     }

@@ -40,14 +40,14 @@ final class QueueLayout {
     static final String WAITERS = "waiters";
 
     /**
-     * Options for the parents. They are not containers, because Curator consumers create the claims' parent only at
-     * startup, and stop if it disappears.
+     * The create options for the parent znodes. They are not containers, because Curator consumers create the claims'
+     * parent only at startup, and stop if it disappears.
      */
     static final CreateOptions PARENT = CreateOptions.DEFAULT.withParents();
 
     /**
-     * Notes are sharded because an item's notes total up to four times the length of its name, and each listing must
-     * fit into one reply.
+     * The number of hash bits that select a shard. Notes are sharded because an item's notes total up to four times the
+     * length of its name, and each listing must fit into one reply.
      */
     private static final int SHARD_BITS = 3;
 
@@ -124,7 +124,7 @@ final class QueueLayout {
                 .thenApply(found -> found.map(NodeChildren::names).orElse(List.of()));
     }
 
-    /** Creates the parents of claims, notes and tickets, unless they are known to exist. */
+    /** Creates the parent znodes for claims, notes and tickets, unless they are known to exist. */
     CompletableFuture<Void> ensureParents() {
         if (created == null || created.isCompletedExceptionally()) {
             created = createMissing(client);

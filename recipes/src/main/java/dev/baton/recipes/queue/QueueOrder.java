@@ -27,7 +27,7 @@ public final class QueueOrder<T> {
 
     private final Kind kind;
 
-    /** Returns the priority of an item, or its due time in milliseconds since the epoch. */
+    /** The function that computes an item's priority, or its due time in milliseconds since the epoch. */
     private final ToLongFunction<T> rank;
 
     private QueueOrder(Kind kind, ToLongFunction<T> rank) {

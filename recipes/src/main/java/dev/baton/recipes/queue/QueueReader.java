@@ -48,7 +48,7 @@ import org.slf4j.Logger;
 final class QueueReader {
     private static final Logger LOG = SafeLogger.of(QueueReader.class);
 
-    /** The maximum time for which waiting calls rely on the watches and the local clock without checking again. */
+    /** The maximum time that waiting calls rely on watches and the local clock before the reader checks again. */
     private static final Duration RECHECK = Duration.ofMinutes(1);
 
     /** The delay before a sweep. It is randomized, so that one consumer usually does the sweep for all. */
@@ -73,10 +73,10 @@ final class QueueReader {
     private QueueIndex index;
     private final Deque<Taker> takers = new ArrayDeque<>();
 
-    /** The takers that never wait or have timed out, each with the action that completes it if no item is free. */
+    /** The takers that do not wait or have timed out, each with the action that completes it if no item is free. */
     private final Map<Taker, Runnable> expiring = new LinkedHashMap<>();
 
-    /** Whether each path that had an event since the current listing was requested exists now. */
+    /** The paths that had an event while the current listing was in flight, each mapped to whether it now exists. */
     private final Map<String, Boolean> changedWhileListing = new LinkedHashMap<>();
 
     private final List<ListenerRegistration> watches = new ArrayList<>();
@@ -103,7 +103,7 @@ final class QueueReader {
 
     private volatile boolean closed;
 
-    /** A call that wants an item. It calls {@link QueueReader#ended} when it completes. */
+    /** A pending call that is waiting for an item. It calls {@link QueueReader#ended} when it completes. */
     interface Taker {
         /**
          * Tries to take an item. Afterwards the taker calls {@link QueueReader#removed}, {@link QueueReader#putBack} or
@@ -114,14 +114,14 @@ final class QueueReader {
         /** Fails the call. */
         void fail(Throwable error);
 
-        /** Returns whether the call has ended. */
+        /** Returns whether the call has completed. */
         boolean hasEnded();
     }
 
     /**
-     * Returns a reader that has not listed the queue yet.
+     * Creates a reader that has not listed the queue yet.
      *
-     * @param layout null for a queue that has only items
+     * @param layout the work queue's layout, or null for a simple queue, which has no claims or notes
      */
     QueueReader(
             BatonClient client,
@@ -190,7 +190,7 @@ final class QueueReader {
         return index;
     }
 
-    /** Returns whether an index still receives every change. */
+    /** Returns whether the given index is still the current one and is being kept up to date. */
     boolean isCurrent(QueueIndex known) {
         return known == index && !listing && !dirty && !closed;
     }
@@ -215,7 +215,7 @@ final class QueueReader {
     }
 
     /**
-     * Applies a timeout to a waiting call. Even a short timeout does not cut off the first look at the queue, so the
+     * Applies a timeout to a waiting call. Even a short timeout allows the first check of the queue to finish, so the
      * call never misses an item that a non-waiting call would get.
      *
      * @param giveUp completes the call without an item
@@ -249,7 +249,7 @@ final class QueueReader {
         });
     }
 
-    /** Reports that a taker has left an item alone, and offers it the first item again. */
+    /** Reports that a taker did not take an item, and offers it the first free item again. */
     void offerAgain(String name, Taker taker) {
         context.execute(() -> {
             unreserve(name);
@@ -269,7 +269,7 @@ final class QueueReader {
     void putBackAndOfferAnother(String name, Taker taker) {
         context.execute(() -> {
             unreserve(name);
-            dirty = true; // a listing backs off while requests fail, whereas another offer would spin
+            dirty = true; // force a new listing, which backs off while requests fail; another offer would spin
             enqueue(taker, takers::addFirst);
         });
     }
@@ -311,7 +311,7 @@ final class QueueReader {
         }
     }
 
-    /** Reports that an item could not be read. If a retry cannot help, all other items go first. */
+    /** Reports that an item could not be read. If the error is permanent, the item is deferred behind all others. */
     void readFailed(String name, Throwable error) {
         if (Failures.failureOf(error) == NodeFailure.REFUSED) {
             defer(name);
@@ -323,7 +323,7 @@ final class QueueReader {
         context.execute(() -> index.defer(name));
     }
 
-    /** Lists the queue again before the next offer. */
+    /** Forces the queue to be listed again before the next offer. */
     private void refresh() {
         context.execute(() -> {
             dirty = true;
@@ -409,7 +409,8 @@ final class QueueReader {
 
     private void expireTakers() {
         expiring.entrySet().removeIf(call -> {
-            boolean waiting = takers.remove(call.getKey()); // otherwise it is trying to take an offered item
+            // if it is not in the list, it is already trying to take an offered item
+            boolean waiting = takers.remove(call.getKey());
             if (waiting) {
                 call.getValue().run();
             }
@@ -464,7 +465,7 @@ final class QueueReader {
                 // belong to a different item.
                 dirty = true;
                 if (change.state().isFinal()) {
-                    cancelTimers(); // no timer may outlive the client
+                    cancelTimers(); // do not let a timer outlive the client
                 }
                 if (change.state() == ConnectionState.CONNECTED
                         || change.state().isFinal()) {

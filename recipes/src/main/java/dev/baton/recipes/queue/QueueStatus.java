@@ -70,7 +70,11 @@ public record QueueStatus(String path, int depth, int claimed, int delayed, Opti
                                 DeadLetterStore.count(dead.getNow(List.of())))));
     }
 
-    /** @param due the items that are not delayed, oldest first */
+    /**
+     * A summary of the queue's items.
+     *
+     * @param due the items that are not delayed, oldest first
+     */
     private record Items(int count, int claimed, List<String> due) {}
 
     /**

@@ -50,8 +50,8 @@ final class QueueWriter {
     private long admitted;
 
     /**
-     * The number of admitted items that have been sent or abandoned. A size read from the server now does not include
-     * the other admitted items.
+     * The number of admitted items that have been sent or abandoned. The remaining admitted items are not yet reflected
+     * in the size on the server.
      */
     private long sent;
 
@@ -71,7 +71,7 @@ final class QueueWriter {
             int prefixLength,
             int reserveBytes,
             DueTimeCheck dueTimeCheck) {
-        // A tenth of the frame stays free, because the limit is approximate.
+        // Leave a tenth of the frame free, because the size limit is approximate.
         int frameBytes = RecipeContext.of(client).maxFrameBytes();
         long listable = frameBytes * 9L / 10 / (prefixLength + NAME_OVERHEAD_BYTES);
         if (maxItems > listable) {
@@ -128,7 +128,7 @@ final class QueueWriter {
         return withParent(view, items, NoNodeException.NO_INDEX, request);
     }
 
-    /** Like the overload above, but for a transaction that creates items only from operation {@code firstItem} on. */
+    /** Like the overload above, but for a transaction whose item creations start at index {@code firstItem}. */
     private <T> CompletableFuture<T> withParent(
             BatonClient view, int items, int firstItem, Supplier<CompletableFuture<T>> request) {
         CompletableFuture<T> result = new CompletableFuture<>();
@@ -191,7 +191,7 @@ final class QueueWriter {
                 .thenCompose(checked -> putChunks(view, entries, new ArrayList<>(entries.size())));
     }
 
-    /** Adds the entries that have no name yet. */
+    /** Adds the entries that have not been added yet, one transaction at a time. */
     private CompletableFuture<List<String>> putChunks(BatonClient view, List<Entry> entries, List<String> names) {
         int from = names.size();
         if (from >= entries.size()) {
@@ -250,8 +250,8 @@ final class QueueWriter {
     }
 
     /**
-     * Fails if the queue is full. Reads the size from the ensemble only every so many items, and more often when the
-     * queue is nearly full.
+     * Fails if the queue is full. Reads the size from the ensemble only periodically, and more often when the queue is
+     * nearly full.
      */
     private CompletableFuture<Void> checkRoom(int items) {
         putsUntilCheck -= items;

@@ -332,7 +332,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
                 });
     }
 
-    /** One call of {@link SimpleQueue#take} or {@link SimpleQueue#poll}. */
+    /** The state of one call to {@link SimpleQueue#take} or {@link SimpleQueue#poll}. */
     private final class Take implements QueueReader.Taker {
         final CompletableFuture<Optional<byte[]>> result = new CompletableFuture<>();
         private final boolean waits;
@@ -341,7 +341,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
         private boolean late;
         private @Nullable Throwable lateError;
 
-        /** Recreates the item that this call has removed; null until then. */
+        /** The action that recreates the removed item, or null if this call has not removed one yet. */
         private @Nullable Runnable restoration;
 
         /** Completes when the current removal has failed or has been undone. Used only after a cancellation. */
@@ -357,7 +357,10 @@ public final class SimpleQueue<T> implements AutoCloseable {
             });
         }
 
-        /** Applications often close the client right after they cancel their calls, which must not lose the item. */
+        /**
+         * Delays closing the client until a cancelled removal has been undone. Applications often close the client
+         * right after cancelling their calls, and that must not lose the item.
+         */
         private void delayCloseUntilUndone() {
             if (undone.isDone()) {
                 undone = new CompletableFuture<>();
@@ -396,13 +399,15 @@ public final class SimpleQueue<T> implements AutoCloseable {
             }
         }
 
-        /** Returns whether this call may remove an item. After it has reported an empty queue, it may not. */
+        /**
+         * Returns whether this call may still remove an item, which it must not do once it has reported an empty queue.
+         */
         private boolean mayDelete() {
             deleting = !late && !result.isDone();
             return deleting;
         }
 
-        /** Handles a removal that did not happen, ending the call if it has timed out in the meantime. */
+        /** Handles a removal that did not happen, completing the call if it has timed out in the meantime. */
         private void notRemoved() {
             deleting = false;
             undone.complete(null);
@@ -421,7 +426,7 @@ public final class SimpleQueue<T> implements AutoCloseable {
             result.completeExceptionally(error);
         }
 
-        /** Reads an item and then removes it. In the opposite order, a lost reply would lose the item. */
+        /** Reads an item and then removes it. If it were removed first, a lost reply would lose the item. */
         @Override
         public void offer(String name) {
             long generation = reader.generation();
@@ -523,8 +528,9 @@ public final class SimpleQueue<T> implements AutoCloseable {
         }
 
         /**
-         * Repeats a removal that can still arrive, because the client may have given up its session before the server
-         * has. Only the success of this request proves that the first one has not removed the item.
+         * Retries a removal in a new session. The original request may still arrive, because the client may have
+         * abandoned its session before the server expired it, so only a successful retry proves that it did not remove
+         * the item.
          */
         private void deleteInNewSession(String name, byte[] item) {
             long generation = reader.generation();

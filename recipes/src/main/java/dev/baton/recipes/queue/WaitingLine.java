@@ -44,7 +44,7 @@ final class WaitingLine {
     private static final int LOST_RACES_MAX = 3;
     private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(5);
 
-    /** How long an item waits for the client whose turn it is. */
+    /** How long a free item is reserved for the client whose turn it is. */
     private static final long TURN_NANOS = Duration.ofMillis(500).toNanos();
 
     /** How long an unused ticket is kept, so that polling with short timeouts does not cause writes on every call. */
@@ -105,7 +105,7 @@ final class WaitingLine {
     private Timer timer = Timer.NONE;
     private long timerNanos;
 
-    /** @param serve lets the reader offer items and call {@link #adjust} */
+    /** @param serve a callback that makes the reader offer items and call {@link #adjust} */
     WaitingLine(RecipeContext context, QueueLayout layout, Runnable serve) {
         this.context = context;
         this.client = context.client();
@@ -152,7 +152,7 @@ final class WaitingLine {
 
     /**
      * Reports the first watch event of a claim transaction. Until the last one arrives, the ticket may be gone while
-     * the item still looks free, which would shift all later pairs.
+     * the item still looks free, which would shift the pairing of all later tickets and items.
      */
     void claimBegins() {
         claimEventsUntil = System.nanoTime() + TURN_NANOS;
@@ -380,7 +380,7 @@ final class WaitingLine {
         });
     }
 
-    /** From now on, {@link #adjust} deletes unused tickets immediately. */
+    /** Closes the line, after which {@link #adjust} deletes unused tickets immediately. */
     void close() {
         closed = true;
         timer.cancel();

@@ -47,7 +47,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     private static final Logger LOG = SafeLogger.of(WorkQueue.class);
     private static final Duration ACK_TIMEOUT = Duration.ofSeconds(60);
 
-    /** The maximum delay before retrying a failed move to the dead letters. */
+    /** The maximum delay before retrying a failed attempt to dead-letter an item. */
     private static final Duration DEAD_LETTER_RETRY_DELAY = Duration.ofMinutes(1);
 
     private final WorkQueue<T> queue;
@@ -64,7 +64,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
 
     private final AtomicBoolean ended = new AtomicBoolean();
 
-    /** Whether a transaction that ends the claim may have been applied. Confined to the event loop. */
+    /** Whether a transaction that removes the claim may have been applied. Confined to the event loop. */
     private boolean outcomeUnknown;
 
     WorkItem(
@@ -147,7 +147,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
      * session can expire and another consumer can get the item, {@linkplain dev.baton.recipes.FencedLease except behind
      * an observer master}. The client does not notice if someone deletes the claim manually.
      *
-     * <p>The queue renews the session lease from its first {@code take} on.
+     * <p>The queue starts renewing the session lease on the first call to {@code take}.
      */
     @Override
     public boolean isHeld() {
@@ -187,7 +187,9 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         return ended.get();
     }
 
-    /** Marks the item as ended on the calling thread, so that {@link #isHeld} is false when the call returns. */
+    /**
+     * Marks the item as settled on the calling thread, so that {@link #isHeld} is false by the time the call returns.
+     */
     private boolean end() {
         return ended.compareAndSet(false, true);
     }
@@ -211,6 +213,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
     }
 
     /**
+     * Acknowledges the item.
+     *
      * @param takesNext whether the caller will immediately take another item, in which case its ticket is created in
      *     the same transaction
      */
@@ -251,7 +255,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         return Requests.retry(client, ACK_TIMEOUT, () -> queue.deadLetters.creation(id(), claim.token(), last, data))
                 .thenCompose(creation -> creation.isEmpty()
                         ? CompletableFuture.completedFuture(
-                                "the limit for dead letters is reached; requeue or purge them")
+                                "the dead letter limit has been reached; requeue or purge dead letters")
                         : new Settlement(removal(creation.get(), true), removal(creation.get(), false))
                                 .start()
                                 .thenApply(done -> ""))
@@ -287,7 +291,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
                 .start();
     }
 
-    /** Returns the operations that record that the client holds another item besides this one. */
+    /** Returns the operations that mark this attempt as shared, meaning that the client also holds another item. */
     Transaction markShared() {
         return client.transaction()
                 .check(claim.holderPath())
@@ -379,7 +383,10 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         }
     }
 
-    /** Commits the transaction that ends the claim, and finds out what happened if its reply is lost. */
+    /**
+     * Commits the transaction that settles the item and removes its claim, and determines the outcome if the reply is
+     * lost.
+     */
     private final class Settlement {
         private final Transaction whole;
         private final Transaction essential;
@@ -388,7 +395,7 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         private boolean keepsItem;
         private boolean joinsLine;
 
-        /** See {@link ItemClaim#commit} for the parameters. */
+        /** Creates a settlement. See {@link ItemClaim#commit} for the parameters. */
         Settlement(Transaction changes, Transaction essentialChanges) {
             this.whole = claim.endWith(client, changes);
             this.essential = claim.endWith(client, essentialChanges);
@@ -500,8 +507,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
         }
 
         /**
-         * Finds out whether the transaction committed. Only this transaction or the end of the session deletes the
-         * claim, so if the claim is gone and the session is still the same, it did.
+         * Determines whether the transaction committed. Only this transaction or the loss of the session deletes the
+         * claim, so it committed if the claim is gone and the session is unchanged.
          */
         private void lookUp() {
             Requests.retry(client, ACK_TIMEOUT, () -> {
@@ -518,7 +525,8 @@ public final class WorkItem<T> implements FencedLease, AutoCloseable {
                         } else if ((keepsItem || found.item().isEmpty()) && client.sessionId() == claim.session()) {
                             succeeded();
                         } else {
-                            // A transaction that deletes the item has not been applied if the item still exists.
+                            // If the transaction deletes the item and the item still exists, we know that it was not
+                            // applied.
                             outcomeUnknown &= keepsItem || found.item().isEmpty();
                             claimLost();
                         }

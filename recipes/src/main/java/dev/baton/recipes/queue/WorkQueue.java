@@ -114,7 +114,7 @@ public final class WorkQueue<T> implements AutoCloseable {
         return on(client, path, codec, WorkQueueOptions.DEFAULT);
     }
 
-    /** Returns the queue at a path, with an order. Sends no request. */
+    /** Returns the queue at a path, with the given order. Sends no request. */
     @CheckReturnValue
     public static <T> WorkQueue<T> on(
             BatonClient client, String path, DataCodec<T> codec, QueueOrder<? super T> order) {
@@ -189,7 +189,7 @@ public final class WorkQueue<T> implements AutoCloseable {
      * of the two due times applies.
      *
      * @return the item's id, as used by {@link WorkItem#id()} and {@link #remove}
-     * @throws QueueFullException if the queue is full; delayed items count towards the limit
+     * @throws QueueFullException if the queue is full; delayed items count toward the limit
      */
     public String put(T item, Duration delay) {
         return context.awaitWrite("put", path, () -> putAsync(item, delay));

@@ -43,7 +43,8 @@ public final class WorkQueueConsumer implements AutoCloseable {
     private final Set<WorkItem<?>> activeItems = ConcurrentHashMap.newKeySet();
 
     /**
-     * Whether closing has interrupted the handlers, in which case their exceptions are not the fault of their items.
+     * Whether the handlers were interrupted by a shutdown, in which case their exceptions do not count against their
+     * items.
      */
     private volatile boolean aborted;
 
@@ -135,7 +136,7 @@ public final class WorkQueueConsumer implements AutoCloseable {
         try {
             handler.handle(item);
         } catch (Throwable e) {
-            boolean unused = Thread.interrupted(); // the handler may have restored the flag
+            boolean unused = Thread.interrupted(); // clear the interrupt flag, which the handler may have restored
             handlerFailed(item, e);
             return;
         } finally {
@@ -196,7 +197,10 @@ public final class WorkQueueConsumer implements AutoCloseable {
                 .join();
     }
 
-    /** Waits for the release if it can succeed soon, because the attempt would count if the session ended first. */
+    /**
+     * Releases an item and waits if the release can succeed soon, because the attempt would count if the session were
+     * closed first.
+     */
     private void release(WorkItem<?> item) {
         CompletableFuture<Void> released = new CompletableFuture<>();
         Futures.forward(CallbackFuture.awaited(item.releaseAsync()), released);
@@ -228,8 +232,8 @@ public final class WorkQueueConsumer implements AutoCloseable {
     /**
      * Shuts the consumer down gracefully: it stops taking items and waits for running handlers. When the timeout
      * expires, it interrupts the remaining handlers and returns. If they then throw an exception, their items are
-     * released and the attempt does not count. If a handler is still running when the session ends, its attempt counts
-     * as a crash.
+     * released and the attempt does not count. If a handler is still running when the session is closed or expires, its
+     * attempt counts as a crash.
      *
      * <p>If this method is called from a handler or on the client's callback thread, or if the calling thread is
      * interrupted while it waits, it returns immediately and the shutdown continues in the background. If the interrupt

@@ -23,12 +23,12 @@ public final class WorkQueueOptions<T> {
      */
     public static final WorkQueueOptions<Object> DEFAULT = of(QueueOrder.arrival());
 
-    /** The names of all dead letters must fit into one reply. */
+    /** The upper limit on dead letters, whose names must all fit into one reply. */
     private static final int DEAD_LETTERS_LIMIT = 10_000;
 
     private final Values<T> values;
 
-    /** The option values, which are never modified once they belong to an options object. */
+    /** Holds the option values. Must not be modified after being passed to the options constructor. */
     private static final class Values<T> {
         private final QueueOrder<T> order;
         private @Nullable String claimPath;
@@ -123,7 +123,7 @@ public final class WorkQueueOptions<T> {
 
     /**
      * Sets the maximum number of dead letters, up to 10,000. The default is 1,000. Their total size is limited to 64
-     * MiB. While the dead letters are full, items that have exhausted their attempts stay in the queue without being
+     * MiB. While either limit is reached, items that have exhausted their attempts stay in the queue without being
      * delivered.
      */
     public WorkQueueOptions<T> withMaxDeadLetters(int newMaxDeadLetters) {
@@ -147,7 +147,7 @@ public final class WorkQueueOptions<T> {
         return values.maxAttempts;
     }
 
-    /** Returns the delay after a number of failures, counted from 1. */
+    /** Returns the backoff after the given number of failures, starting at 1. */
     Duration backoff(int failures) {
         long initial = RecipeContext.nanos(values.initialBackoff);
         int doublings = Math.max(0, Math.min(failures - 1, Long.numberOfLeadingZeros(initial) - 1));
@@ -163,7 +163,7 @@ public final class WorkQueueOptions<T> {
         return current == null ? "" : current;
     }
 
-    /** Replaces the clock for due times, for tests. */
+    /** Replaces the clock used for due times. Intended for tests. */
     WorkQueueOptions<T> withClock(LongSupplier millis) {
         return with(v -> v.clockMillis = millis);
     }

@@ -51,7 +51,8 @@ final class Cron {
         this.daysOfMonth = field("day of month", fields[first + 2], 1, DAY_OF_MONTH_MAX, List.of());
         this.months = field("month", fields[first + 3], 1, 12, MONTHS);
         this.daysOfWeek = field("day of week", fields[first + 4], 0, 7, DAYS);
-        // Every date falls on every day of the week in some year, so only these two fields can contradict each other.
+        // Every date falls on every day of the week in some year, so only the day of month and the month can contradict
+        // each other.
         if (Arrays.stream(Month.values())
                 .noneMatch(month -> has(months, month.getValue()) && first(daysOfMonth) <= month.maxLength())) {
             throw new IllegalArgumentException("cron expression '" + text
@@ -144,7 +145,7 @@ final class Cron {
         return Long.numberOfTrailingZeros(set);
     }
 
-    /** Returns the smallest member of a set that is not below a value, or -1. */
+    /** Returns the smallest member of a bit set that is at least {@code value}, or -1 if there is none. */
     private static int next(long set, int value, int max) {
         if (value > max) {
             return -1;

@@ -16,9 +16,9 @@ import java.util.Objects;
  *       fencing token than all previous runs.
  *   <li><b>Operators</b> can trigger, pause and resume a job for all instances with {@link ScheduledJob} and
  *       {@link JobInspector}.
- *   <li><b>If the schedule changes</b>, that of the most recently started instance takes effect, beginning with its
- *       first time after the change. Instances with a different schedule start no scheduled runs while one with that
- *       schedule is up.
+ *   <li><b>If the schedule changes</b>, the schedule of the most recently started instance takes effect, beginning with
+ *       its first occurrence after the change. Instances with a different schedule start no scheduled runs while one
+ *       with that schedule is up.
  *   <li><b>If the instances' clocks differ</b>, the instance with the fastest clock runs the job, but at most five
  *       seconds early by the server's clock. An instance whose clock is further off logs a warning.
  *   <li><b>If the last run is in the future</b> by both the instance's clock and the server's, the scheduler logs a
@@ -63,8 +63,9 @@ public final class DistributedScheduler {
     }
 
     /**
-     * Sets the clock, which the scheduler reads at each scheduled time and at least every ten minutes. No clock can
-     * start a run well ahead of the server's time, so a test that advances its clock must start it in the past.
+     * Sets the clock, which the scheduler reads at each scheduled time and at least every ten minutes. A run never
+     * starts far ahead of the server's time, whatever the clock says, so a test that advances its clock must start it
+     * in the past.
      */
     public DistributedScheduler withClock(InstantSource newClock) {
         return new DistributedScheduler(client, path, instance, newClock);

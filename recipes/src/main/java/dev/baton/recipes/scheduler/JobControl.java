@@ -18,9 +18,9 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and changes the state of one job for an operator, without the job's lock. Thread-safe. */
+/** Reads and updates a job's state on behalf of an operator, without taking the job's lock. Thread-safe. */
 final class JobControl {
-    /** The name of the znode with the {@link JobState}. */
+    /** The name of the znode that stores the {@link JobState}. */
     static final String STATE = "state";
 
     /** The name of the parent of the instances' ephemeral znodes. */
@@ -32,7 +32,10 @@ final class JobControl {
     private final String node;
     private final boolean scheduledHere;
 
-    /** @param scheduledHere whether the job is known to exist, although its first write may still be in flight */
+    /**
+     * @param scheduledHere whether this process has scheduled the job, so that it is known to exist even if its first
+     *     write is still in flight
+     */
     JobControl(RecipeContext context, String path, boolean scheduledHere) {
         this.context = context;
         this.client = context.client();
@@ -63,7 +66,10 @@ final class JobControl {
                 return after.equals(before) ? null : JobJson.write(after);
             }
 
-            /** Another mode proves nothing: an operator may have reverted this change, and a retry would undo that. */
+            /**
+             * Finding a different mode is inconclusive: an operator may have reverted this change, and a retry would
+             * undo that.
+             */
             @Override
             public @Nullable Boolean isAppliedIn(NodeSnapshot later) {
                 return apply(later) == null ? Boolean.TRUE : null;

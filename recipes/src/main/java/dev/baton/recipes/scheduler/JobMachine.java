@@ -32,33 +32,39 @@ import org.jspecify.annotations.Nullable;
  * does no I/O and handles one event at a time.
  */
 final class JobMachine {
-    /** The commands that the machine issues. The driver reports each result later, never during the call. */
+    /**
+     * The commands that the machine issues. The driver reports each result asynchronously, never from within the call.
+     */
     interface Commands {
-        /** Reads the state. {@link JobMachine#seen} or {@link JobMachine#failed} follows. */
+        /** Reads the job's state. The driver responds with {@link JobMachine#seen} or {@link JobMachine#failed}. */
         void read();
 
-        /** Tries the lock. {@link JobMachine#locked}, {@link JobMachine#busy} or {@link JobMachine#failed} follows. */
+        /**
+         * Tries to acquire the job's lock. The driver responds with {@link JobMachine#locked}, {@link JobMachine#busy}
+         * or {@link JobMachine#failed}.
+         */
         void tryLock();
 
         /**
-         * Writes or creates the state, if its znode has not changed and this instance holds the lock.
-         * {@link JobMachine#committed}, {@link JobMachine#uncertain} or {@link JobMachine#refused} follows.
+         * Writes or creates the state, provided that its znode is unchanged and this instance holds the lock. The
+         * driver responds with {@link JobMachine#committed}, {@link JobMachine#uncertain} or
+         * {@link JobMachine#refused}.
          */
         void write(JobState state);
 
-        /** Runs the task. {@link JobMachine#ran} follows. */
+        /** Runs the task. The driver calls {@link JobMachine#ran} when it finishes. */
         void runTask(JobRun run);
 
         /** Releases the lock. */
         void unlock();
 
-        /** Waits for some time. {@link JobMachine#tick} follows. */
+        /** Schedules a call to {@link JobMachine#tick} after the given delay. */
         void waitFor(long millis);
 
-        /** Backs off briefly after a failure. {@link JobMachine#tick} follows. */
+        /** Schedules a call to {@link JobMachine#tick} after a short backoff. */
         void backOff();
 
-        /** Reports that the cursor is far in the future. The write that resets it follows. */
+        /** Reports that the cursor is far in the future and is about to be reset. */
         void rewinding(Instant from, Instant to);
 
         /** Reports that the job is closed. This is the last command. */
@@ -82,10 +88,13 @@ final class JobMachine {
     private static final long BUSY_MILLIS = 5_000;
     private static final long REFUSED_MILLIS = 1_000;
 
-    /** How often an instance with another schedule checks whether it must take over. */
+    /** How often an instance whose schedule is not in effect checks whether it should take over. */
     private static final long STANDBY_MILLIS = 5_000;
 
-    /** How far ahead of a clock the state must be to contradict it. Ordinary skew and latency are far smaller. */
+    /**
+     * How far ahead of a clock the stored state must be to count as being in the future. Ordinary clock skew and
+     * latency are far smaller.
+     */
     private static final long FUTURE_MILLIS = 60_000;
 
     private final Commands commands;
@@ -95,7 +104,7 @@ final class JobMachine {
     private Phase phase = Phase.WAITING;
     private long token;
 
-    /** The server's clock minus this instance's, as measured with the current lock; 0 if they agree. */
+    /** The server's clock minus this instance's, as measured when the lock was acquired; 0 if they agree. */
     private long serverOffsetMillis;
 
     /** The correction to this instance's clock for the current run. */
@@ -106,7 +115,10 @@ final class JobMachine {
     /** Whether the initial delay is still running. */
     private boolean delayed;
 
-    /** Whether other instances can see this one. Until they can, they would undo its change of schedule. */
+    /**
+     * Whether this instance's registration is visible to other instances. Until it is, they would revert its schedule
+     * change.
+     */
     private boolean registered;
 
     /** Whether this instance's schedule has been in effect at some point since it registered. */
@@ -121,12 +133,12 @@ final class JobMachine {
     /** Whether a live instance has the schedule that is in effect, according to the last read. */
     private boolean scheduleInUse;
 
-    /** Whether something has changed since the last read was sent. */
+    /** Whether a change has been reported since the last read was sent, so that its result may be stale. */
     private boolean outdated;
 
     private @Nullable JobRun currentRun;
 
-    /** The outcome of this instance's run, until it is recorded. */
+    /** This instance's finished run, kept until its outcome has been recorded. */
     private @Nullable JobRun ended;
 
     /**
@@ -165,14 +177,14 @@ final class JobMachine {
         changed();
     }
 
-    /** Reports that other instances can see that this one is alive, and which schedule it has. */
+    /** Reports that this instance's registration, including its schedule, is now visible to other instances. */
     void registered() {
         registered = true;
         changed();
     }
 
     /**
-     * Reports the state, or null if there is none yet.
+     * Reports the result of reading the job's state, which is null if it does not exist yet.
      *
      * @param inUse whether a live instance has the state's schedule; relevant only if this instance has a different one
      */
@@ -187,7 +199,7 @@ final class JobMachine {
         } else if (phase == Phase.READING) {
             plan(state, nowMillis);
         } else if (phase == Phase.REVIEWING && state == null) {
-            // There is no history to judge the clocks by, so use the earlier one, which cannot put the cursor in the
+            // With no history to tell which clock is right, use the earlier one, which cannot put the cursor in the
             // future.
             initialize(nowMillis + Math.min(0, serverOffsetMillis));
         } else if (phase == Phase.REVIEWING && state != null) {
@@ -244,7 +256,9 @@ final class JobMachine {
         return next != Long.MAX_VALUE && next != state.plan().nextMillis();
     }
 
-    /** Installs this instance's schedule from now on. Times that have already passed do not count as missed. */
+    /**
+     * Puts this instance's schedule into effect, starting now. Times that have already passed do not count as missed.
+     */
     private void restartSchedule(JobState state, long nowMillis) {
         long cursor = isPendingInBothSchedules(state, nowMillis)
                 ? state.plan().nextMillis() - 1
@@ -255,8 +269,8 @@ final class JobMachine {
     }
 
     /**
-     * Returns whether exactly one time is pending and both schedules include it. A deployment at that moment must not
-     * drop it.
+     * Returns whether exactly one scheduled time is pending and both the old and the new schedule include it. A
+     * deployment at that moment must not drop that run.
      */
     private boolean isPendingInBothSchedules(JobState state, long nowMillis) {
         long next = state.plan().nextMillis();
@@ -295,7 +309,10 @@ final class JobMachine {
         return spec.nextAfter(lastTime(state));
     }
 
-    /** Waits if there is clearly nothing to do. Everything else is decided under the lock, with the server's time. */
+    /**
+     * Goes back to waiting if clearly no run is due. Any other decision is made under the lock, using the server's
+     * time.
+     */
     private void plan(@Nullable JobState state, long nowMillis) {
         long idle = state == null || needsAttention(state, nowMillis) ? 0 : idleMillis(state, nowMillis);
         if (idle > 0) {
@@ -314,7 +331,8 @@ final class JobMachine {
     }
 
     /**
-     * Returns how long this instance can wait before it reads again. If a scheduled run is due, the result is zero, or negative by the amount that the run is late.
+     * Returns how long this instance can wait before reading the state again. If a scheduled run is due, the result is
+     * zero, or negative by the amount that the run is late.
      */
     private long idleMillis(JobState state, long nowMillis) {
         if (!isScheduling(state)) {
@@ -336,12 +354,12 @@ final class JobMachine {
         }
         ended = null;
         if (done != null && done.fencingToken() == token) {
-            // Our write that recorded the end did succeed. The next run needs a new lock, so that it has a larger
-            // token.
+            // Our write that recorded the end of the run succeeded after all. The next run must reacquire the lock to
+            // get a larger token.
             unlock();
             read(Phase.READING);
         } else if (running != null && running.fencingToken() == token) {
-            run(running); // our write that recorded the start did succeed
+            run(running); // our write that recorded the start succeeded after all
         } else if (running != null) {
             // We hold the lock, so the instance that started this run has lost it.
             write(Phase.SKIPPING, state.ended(ended(running, JobOutcome.ABANDONED, nowMillis, "")), nowMillis);
@@ -360,8 +378,8 @@ final class JobMachine {
     }
 
     /**
-     * Returns whether both clocks contradict the state, so that the cursor must be reset. If only the next scheduled
-     * time has run early, nothing is blocked, and rewinding would run that time twice.
+     * Returns whether the state is in the future according to both clocks, so that the cursor must be reset. If only
+     * the next scheduled time has run early, nothing is blocked, and rewinding would run it twice.
      */
     private boolean mustRewind(JobState state, long nowMillis) {
         return isInFuture(state, nowMillis)
@@ -386,7 +404,7 @@ final class JobMachine {
             waitIdle(idle);
             return;
         }
-        // Do not ask the schedule again: its function could fail this time, and yield a time that is not due.
+        // Do not evaluate the schedule again: its function could fail this time and yield a time that is not due.
         long next = nowMillis + idle;
         long latest = spec.misfire() == MisfirePolicy.RUN_ALL || spec.hasFixedDelay()
                 ? next
@@ -496,7 +514,7 @@ final class JobMachine {
                 read(Phase.READING);
             }
             default -> {
-                // a stale reply
+                // ignore a stale reply
             }
         }
     }
@@ -508,7 +526,7 @@ final class JobMachine {
         }
     }
 
-    /** Reports that the task has ended. */
+    /** Reports that the task has finished. */
     void ran(JobOutcome outcome, String message, long nowMillis) {
         JobRun run = currentRun;
         if (phase != Phase.RUNNING || run == null) {

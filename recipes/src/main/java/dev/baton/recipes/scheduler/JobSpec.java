@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A job's name and schedule. Immutable: each {@code with} method returns a modified copy.
  *
- * <p>If instances have different schedules, as during a rolling deployment, only that of the most recently started
- * instance is in effect. A changed schedule begins with its first time after the change.
+ * <p>If instances have different schedules, as during a rolling deployment, only the schedule of the most recently
+ * started instance is in effect. A changed schedule begins with its first occurrence after the change.
  */
 public final class JobSpec {
 
@@ -25,7 +25,7 @@ public final class JobSpec {
     private final Duration initialDelay;
 
     /**
-     * When a job runs.
+     * The schedule of a job.
      *
      * @param afterEnd whether the next time is computed from the end of the last run rather than from its scheduled
      *     time
@@ -67,7 +67,7 @@ public final class JobSpec {
      * applies, and the intervals stay the same.
      *
      * <p>The scheduler cannot compare functions. A changed function does not run times that have already passed, but
-     * while instances with both functions are up, the job runs at the times of both. To avoid that, use
+     * while instances with the old and the new function are both up, the job follows both schedules. To avoid that, use
      * {@link #of(String, Function, String, ZoneId)}.
      *
      * @param nextTime returns the first time after its argument, in whole seconds, or null if there is none. It runs on

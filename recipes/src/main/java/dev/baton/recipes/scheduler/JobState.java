@@ -23,14 +23,14 @@ record JobState(
         Plan plan,
         Progress progress) {
 
-    /** The state of a job whose schedule no instance has started yet. */
+    /** The initial state of a job, before any instance has started its schedule. */
     static final JobState NEW = new JobState(0, null, List.of()).withMode(Mode.STARTING);
 
     private static final int HISTORY_MAX = 50;
 
     static final int REQUEST_IDS_MAX = 16;
 
-    /** Determines whether scheduled times start runs. */
+    /** Determines whether the job runs at its scheduled times. */
     enum Mode {
         ACTIVE,
         PAUSED,
@@ -42,11 +42,11 @@ record JobState(
     }
 
     /**
-     * What operators have asked for.
+     * The operator controls of a job.
      *
      * @param runRequested whether a manual run is waiting to start
-     * @param requestIds identify the latest requests for a manual run, newest first, so that a client can recognize its
-     *     own after a lost reply
+     * @param requestIds the ids of the latest requests for a manual run, newest first, so that a client can recognize
+     *     its own after a lost reply
      */
     record Control(Mode mode, boolean runRequested, List<String> requestIds) {
         Control {
@@ -58,7 +58,8 @@ record JobState(
      * The schedule in effect.
      *
      * @param schedule its description; empty if no instance has recorded one
-     * @param nextMillis its first time that has not been handled; 0 if unknown, {@link Long#MAX_VALUE} if there is none
+     * @param nextMillis the first scheduled time that has not been handled; 0 if unknown, {@link Long#MAX_VALUE} if
+     *     there is none
      */
     record Plan(String schedule, long nextMillis) {}
 
@@ -74,7 +75,7 @@ record JobState(
         history = List.copyOf(history);
     }
 
-    /** Creates the state of an active job that has nothing but a cursor and runs. */
+    /** Creates the state of an active job from just a cursor and its runs. */
     JobState(long cursorMillis, @Nullable JobRun running, List<JobRun> history) {
         this(
                 cursorMillis,
@@ -101,42 +102,44 @@ record JobState(
         return new JobState(cursorMillis, running, history, control, new Plan(schedule, nextMillis), progress);
     }
 
-    /** Records the time of creation, unless there is one. */
+    /** Returns a copy with the creation time set, unless it already has one. */
     JobState createdBy(long nowMillis) {
         return progress.createdMillis() != 0
                 ? this
                 : with(new Progress(nowMillis, progress.lastSuccess(), progress.unmetMillis()));
     }
 
-    /** Returns the state after resuming. Times from before the pause no longer make the job overdue. */
+    /**
+     * Returns a copy in which the job is resumed. Scheduled times from before the pause no longer make the job overdue.
+     */
     JobState resumed() {
         return withMode(Mode.STARTING).with(new Progress(progress.createdMillis(), progress.lastSuccess(), 0));
     }
 
-    /** Returns the state with a manual run that is waiting to start. */
+    /** Returns a copy that records a request for a manual run. */
     JobState requested(String id) {
         return with(new Control(control.mode(), true, prepend(id, control.requestIds(), REQUEST_IDS_MAX)));
     }
 
-    /** Returns the state in which the scheduled times from {@code firstMillis} to {@code lastMillis} are handled. */
+    /** Returns a copy that marks the scheduled times from {@code firstMillis} to {@code lastMillis} as handled. */
     JobState handled(long firstMillis, long lastMillis) {
         long unmet = progress.unmetMillis() == 0 ? firstMillis : progress.unmetMillis();
         return withCursor(lastMillis).with(new Progress(progress.createdMillis(), progress.lastSuccess(), unmet));
     }
 
-    /** Returns the state with a current run. A manual run consumes the request in the same write. */
+    /** Returns a copy that records the start of a run. Starting a manual run also clears the pending request. */
     JobState started(JobRun run) {
         Control after = run.manual() ? new Control(control.mode(), false, control.requestIds()) : control;
         return new JobState(cursorMillis, run, history, after, plan, progress);
     }
 
-    /** Returns the state without a current run, and with one more run in its history. */
+    /** Returns a copy that records the end of the current run and adds it to the history. */
     JobState ended(JobRun run) {
         Progress after = run.outcome() == JobOutcome.DONE ? new Progress(progress.createdMillis(), run, 0) : progress;
         return new JobState(cursorMillis, null, prepend(run, history, HISTORY_MAX), control, plan, after);
     }
 
-    /** Returns the state as applications see it. */
+    /** Converts this state to the public {@code JobStatus}. */
     JobStatus toStatus(String path) {
         boolean active = control.mode() == Mode.ACTIVE;
         long next = active && plan.nextMillis() != Long.MAX_VALUE ? plan.nextMillis() : 0;

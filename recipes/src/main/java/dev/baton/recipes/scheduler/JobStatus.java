@@ -32,7 +32,7 @@ public record JobStatus(
         Optional<JobRun> lastSuccess,
         List<JobRun> history) {
 
-    /** Copies the history. */
+    /** Creates a status with a defensive copy of the history. */
     public JobStatus {
         history = List.copyOf(history);
     }
@@ -46,9 +46,9 @@ public record JobStatus(
     }
 
     /**
-     * Returns how long a successful run has been overdue, or zero if it is not. The time is measured from
-     * {@link #dueSince()}, so it does not depend on the job's period. A run in progress is allowed twice the duration
-     * of the last successful run, so that a job that is always slow does not count as overdue.
+     * Returns how long the job has been overdue for a successful run, or zero if it is on schedule. The time is
+     * measured from {@link #dueSince()}, so it does not depend on the job's period. A run in progress is allowed twice
+     * the duration of the last successful run, so that a job that is always slow does not count as overdue.
      */
     public Duration overdue(Instant now) {
         Duration allowed = running()

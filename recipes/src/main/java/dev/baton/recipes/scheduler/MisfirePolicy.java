@@ -6,8 +6,8 @@ package dev.baton.recipes.scheduler;
  */
 public enum MisfirePolicy {
     /**
-     * Skips all missed times, and adds one entry to the history. If the latest time is at most a minute late, it runs
-     * instead, and the earlier ones leave no entry.
+     * Skips all missed runs and records them as a single history entry. If the latest one is at most a minute late, it
+     * runs instead, and the earlier ones are not recorded.
      */
     SKIP,
     /** Runs the job once, for the last missed time. */

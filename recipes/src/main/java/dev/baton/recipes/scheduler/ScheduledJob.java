@@ -53,7 +53,7 @@ public final class ScheduledJob implements AutoCloseable {
     private static final Logger LOG = SafeLogger.of(ScheduledJob.class);
     private static final Duration RETRY = Duration.ofMillis(250);
 
-    /** The delay after which {@link MisfirePolicy#SKIP} skips a time. */
+    /** How late a run must be for {@link MisfirePolicy#SKIP} to skip it. */
     private static final Duration MISFIRE_THRESHOLD = Duration.ofMinutes(1);
 
     private final RecipeContext context;
@@ -73,7 +73,10 @@ public final class ScheduledJob implements AutoCloseable {
     private final ClockCheck clockCheck;
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
 
-    /** The job's state lives on this worker instead of the event loop, because its schedule and its clock can be user code. */
+    /**
+     * The job's state is confined to this worker rather than the event loop, because the schedule and the clock may be
+     * user code.
+     */
     private final Executor steps;
 
     private final JobMachine machine;
@@ -87,7 +90,7 @@ public final class ScheduledJob implements AutoCloseable {
     private long lastMillis;
     private boolean closing;
 
-    // read by any thread
+    // volatile because any thread may read it
     private volatile @Nullable JobState observed;
     private volatile boolean readRefused;
     private volatile @Nullable Thread worker;
@@ -162,7 +165,10 @@ public final class ScheduledJob implements AutoCloseable {
         });
     }
 
-    /** Reads the application's clock. An exception would stop the machine, possibly while it holds the job's lock. */
+    /**
+     * Reads the application's clock, guarding against exceptions, which would stop the machine while it may be holding
+     * the job's lock.
+     */
     private long nowMillis() {
         try {
             lastMillis = clock.millis();
@@ -236,8 +242,8 @@ public final class ScheduledJob implements AutoCloseable {
      * run in progress has ended. Earlier times are skipped regardless of the {@link MisfirePolicy}; call
      * {@link #runNow()} to make up for them. Resuming a job that is not paused has no effect.
      *
-     * <p>If that instance's clock or the server's is behind, the job resumes from that clock's time, so the last times
-     * of the pause can still run.
+     * <p>If that instance's clock or the server's is behind, the job resumes from that clock's time, so the last
+     * scheduled times within the pause may still run.
      *
      * @return the state of the resumed job
      */
@@ -252,7 +258,7 @@ public final class ScheduledJob implements AutoCloseable {
     }
 
     /**
-     * Reads the state of the job. It is as recent as the result of {@link #history()}.
+     * Reads the job's status, with the same freshness guarantee as {@link #history()}.
      *
      * @throws dev.baton.recipes.node.MalformedValueException if another program has overwritten the state
      */
@@ -346,8 +352,8 @@ public final class ScheduledJob implements AutoCloseable {
     }
 
     /**
-     * Starts no more runs, and interrupts the current one immediately. The future completes when that run has ended and
-     * its outcome is recorded.
+     * Closes the job on this instance: starts no more runs and interrupts the current one immediately. The future
+     * completes when that run has finished and its outcome is recorded.
      */
     @CheckReturnValue
     public CompletableFuture<Void> closeAsync() {
@@ -385,7 +391,8 @@ public final class ScheduledJob implements AutoCloseable {
 
     private void cancelRun() {
         boolean first = !cancelled;
-        // Set the flag before reading worker. runTask does the opposite, so one of the two interrupts the task.
+        // Set the flag before reading worker. runTask uses the opposite order, so one of the two always interrupts the
+        // task.
         cancelled = true;
         Thread thread = worker;
         if (thread != null && first) {
@@ -460,7 +467,8 @@ public final class ScheduledJob implements AutoCloseable {
             version = snapshot.version();
             exists = snapshot.exists();
             if (readRefused) {
-                observed = read; // the server withholds watch events while a znode is unreadable
+                // refresh the observed state: the server sent no watch events while the znode was unreadable
+                observed = read;
                 readRefused = false;
             }
             machine.seen(read, scheduleInUse, nowMillis());
@@ -481,7 +489,7 @@ public final class ScheduledJob implements AutoCloseable {
                     }));
         }
 
-        /** Reads the time with which the leader has just stamped the lock's znode. */
+        /** Reads the server's time from the timestamp of the lock's newly created znode. */
         private void readServerTime(LockHandle held, long requestedMillis, long grantedMillis) {
             client.getDataAsync(held.path())
                     .whenComplete((node, error) -> steps.execute(() -> {

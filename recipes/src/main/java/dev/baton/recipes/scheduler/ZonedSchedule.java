@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 record ZonedSchedule(String job, Function<LocalDateTime, @Nullable LocalDateTime> times, ZoneId zone) {
     private static final Logger LOG = SafeLogger.of(ZonedSchedule.class);
 
-    /** How many clock changes to look past; about 500 years of daylight saving time. */
+    /** The maximum number of time zone transitions to search, which covers about 500 years of daylight saving time. */
     private static final int CHANGES_MAX = 1_000;
 
     /**
@@ -45,7 +45,8 @@ record ZonedSchedule(String job, Function<LocalDateTime, @Nullable LocalDateTime
             local = repeated.getDateTimeBefore().minusSeconds(1); // this hour's times have already run
         }
         ZoneOffsetTransition change = rules.nextTransition(after);
-        // The function is asked again at each change, so one that adds a year to its argument always stays ahead.
+        // Bound the search: the function is called again at each transition, so one that adds a year to its argument
+        // would loop forever.
         for (int changes = 0; changes < CHANGES_MAX; changes++) {
             LocalDateTime next = times.apply(local);
             if (next == null) {

@@ -52,24 +52,24 @@ import org.slf4j.Logger;
  */
 public final class ContentionDriver {
     /**
-     * The recipe that is waiting to be admitted. The driver calls exactly one of the methods, once. They must be fast
-     * and must not run user code.
+     * The callback of the recipe that is waiting for admission. The driver calls exactly one of these methods, once.
+     * They must be fast and must not run user code.
      */
     public interface Listener {
         /**
-         * The participant was admitted, with a sufficient session lease. Returns false if the recipe no longer needs
-         * the admission.
+         * Called when the participant has been admitted with a sufficient session lease. Returns false if the recipe no
+         * longer needs the admission.
          */
         boolean admitted(HeldNode held);
 
         /**
-         * The participation ended without an admission.
+         * Called when the participant gives up without being admitted.
          *
          * @param cause the server's rejection or the error that closed the client; null for other reasons
          */
         void gaveUp(NotAdmittedReason reason, @Nullable Throwable cause);
 
-        /** The participant was admitted, but lost its node before the recipe received it. */
+        /** Called when the participant was admitted but lost its znode before the recipe could be notified. */
         void lost(LostReason reason);
     }
 
@@ -97,12 +97,12 @@ public final class ContentionDriver {
     private @Nullable String ownName;
     private @Nullable Object thread;
 
-    /** The participants in the first listing, and when that arrived. */
+    /** The participants in the first child listing. The next field records when that listing arrived. */
     private List<String> firstListing = List.of();
 
     private long firstListingNanos;
 
-    /** When a participant that this one was watching last left. */
+    /** The last time a watched participant left. */
     private long lastDepartureNanos = startNanos;
 
     /** The last permanent rejection; null if there is none. */
@@ -134,12 +134,12 @@ public final class ContentionDriver {
         this.machine = new ContentionMachine(new Commands(), own, spec.rule(), spec.waits());
     }
 
-    /** Returns whether an admitted participant is the only one. */
+    /** Returns whether this participant needs exclusive access, as a mutex or a writer does. */
     boolean isExclusive() {
         return spec.rule() == AdmissionRule.MUTEX || spec.rule() == AdmissionRule.WRITER;
     }
 
-    /** Starts a participation. The listener is called in a later task. */
+    /** Starts a new participant. The listener is called asynchronously, in a later task. */
     public static ContentionDriver start(SessionMonitor monitor, ContentionSpec spec, Listener listener) {
         ContentionDriver driver = new ContentionDriver(monitor, spec, listener);
         monitor.start(driver);
@@ -185,7 +185,9 @@ public final class ContentionDriver {
         return finished.copy();
     }
 
-    /** Ends the participation, either giving up the wait or releasing what it holds. May be called from any thread. */
+    /**
+     * Withdraws the participant, which either stops waiting or releases what it holds. May be called from any thread.
+     */
     public void abandon() {
         if (context.isClosing()) {
             // While the client is closing, leave the znode to be deleted with the session. Deleting it now would admit
@@ -198,8 +200,8 @@ public final class ContentionDriver {
     }
 
     /**
-     * Ends the participation on timeout, unless the listener already has a result. If the timeout is short, the
-     * participant still finds out whether it would have had to wait; see {@link Waits#replyTimeout}.
+     * Withdraws the participant on timeout, unless the listener already has a result. Even with a short timeout, the
+     * participant gets to find out whether it would have had to wait; see {@link Waits#replyTimeout}.
      */
     void timeOut() {
         enqueue(participant -> {
@@ -255,7 +257,7 @@ public final class ContentionDriver {
                 event.accept(machine);
                 LOG.trace("path={} {}", parent, machine);
             } catch (Throwable e) {
-                // later events must still reach the machine, such as the one that ends the wait
+                // keep going: later events, such as the timeout, must still reach the machine
                 LOG.error("internal error in a lock or election participant {}", this, e);
             }
         });
@@ -288,7 +290,7 @@ public final class ContentionDriver {
                 .toList();
     }
 
-    /** Returns whether this client has had no participant under a parent recently, as far as it remembers. */
+    /** Returns whether the parent is new to this client, meaning that it remembers no recent participant under it. */
     public static boolean isNewName(RecipeContext context, String parent) {
         return ParentPath.isNew(context, parent);
     }
@@ -302,7 +304,7 @@ public final class ContentionDriver {
     }
 
     /**
-     * Returns how long this participant has known that another one is a holder, or null if it has not.
+     * Returns how long this participant has observed another one holding the lock, or null if that is unknown.
      *
      * @param holdersOf selects the holders from a list of participants in queue order
      * @param directlyAhead whether nobody is waiting between the two, so that this participant saw the previous holder
@@ -331,7 +333,7 @@ public final class ContentionDriver {
                 parents.createAhead();
             }
             String path = ZnodePath.child(parent, prefix);
-            // the recipe computes the znode's data, which can throw
+            // futureOf also catches exceptions from the recipe's supplier of the znode's data
             CompletableFuture<CreateResult> request = Futures.futureOf(() -> replaced == null
                     ? client.createAsync(path, spec.data().get(), SEQUENTIAL)
                     : client.transaction()
@@ -342,7 +344,7 @@ public final class ContentionDriver {
             onReply(ticket, request, created -> {
                 String name = ZnodePath.name(created.path());
                 participants.warnOfOverflow(parent, name);
-                // Do not register the znode if the participation has already finished, because nobody would unregister
+                // Do not register the znode if the participant has already finished, because nobody would unregister
                 // it.
                 if (!finished.isDone()) {
                     ownName = name;
@@ -372,8 +374,8 @@ public final class ContentionDriver {
         @Override
         public void list(int ticket, boolean sync) {
             var request = Requests.afterQuorumSyncIf(sync, client, parent, () -> client.getChildrenAsync(parent));
-            // A listing after a sync looks for our own znode, which could not be deleted if that listing failed. A
-            // downgrade admits no new holder.
+            // Skip the layout check in two cases. A listing after a sync is looking for our own znode, which we could
+            // not delete if the listing failed. And a downgrade admits no new holder.
             if (!sync && spec.replaced() == null) {
                 request = request.thenCompose(children -> ParticipantLayout.check(client, spec, children));
             }
@@ -417,7 +419,7 @@ public final class ContentionDriver {
             String path = ZnodePath.child(parent, name);
             if (sync) {
                 HoldConfirmations.of(context).request(parent, synced -> {
-                    if (!finished.isDone()) { // otherwise nobody would remove the watch
+                    if (!finished.isDone()) { // skip the read if already finished, or its watch would leak
                         CompletableFuture<NodeData> read = readAndWatch(ticket, path);
                         onNodeRead(ticket, synced.thenCompose(done -> read));
                     }
@@ -494,7 +496,7 @@ public final class ContentionDriver {
                 machine.clientClosed();
                 return;
             }
-            // To the machine, a conflict means a missing znode. Treat any other conflict as a rejection.
+            // The machine interprets a conflict as a missing znode, so report any other conflict as a rejection.
             NodeFailure failure = Failures.failureOf(error);
             if (failure == NodeFailure.REFUSED
                     || (failure == NodeFailure.CONFLICT && !(error instanceof NoNodeException))) {
@@ -526,8 +528,8 @@ public final class ContentionDriver {
         }
 
         /**
-         * Hands the admission to the listener if enough of the session lease remains. Otherwise has the machine suspend
-         * and re-read its znode first, and tries again when it resumes.
+         * Hands the admission to the listener if enough of the session lease remains. Otherwise suspends the machine so
+         * that it re-reads its znode, and tries again when it resumes.
          */
         private void handOver() {
             HeldNode held = held();
@@ -614,16 +616,16 @@ public final class ContentionDriver {
         });
     }
 
-    /** A one-shot watch that is removed if the participation ends before it fires. */
+    /** A one-shot watch that is removed if the participant finishes before it fires. */
     private static final class Watch implements Watcher {
         private final int ticket;
         private final String path;
         private final WatcherType type;
 
-        /** Null once the participation has ended, so that a lingering watch does not keep the participant in memory. */
+        /** Cleared when the participant finishes, so that a lingering watch does not keep it in memory. */
         private @Nullable ContentionDriver driver;
 
-        /** The session that has the watch; 0 until the read has a reply. */
+        /** The session in which the watch was set, or 0 until the read has been answered. */
         private long session;
 
         Watch(ContentionDriver driver, int ticket, String path, WatcherType type) {

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parameters of one participation.
+ * The parameters of one attempt to acquire a lock, a permit or a leadership.
  *
  * @param parent the parent path of the participants' znodes
  * @param label the part of a znode's name between the unique id and the sequence number
@@ -41,7 +41,7 @@ public record ContentionSpec(
         Arguments.positive(timeout);
     }
 
-    /** Returns the parameters for a node without data, at the end of the queue. */
+    /** Returns a spec for a participant that has no data and joins at the back of the queue. */
     public static ContentionSpec of(String parent, String label, AdmissionRule rule, boolean waits, Duration timeout) {
         return new ContentionSpec(parent, label, () -> NOTHING, rule, waits, null, timeout, false, false);
     }

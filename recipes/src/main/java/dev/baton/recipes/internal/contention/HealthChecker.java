@@ -70,7 +70,7 @@ public final class HealthChecker {
         });
     }
 
-    /** Stops running checks and reporting results. A check that hangs is still interrupted. */
+    /** Stops running checks and reporting results. A hanging check is still interrupted when it times out. */
     public void stop() {
         stopped = true;
         next.cancel();

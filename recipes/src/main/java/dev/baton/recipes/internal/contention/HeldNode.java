@@ -41,10 +41,10 @@ public final class HeldNode {
 
     private final Listeners<LockState> states = new Listeners<>(LockState.HELD);
 
-    /** Changed only under the monitor. */
+    /** Written only while holding the monitor. */
     private volatile LockState state = LockState.HELD;
 
-    /** Null until the first listener, because most locks have none. Guarded by this. */
+    /** Null until the first listener is added, because most locks have none. Guarded by this. */
     private @Nullable Timer watchdog;
 
     HeldNode(ContentionDriver driver, RecipeContext context, String path, long fencingToken, long sessionId) {
@@ -74,12 +74,12 @@ public final class HeldNode {
         return new ZnodeHold(client, ZnodePath.parent(path), path, fencingToken);
     }
 
-    /** Returns the path of the node. */
+    /** Returns the path of the znode. */
     public String path() {
         return path;
     }
 
-    /** Returns the id of the session that owns the node. */
+    /** Returns the id of the session that owns the znode. */
     public long sessionId() {
         return sessionId;
     }
@@ -105,7 +105,7 @@ public final class HeldNode {
         return state == LockState.HELD && client.state() == ConnectionState.CONNECTED && leaseNanos() > 0;
     }
 
-    /** Returns the remaining session lease; 0 if the node is lost or released. */
+    /** Returns the remaining session lease, or 0 if the znode has been lost or released. */
     public long remainingNanos() {
         return isLostOrReleased() ? 0 : Math.max(0, leaseNanos());
     }
@@ -150,22 +150,22 @@ public final class HeldNode {
     }
 
     /**
-     * Releases the znode. Returns immediately and deletes it in the background. The result is false if it was already
-     * lost or released.
+     * Releases the znode. Returns immediately and deletes it in the background. Returns false if it was already lost or
+     * released.
      */
     public synchronized boolean release() {
         if (isLostOrReleased()) {
             return false;
         }
         state = LockState.RELEASED;
-        driver.abandon(); // before notifying listeners, because the next participant is waiting
+        driver.abandon(); // start the delete before notifying listeners, because the next participant is waiting
         publishState();
         return true;
     }
 
     /**
-     * Gives the znode up as lost. Must be called on the event loop. Listeners learn the reason before the client
-     * deletes the znode. The result is false if it was already lost or released.
+     * Abandons the znode and marks it as lost. Must be called on the event loop. Listeners learn the reason before the
+     * client deletes the znode. Returns false if it was already lost or released.
      */
     public boolean giveUp(LostReason reason) {
         if (!markLost()) {
@@ -197,7 +197,7 @@ public final class HeldNode {
         watchLease();
     }
 
-    /** Changes the state to lost, unless the node was lost or released before. */
+    /** Changes the state to lost, unless the znode has already been lost or released. */
     void lose(LostReason reason) {
         if (markLost()) {
             reportLoss(reason);

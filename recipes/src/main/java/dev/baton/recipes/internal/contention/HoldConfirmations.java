@@ -10,15 +10,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Lets the suspended holders of one client re-read their znodes behind a shared quorum sync, one round at a time.
+ * Lets the suspended holders of one client re-read their znodes after a single shared quorum sync, one round at a time.
  * Confined to the event loop.
  *
- * <p>A server executes a session's requests in order, so N pairs of a write and a read take N commits, one after the
- * other. With a quorum sync for each holder, the lease would run out behind them. That would suspend all holders again,
- * and the client would never recover.
+ * <p>A server executes a session's requests in order, so N write-read pairs take N consecutive commits. If each holder
+ * sent its own quorum sync, the lease would run out while they were queued. That would suspend all holders again, and
+ * the client would never recover.
  */
 final class HoldConfirmations {
-    /** Two writes in a row prove an earlier request. If that is not enough, only waiting for the next report helps. */
+    /**
+     * The number of rounds before backing off. Two consecutive writes normally restore the lease; if they do not, the
+     * client has to wait until the follower next reports the session to the leader.
+     */
     private static final int ROUNDS_WITHOUT_BACKOFF = 2;
 
     private static final int CHECKS_PER_TIMEOUT = 50;
@@ -30,7 +33,10 @@ final class HoldConfirmations {
     private final List<Request> waiting = new ArrayList<>();
     private boolean busy;
 
-    /** How many rounds in a row have succeeded without restoring the lease, and when the first of them ended. */
+    /**
+     * The number of consecutive rounds that succeeded without restoring the lease. The next field records when the
+     * first of them finished.
+     */
     private int futileRounds;
 
     private long futileSinceNanos;
@@ -77,7 +83,7 @@ final class HoldConfirmations {
         if (!synced || context.isClosing() || hasLease()) {
             futileRounds = 0;
         } else if (futileRounds == 0 || startNanos - lastEndNanos > timeoutNanos()) {
-            // After a gap, the holders of the previous series have left, and it says nothing about this one.
+            // After a long gap, the earlier rounds belong to holders that have since left, so start counting again.
             futileRounds = 1;
             futileSinceNanos = now;
         } else {
@@ -97,8 +103,8 @@ final class HoldConfirmations {
     }
 
     /**
-     * Leaves the lease to the session's renewals, because more writes would only slow down an overloaded ensemble. The
-     * wait is limited, so that holders still find out if their znodes have been deleted.
+     * Waits for the session's regular renewals to restore the lease, because more writes would only slow down an
+     * overloaded ensemble. The wait is bounded, so that holders still find out if their znodes have been deleted.
      */
     private void awaitLease(int checksLeft) {
         if (checksLeft == 0 || context.isClosing() || hasLease()) {

@@ -29,10 +29,10 @@ final class LocalParticipants {
     /** A participant that is waiting for a local znode to go away. */
     interface Follower {
         /**
-         * Reports that the local participant no longer has the node.
+         * Reports that the local participant no longer holds its znode.
          *
          * @param ticket as passed to {@link #follow}
-         * @param deleted whether the server has deleted the node; if not, it can still exist
+         * @param deleted whether the server has deleted the node; if not, it may still exist
          */
         void localNodeEnded(int ticket, boolean deleted);
     }
@@ -41,7 +41,7 @@ final class LocalParticipants {
 
     private static final Logger LOG = SafeLogger.of(LocalParticipants.class);
 
-    /** What a client knows about all its participants, by the path of their parent on the server. */
+    /** The per-client registry of participants, keyed by the server path of their parent. */
     private static final class OfClient {
         final Map<String, LocalParticipants> byParent = new HashMap<>();
 
@@ -62,8 +62,8 @@ final class LocalParticipants {
     private final Map<String, List<Following>> followersByNode = new HashMap<>();
 
     /**
-     * The latest list of the children, without local participants that have left since. It is null while there are no
-     * other local participants.
+     * The latest child listing, minus the local participants that have left since. Null while there are no other local
+     * participants.
      */
     private @Nullable List<String> children;
 
@@ -105,7 +105,7 @@ final class LocalParticipants {
     }
 
     /**
-     * Logs a warning when the sequence numbers below a node approach their overflow, once for each node.
+     * Logs a warning when the sequence numbers under a parent are about to overflow, once per parent.
      *
      * @return whether this call has logged the warning
      */
@@ -120,12 +120,12 @@ final class LocalParticipants {
         return true;
     }
 
-    /** Adds a node of a local participant. */
+    /** Records that a local participant has created its znode. */
     void appeared(String name) {
         followersByNode.putIfAbsent(name, new ArrayList<>(2));
     }
 
-    /** Reports that the server has deleted a node, or that the node did not exist. */
+    /** Reports that the server has deleted a znode, or that it did not exist. */
     void removed(String name) {
         for (Following following : forget(name, true)) {
             loop.execute(() -> following.follower().localNodeEnded(following.ticket(), true));
@@ -167,7 +167,7 @@ final class LocalParticipants {
         }
     }
 
-    /** Stores a list of the children from the server. */
+    /** Stores a child listing received from the server. */
     void listed(List<String> names) {
         children = followersByNode.size() > 1 ? new ArrayList<>(names) : null;
     }

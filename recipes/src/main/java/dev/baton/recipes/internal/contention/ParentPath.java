@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parent of one participant's znode, and its ancestors up to the root of the recipe's client.
  *
- * <p>Creates for znodes that may be missing are pipelined directly ahead of the participant's own create, so a new lock
- * name takes one round trip. Znodes that are expected to exist are skipped, so a fixed name takes no additional
- * request. A wrong guess costs only a failed write or a second round trip. When the last local participant has left,
- * the {@link NodeCleaner} takes over the znodes that this client created.
+ * <p>Create requests for znodes that may be missing are pipelined directly ahead of the participant's own create, so a
+ * new lock name takes one round trip. Znodes that are expected to exist are skipped, so a long-lived lock name needs no
+ * additional request. A wrong guess costs only a failed write or a second round trip. When the last local participant
+ * has left, the {@link NodeCleaner} takes over the znodes that this client created.
  *
  * <p>Confined to the event loop.
  */
@@ -44,13 +44,19 @@ final class ParentPath {
      */
     private static final long RECENT_NANOS = NodeCleaner.IDLE.toNanos() * 2 / 3;
 
-    /** A parent that already existed this many times in a row is probably persistent, or in constant use. */
+    /** A parent that is found to exist this many times in a row is probably persistent or in constant use. */
     private static final int FOUND_LASTING = 2;
 
-    /** The longest pause after which a name still counts as in use, and how long such a name keeps its znodes. */
+    /**
+     * The longest idle period after which a lock name still counts as in use. The znodes of a regularly used name are
+     * kept for this long.
+     */
     private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(15).toNanos();
 
-    /** A name that has come back after this many pauses is probably fixed. Many keys are used twice. */
+    /**
+     * A lock name that is reused after this many idle periods is considered long-lived. One reuse is not enough,
+     * because many keys are used exactly twice.
+     */
     private static final int PAUSES_REGULAR = 2;
 
     private static final int LAST_USES = 1_024;
@@ -58,19 +64,20 @@ final class ParentPath {
     private static final CreateOptions CONTAINER = CreateOptions.of(CreateMode.CONTAINER);
     private static final byte[] NO_DATA = {};
 
-    /** What the client knows about one znode. */
+    /** The client's cached knowledge about a parent or ancestor znode. */
     private static final class Node {
         final String serverPath;
 
-        /** The number of participants under the znode, plus the number of creates for it that are in flight. */
+        /** The number of participants under the znode, plus the number of in-flight requests to create it. */
         int users;
 
-        /** Whether participants are its children, as opposed to further descendants. */
+        /** Whether this znode is the direct parent of participants rather than a higher ancestor. */
         boolean isParent;
 
         /**
-         * Whether another client has created the next level of a name under it, as happens when clients race for a new
-         * name. That client deletes its level once the lock is free, so the znode is worth waiting for.
+         * Whether another client has created an intermediate znode under this one, as happens when clients race for a
+         * new lock name. That client deletes it once the lock is free, so it is worth waiting for this znode to become
+         * empty.
          */
         boolean hasForeignLevel;
 
@@ -90,7 +97,7 @@ final class ParentPath {
         /** How much longer than usual the cleaner keeps the znode after its last use. */
         long graceNanos;
 
-        /** Null unless this client has created the znode, or may have. */
+        /** The znode's fingerprint if this client created it or may have; null otherwise. */
         @Nullable
         Fingerprint claim;
 
@@ -108,10 +115,14 @@ final class ParentPath {
         }
     }
 
-    /** @param pauses how often the name was unused for long enough to be deleted, and then came back */
+    /**
+     * The most recent use of a lock name.
+     *
+     * @param pauses how many times the name was reused after being idle long enough to be deleted
+     */
     private record LastUse(int pathHash, long nanos, int pauses) {}
 
-    /** The znodes of all participants of a client, by their path on the server. */
+    /** The per-client registry of parent and ancestor znodes, keyed by server path. */
     private static final class OfClient {
         final Map<String, Node> inUse = new HashMap<>();
 
@@ -123,7 +134,7 @@ final class ParentPath {
          */
         private final @Nullable LastUse[] lastUses = new LastUse[LAST_USES];
 
-        /** Returns the last use of a parent, or null if there was none within the longest pause. */
+        /** Returns the last use of a parent, or null if it has not been used within {@link #PAUSE_NANOS_MAX}. */
         @Nullable
         LastUse lastUse(String serverPath) {
             int hash = serverPath.hashCode();
@@ -133,7 +144,7 @@ final class ParentPath {
                     : null;
         }
 
-        /** Records a use of a parent, and returns whether the name keeps coming back. */
+        /** Records a use of a parent, and returns whether its name is used regularly. */
         boolean recordUse(String serverPath) {
             long now = System.nanoTime();
             LastUse last = lastUse(serverPath);
@@ -149,19 +160,19 @@ final class ParentPath {
     private final NodeCleaner cleaner;
     private final boolean persistent;
 
-    /** The parent first, and then its ancestors. */
+    /** The parent's path, followed by the paths of its ancestors. */
     private final List<String> paths = new ArrayList<>(4);
 
     private final List<Node> nodes = new ArrayList<>(4);
 
-    /** Whether the latest attempt sent creates for all znodes, so that repeating it would not help. */
+    /** Whether the latest attempt tried to create all ancestors, so that repeating it would not help. */
     private boolean triedAll;
 
     private boolean sendAll;
 
     /**
-     * Whether a create failed for a transient reason. The client's request window may be too small for all the creates,
-     * so sending them together again could fail forever.
+     * Whether to create the znodes one at a time, after a transient failure. The client's in-flight limit may be too
+     * low for all the requests, so sending them together again could fail forever.
      */
     private boolean oneByOne;
 
@@ -235,7 +246,7 @@ final class ParentPath {
      */
     void leave(boolean childStays) {
         left = true;
-        // A fixed name that is used every few seconds must not pay for a create and a delete of its parent each time.
+        // Avoid creating and deleting the parent every time for a lock name that is used every few seconds.
         boolean regular = !nodes.isEmpty() && all.recordUse(nodes.get(0).serverPath);
         for (Node node : nodes) {
             node.graceNanos = regular ? PAUSE_NANOS_MAX - NodeCleaner.IDLE.toNanos() : 0;
@@ -245,8 +256,8 @@ final class ParentPath {
     }
 
     /**
-     * Sends creates for the znodes that may be missing. The participant's own create must follow immediately, and only
-     * its reply matters: a failure here, such as a missing permission, is harmless if the parent exists.
+     * Sends create requests for the znodes that may be missing. The participant's own create must follow immediately,
+     * and only its reply matters: a failure here, such as a missing permission, is harmless if the parent exists.
      */
     void createAhead() {
         int sent = 0;
@@ -264,14 +275,17 @@ final class ParentPath {
     /** Prepares the next attempt after the participant's create has found no parent. */
     CompletableFuture<?> repair() {
         if (!triedAll && !oneByOne) {
-            // Most likely an expected znode has just been removed, so send all creates next time.
+            // Most likely a znode that we expected to exist has just been removed, so create all of them next time.
             sendAll = true;
             return CompletableFuture.completedFuture(this);
         }
         return ensure(0);
     }
 
-    /** Creates a znode and its missing ancestors one by one, and reports why if that is not possible. */
+    /**
+     * Creates a znode and its missing ancestors one at a time. The future fails with the reason if that is not
+     * possible.
+     */
     private CompletableFuture<?> ensure(int level) {
         return ensureOne(level)
                 .exceptionallyCompose(

@@ -19,9 +19,9 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the participants under a znode and sends them revocation requests, without taking part. */
+/** Lists the participants under a znode and sends them revocation requests, without becoming a participant itself. */
 public final class ParticipantInspector {
-    /** The data with which Curator's clients ask the owner of a node to release it. */
+    /** The data that Curator clients write to a znode to ask its owner to release it. */
     private static final String REVOKE = "__REVOKE__";
 
     /**

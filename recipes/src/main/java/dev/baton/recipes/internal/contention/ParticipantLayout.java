@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The ways in which other client libraries name their participants. Baton's participants wait for all of them, but
- * theirs wait only for znodes in their own layout, so exclusion is mutual only if the layouts match.
+ * theirs wait only for znodes in their own layout, so mutual exclusion holds only if the layouts match.
  */
 public enum ParticipantLayout {
     MUTEX(
@@ -76,7 +76,10 @@ public enum ParticipantLayout {
         return label == null ? null : ofLabel(label);
     }
 
-    /** Returns the error for the first child that would not wait for a participant, or null if there is none. */
+    /**
+     * Returns an exception for the first child whose client library would ignore this participant, or null if there is
+     * none.
+     */
     public static @Nullable LayoutMismatchException findMismatch(
             BatonClient client, ContentionSpec spec, List<String> children) {
         for (String name : children) {
@@ -100,7 +103,8 @@ public enum ParticipantLayout {
         if (!children.names().contains(LEASES)) {
             return CompletableFuture.completedFuture(children);
         }
-        // A semaphore's holders are one level down. The child can also be a nested lock or an operator's znode.
+        // Check the grandchildren, where a semaphore keeps its holders. The name alone proves nothing, since the child
+        // could also be a nested lock or an operator's znode.
         return client.getChildrenAsync(ZnodePath.child(spec.parent(), LEASES))
                 .thenApply(leases -> {
                     for (String name : leases.names()) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * last participant.
  */
 public final class SessionMonitor {
-    /** Ticks per session timeout. */
+    /** The number of timer ticks per session timeout. */
     private static final int TICKS = 6;
 
     private final RecipeContext context;
@@ -64,7 +64,7 @@ public final class SessionMonitor {
     void end(ContentionDriver driver) {
         drivers.remove(driver);
         if (client.state().isFinal() || context.isClosing()) {
-            close(); // no timer may outlive the client
+            close(); // do not let a timer outlive the client
         }
     }
 
@@ -84,7 +84,10 @@ public final class SessionMonitor {
         drivers.forEach(driver -> driver.enqueue(event));
     }
 
-    /** Ends all participations before the client closes its session. Completes when the holders have been notified. */
+    /**
+     * Stops all participants before the client closes its session. The future completes when the holders have been
+     * notified.
+     */
     private CompletableFuture<?> stopParticipants() {
         tellAll(SessionEvents::clientClosed);
         CompletableFuture<Void> finished = CompletableFuture.allOf(

@@ -8,10 +8,10 @@ import dev.baton.recipes.internal.node.Requests;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A hold that lasts as long as a znode exists.
+ * An {@code ExclusiveHold} that lasts as long as a znode exists.
  *
  * @param recipePath the path of the recipe, as the client sees it
- * @param holderPath the holder's znode, whose name no other holder ever has
+ * @param holderPath the holder's znode, whose name is never reused
  */
 public record ZnodeHold(BatonClient client, String recipePath, String holderPath, long fencingToken)
         implements ExclusiveHold {

@@ -49,7 +49,7 @@ public final class BatchedNodeUpdater {
         /** Whether this change is part of a write that has started. */
         boolean begun;
 
-        /** Whether this call has ended while others in the same write continue. */
+        /** Whether this call has already finished while others in the same write are still pending. */
         boolean isOver;
 
         NodeSnapshot before = NodeSnapshot.MISSING;
@@ -75,7 +75,7 @@ public final class BatchedNodeUpdater {
     /**
      * The result of one change.
      *
-     * @param before the znode before this change, with earlier changes of the same write
+     * @param before the znode before this change, including earlier changes in the same batch
      * @param after the data after this change
      * @param node the znode after the write
      * @param written whether this change wrote data
@@ -213,7 +213,8 @@ public final class BatchedNodeUpdater {
             // until the future completes.
             List<Pending> begun = begin(batch);
             return context.<byte @Nullable []>offload(() -> applyAll(begun, present), over)
-                    // A caller may have given up while its function or a later one ran, so compute again without it.
+                    // A caller may have given up while the functions were running. If so, recompute the data without
+                    // its change.
                     .thenCompose(data -> begun.stream().anyMatch(pending -> pending.result.isDone())
                             ? applyAsync(present)
                             : CompletableFuture.completedFuture(data));
@@ -253,7 +254,7 @@ public final class BatchedNodeUpdater {
         return latest;
     }
 
-    /** Marks the calls that have not ended as part of the next write, and returns them. */
+    /** Marks the calls that are still pending as part of the next write, and returns them. */
     private List<Pending> begin(List<Pending> batch) {
         List<Pending> present = new ArrayList<>(batch.size());
         for (Pending pending : batch) {

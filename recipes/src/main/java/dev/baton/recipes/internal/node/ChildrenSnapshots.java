@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * current, as are snapshots from a read-only server.
  */
 public final class ChildrenSnapshots implements AutoCloseable {
-    /** After this many changes, a snapshot no longer waits for the reads in flight. */
+    /** The number of pending changes after which a snapshot is published without waiting for the reads in flight. */
     private static final int CHANGES_MAX = 256;
 
     /** Snapshots with at least this many children are built on a worker thread, so that they do not delay pings. */
@@ -56,14 +56,14 @@ public final class ChildrenSnapshots implements AutoCloseable {
 
     /** Whether a worker is building the next snapshot. Changes accumulate meanwhile. */
     private boolean building;
-    /** Whether the last snapshot had all children of the connected server. */
+    /** Whether the last snapshot included all the children known to the connected server. */
     private boolean complete;
 
     private Snapshot snapshot = new Snapshot(Collections.emptyNavigableMap(), false, Set.of());
 
     private boolean closed;
 
-    /** One child. */
+    /** A child znode with its data and stat. */
     public record Entry(String name, byte[] data, Stat stat) {
         @Override
         public boolean equals(@Nullable Object other) {
@@ -143,7 +143,7 @@ public final class ChildrenSnapshots implements AutoCloseable {
         }
     }
 
-    /** The new state of a child, which is null if it was deleted. */
+    /** The new state of a child; {@code node} is null if the child was deleted. */
     private record Change(String path, @Nullable NodeData node, boolean ofData) {}
 
     private static Snapshot withChanges(Snapshot before, List<Change> changes, boolean current) {

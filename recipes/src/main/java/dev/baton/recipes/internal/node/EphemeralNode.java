@@ -73,7 +73,10 @@ public final class EphemeralNode implements MaintainedNode {
 
     private record Pending(byte[] data, CompletableFuture<Void> done) {}
 
-    /** A client's started nodes by server path, in the order in which they get to maintain the znode. */
+    /**
+     * A client's started {@code EphemeralNode}s by server path, queued in the order in which they may maintain the
+     * znode.
+     */
     private static final class Turns {
         final Map<String, List<EphemeralNode>> byPath = new HashMap<>();
     }
@@ -96,7 +99,7 @@ public final class EphemeralNode implements MaintainedNode {
     /**
      * Returns an ephemeral znode, which the client maintains once {@link #start} is called.
      *
-     * @param takesOver as in {@link EphemeralNodeMachine}
+     * @param takesOver whether to replace a znode that already exists at startup
      */
     public static EphemeralNode of(BatonClient client, String path, byte[] data, boolean takesOver, Listener listener) {
         return new EphemeralNode(
@@ -132,8 +135,8 @@ public final class EphemeralNode implements MaintainedNode {
     }
 
     /**
-     * Waits for this client's earlier nodes with the same path. A machine recognizes its znode by the session, so two
-     * machines in one session would overwrite and delete each other's znode.
+     * Waits until this client's earlier {@code EphemeralNode}s for the same path have finished. A machine identifies
+     * its znode by the owning session, so two machines in one session would overwrite and delete each other's znode.
      */
     private void awaitTurn() {
         Map<String, List<EphemeralNode>> byPath = context.shared(Turns.class, Turns::new).byPath;
@@ -375,7 +378,8 @@ public final class EphemeralNode implements MaintainedNode {
         @Override
         public void replace(int ticket, String target, byte[] data, int version, int firstVersion) {
             var replaced = replaceAsync(target, data, version, firstVersion)
-                    // The new znode's ACL may forbid the writes that follow the create.
+                    // Retry without raising the version, since the new znode's ACL may forbid the writes that follow
+                    // the create.
                     .exceptionallyCompose(
                             error -> CallbackFuture.unwrapped(error) instanceof ServerErrorException rejection
                                             && rejection.opIndex() > 1
@@ -386,7 +390,8 @@ public final class EphemeralNode implements MaintainedNode {
 
         private CompletableFuture<Stat> replaceAsync(String target, byte[] data, int version, int firstVersion) {
             Transaction steps = client.transaction().delete(target, version);
-            // Only a write raises the version. Readers see just the last step, so the others need no data.
+            // The version can only be raised by writing. Readers see just the last write, so the earlier ones need no
+            // data.
             for (int i = 0; i <= firstVersion; i++) {
                 byte[] content = i == firstVersion ? data : new byte[0];
                 steps = i == 0 ? steps.create(target, content, EPHEMERAL) : steps.setData(target, content);
@@ -464,7 +469,7 @@ public final class EphemeralNode implements MaintainedNode {
             takeUpTo(data).forEach(one -> one.done().completeExceptionally(refusal()));
         }
 
-        /** Calls the listener, so that an exception from it does not stop the machine. */
+        /** Calls the listener and logs any exception, so that it cannot stop the machine. */
         private void report(Runnable call) {
             try {
                 call.run();

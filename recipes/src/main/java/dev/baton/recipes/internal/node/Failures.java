@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 public final class Failures {
     private Failures() {}
 
-    /** Returns whether no later request of the client can succeed. */
+    /** Returns whether the error is terminal, meaning that none of the client's later requests can succeed. */
     public static boolean isFinal(Throwable error) {
         return error instanceof ClientClosedException || error instanceof AuthFailedException;
     }
 
-    /** Returns what the failure of a request means for a state machine. */
+    /** Classifies a request failure for the recipes' state machines. */
     public static NodeFailure failureOf(Throwable error) {
         if (error instanceof NoNodeException
                 || error instanceof NodeExistsException
@@ -52,8 +52,9 @@ public final class Failures {
     }
 
     /**
-     * Returns the error for a call that has failed after one of its writes may have been applied. The last error
-     * describes only the last request, for example a retry that was never sent, and would claim that nothing changed.
+     * Returns the error for a call that failed after one of its writes may have been applied. The last error alone
+     * describes only the last request, such as a retry that was never sent, and would wrongly claim that nothing
+     * changed.
      */
     public static Throwable afterUnknownWrite(Throwable last) {
         if (!(last instanceof BatonException known) || isOutcomeUnknown(last)) {
@@ -62,10 +63,11 @@ public final class Failures {
         ErrorContext context = new ErrorContext(known.operation(), known.path(), known.zxid(), known.diagnostics());
         return last instanceof ClientClosedException
                 ? new ClientClosedException(context, Applied.UNKNOWN)
-                : new OutcomeUnknownException(context, "an earlier write got no reply, and then: " + last.getMessage());
+                : new OutcomeUnknownException(
+                        context, "an earlier write got no reply, and a later request failed: " + last.getMessage());
     }
 
-    /** Returns null if the error is of the harmless type, and rethrows any other. */
+    /** Returns null if the error is of the given harmless type, and rethrows it otherwise. */
     @SuppressWarnings("NullAway") // a CompletableFuture<Void> completes with null
     public static Void ignoring(Class<? extends BatonException> harmless, Throwable error) {
         Throwable cause = CallbackFuture.unwrapped(error);
@@ -75,7 +77,7 @@ public final class Failures {
         throw cause instanceof RuntimeException known ? known : new CompletionException(cause);
     }
 
-    /** Returns the context for an error of a recipe. */
+    /** Returns the error context for a failed recipe operation. */
     public static ErrorContext context(String verb, String path, BatonClient client) {
         return new ErrorContext(verb, path, client.lastZxid());
     }

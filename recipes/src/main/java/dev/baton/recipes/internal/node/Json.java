@@ -9,10 +9,10 @@ import java.io.UncheckedIOException;
 
 /** Writes JSON in memory, for use as znode data. Each recipe defines its own format. */
 public final class Json {
-    /** The factory for parsers with the default limits. */
+    /** A JSON factory with the default parser limits. */
     public static final JsonFactory FACTORY = new JsonFactory();
 
-    /** Writes a part of a document. */
+    /** Writes part of a JSON document. */
     @FunctionalInterface
     public interface Content {
         void writeTo(JsonGenerator out) throws IOException;
@@ -20,7 +20,7 @@ public final class Json {
 
     private Json() {}
 
-    /** Returns an object with these members, in UTF-8. */
+    /** Returns a UTF-8 encoded JSON object with the given members. */
     public static byte[] object(Content members) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(512);
         try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
@@ -28,13 +28,13 @@ public final class Json {
             members.writeTo(out);
             out.writeEndObject();
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // impossible: the generator writes to memory
+            throw new UncheckedIOException(e); // cannot happen: the generator writes to memory
         }
         return bytes.toByteArray();
     }
 
     /**
-     * Returns one value as text.
+     * Returns a single JSON value as a string.
      *
      * @throws IOException if the content throws it, for example because it copies from invalid input
      */

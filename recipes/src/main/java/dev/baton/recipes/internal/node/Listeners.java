@@ -81,7 +81,7 @@ public final class Listeners<T> {
     /**
      * Sends an event to all listeners.
      *
-     * @param forLaterListeners what listeners that are added afterwards receive first; null for nothing
+     * @param forLaterListeners the initial event for listeners that are added later, or null for none
      */
     public synchronized void publish(T event, @Nullable T forLaterListeners) {
         if (!ended) {
@@ -90,13 +90,13 @@ public final class Listeners<T> {
         }
     }
 
-    /** Sends the last event. Later ones are dropped. */
+    /** Publishes the final event. Any later events are dropped. */
     public synchronized void end(T event) {
         publish(event);
         ended = true;
     }
 
-    /** Stops all calls, including those that are already waiting for their thread. */
+    /** Stops all listener calls, including those already queued on an executor. */
     public void close() {
         closed = true;
     }

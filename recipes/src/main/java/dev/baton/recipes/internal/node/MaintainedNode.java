@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 public interface MaintainedNode {
     /** Receives the reports described in {@link NodeCommands}, on the event loop. It must not run user code. */
     interface Listener {
-        /** Reports that the znode exists, and again when it has new data. */
+        /** Called when the znode exists, and again whenever its data changes. */
         default void present(long czxid) {}
 
-        /** Reports that the znode does not exist, or that the client cannot prove that it does. */
+        /** Called when the znode does not exist, or when the client cannot prove that it does. */
         default void absent(Absence reason) {}
 
-        /** See {@link NodeCommands#declined}. */
+        /** Called when the server rejects the desired data; see {@link NodeCommands#declined}. */
         default void declined(byte[] data, byte @Nullable [] kept) {}
 
         /**

@@ -59,10 +59,10 @@ public final class NodeCleaner {
     /** How long the cleaner keeps checking a znode that other clients use, before it leaves it to the server. */
     private static final long RECHECK_LIMIT_NANOS = Duration.ofMinutes(2).toNanos();
 
-    /** How long the first znode that is due waits for others to share its batch. */
+    /** How long a znode that is due for deletion waits for others to join its batch. */
     private static final long LINGER_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** A delete that could not be sent within this time of its read is dropped, because the read is outdated. */
+    /** How long a read remains valid. A delete that cannot be sent within this time is dropped. */
     private static final long READ_VALID_NANOS = Duration.ofSeconds(1).toNanos();
 
     private static final long CLOSE_NANOS_MAX = Duration.ofSeconds(2).toNanos();
@@ -75,7 +75,9 @@ public final class NodeCleaner {
      * rebuilt ensemble.
      */
     public record Fingerprint(long czxid, long mzxid, long mtimeMillis, int dataBytes) {
-        /** A container whose create had no reply. It may belong to somebody else, so it is never deleted. */
+        /**
+         * Marks a container whose create request got no reply. It may belong to another client, so it is never deleted.
+         */
         public static final Fingerprint UNCERTAIN = new Fingerprint(0, 0, 0, 0);
 
         public static Fingerprint of(Stat stat) {
@@ -108,7 +110,10 @@ public final class NodeCleaner {
         boolean usedByOthers;
         boolean holdsParticipants;
 
-        /** Whether the cleaner has worked on a child since the last check, so that the znode may still become empty. */
+        /**
+         * Whether the cleaner has processed a child since the last check, in which case the znode may still become
+         * empty.
+         */
         boolean childPending;
 
         /** Whether the znode has never had a child, as of the last read. */
@@ -145,7 +150,7 @@ public final class NodeCleaner {
     private Timer timer = Timer.NONE;
     private long timerNanos;
 
-    /** Null until the client closes. */
+    /** Completes when the final cleanup is done. Null until the client starts closing. */
     private @Nullable CompletableFuture<Void> drained;
 
     private NodeCleaner(RecipeContext root) {
@@ -243,7 +248,7 @@ public final class NodeCleaner {
     }
 
     private void startBatches() {
-        // A closing client cannot wait until a znode has been idle, but it still respects the expiry.
+        // A closing client cannot wait for a znode's idle period, but it still respects the expiry time.
         long limit = System.nanoTime() + (drained == null ? 0 : IDLE_NANOS);
         while (batches < BATCHES_MAX && isDue(limit)) {
             List<Item> batch = new ArrayList<>();
@@ -320,7 +325,7 @@ public final class NodeCleaner {
         return clean(batch.subList(0, half)).thenCompose(done -> clean(batch.subList(half, batch.size())));
     }
 
-    /** Returns the znodes to delete, and decides what happens to the others. */
+    /** Returns the znodes of a batch that can be deleted, and reschedules or drops the others. */
     private List<Item> select(List<Item> batch, List<ReadResult> results) {
         List<Item> selected = new ArrayList<>();
         Map<String, Integer> selectedChildren = new HashMap<>();
@@ -473,7 +478,7 @@ public final class NodeCleaner {
         }
     }
 
-    /** Deletes as much as it can in a short time before the session is closed. */
+    /** Deletes as many znodes as possible in the short time before the session is closed. */
     private CompletableFuture<?> drain() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         drained = done;
@@ -483,7 +488,7 @@ public final class NodeCleaner {
             done.complete(null);
             return done;
         }
-        // Stay well within the close timeout, whose expiry would be reported as a task that has not returned.
+        // Stay well within the close timeout, or the client would warn about a task that has not finished.
         long limit = Math.min(CLOSE_NANOS_MAX, RecipeContext.nanos(context.closeTimeout()) / 2);
         context.onTimeout(done, Duration.ofNanos(limit), () -> done.complete(null));
         // Use a timer, which fires after the tasks in which the participants stop and hand over their parents.

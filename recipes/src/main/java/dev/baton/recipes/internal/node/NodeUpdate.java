@@ -62,7 +62,7 @@ public final class NodeUpdate extends SessionTask {
 
         /**
          * Returns whether a decision to leave the znode unchanged would also hold for every later state. If not, the
-         * update spends a write to confirm that the state is current.
+         * update uses a quorum sync, which costs a write, to confirm that the state is current.
          */
         default boolean noOpHoldsForLaterStates() {
             return false;
@@ -75,7 +75,7 @@ public final class NodeUpdate extends SessionTask {
 
         /**
          * Returns whether the update may add a child to an existing znode, to keep it from being removed if it is a
-         * container. State that restarted from zero would repeat ids, permits or phases.
+         * container. Losing the znode would reset its state, and ids, permits or phases would be repeated.
          */
         default boolean keepsContainer() {
             return true;
@@ -106,7 +106,10 @@ public final class NodeUpdate extends SessionTask {
 
     private static final CreateOptions WITH_PARENTS = CreateOptions.DEFAULT.withParents();
 
-    /** Starts with a letter, so that it sorts after all participants if Curator has a lock at the same path. */
+    /**
+     * The name of the child that keeps a container from being removed. It starts with a letter, so that it sorts after
+     * all participants if Curator has a lock at the same path.
+     */
     private static final String KEEP = "baton-keep";
 
     private final Change change;
@@ -125,7 +128,9 @@ public final class NodeUpdate extends SessionTask {
      */
     private boolean confirming;
 
-    /** Whether a {@link WriteIdentity#REPEATABLE} change is being repeated although it may have been applied. */
+    /**
+     * Whether a {@link WriteIdentity#REPEATABLE} change is being retried even though it may already have been applied.
+     */
     private boolean repeating;
 
     private boolean reading;
@@ -198,7 +203,7 @@ public final class NodeUpdate extends SessionTask {
                     computing = false;
                     if (error != null) {
                         fail(CallbackFuture.unwrapped(error));
-                    } else if (known != null) { // otherwise the connection was lost, and we read again
+                    } else if (known != null) { // if known is null, the connection was lost and we read again
                         computed(present, data);
                     }
                 }));

@@ -40,9 +40,9 @@ public final class NodeWatch<T> extends SessionTask {
     private static final Logger LOG = SafeLogger.of(NodeWatch.class);
 
     private enum Mode {
-        /** Ends when a read meets the condition or the server refuses it. */
+        /** Stops when a read meets the condition or the server rejects a read. */
         AWAIT,
-        /** Ends only when the client or the registration is closed. */
+        /** Stops only when the client or the registration is closed. */
         FOLLOW,
         /** Like {@code FOLLOW}, but for a read that takes several requests and can miss a change between them. */
         FOLLOW_SEVERAL
@@ -50,7 +50,7 @@ public final class NodeWatch<T> extends SessionTask {
 
     private final Mode mode;
 
-    /** Sends a read. The argument is true for the first read in a session. */
+    /** Performs the read. Its argument is true for the first read in a session. */
     private final Function<Boolean, CompletableFuture<T>> read;
 
     private final Predicate<T> condition;
@@ -253,7 +253,7 @@ public final class NodeWatch<T> extends SessionTask {
             failed(sent, error);
         });
         added.thenAccept(watch -> context.execute(() -> {
-            closeWatch(); // the watch from an earlier session
+            closeWatch(); // close any watch left from an earlier session
             registration = watch;
             if (isEnded()) {
                 closeWatch();
@@ -270,7 +270,7 @@ public final class NodeWatch<T> extends SessionTask {
 
     private void seen(InFlight sent, T value) {
         sent.reading = false;
-        sent.firstRead = false; // only on success: a failed read may not have synced, so its retry must
+        sent.firstRead = false; // only on success: a failed read may not have synced, so its retry must sync
         if (!isCurrent(sent)) {
             return;
         }

@@ -23,7 +23,7 @@ public final class RejectedDeletion {
     private RejectedDeletion() {}
 
     /**
-     * Logs a warning, and retries in the background until the znode is gone or its session has ended.
+     * Logs a warning, and retries in the background until the znode is gone or its session is over.
      *
      * @param what the role of the znode, for the warning
      * @param deletion makes one attempt; it must not delete another client's znode of the same name

@@ -21,7 +21,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The request patterns that recipes share: reads behind a sync, retries with backoff, and creating parents. */
+/** Request patterns shared by the recipes: reading after a sync, retrying with backoff, and creating parents. */
 public final class Requests {
     private static final long REQUEST_NANOS_MIN = 1_000_000;
     private static final long REQUEST_NANOS_MAX = 15_000_000_000L;

@@ -44,10 +44,10 @@ abstract class SessionTask implements SessionEvents {
         this.path = path;
     }
 
-    /** Sends the requests that are due. */
+    /** Sends any requests that the task needs next. */
     abstract void proceed();
 
-    /** Reports an error that ends the task. The method must call {@link #end}. */
+    /** Fails the task with a fatal error. Implementations must call {@link #end}. */
     abstract void fail(Throwable error);
 
     /** Returns whether the task only reads, and may show data from a server that is cut off from its ensemble. */
@@ -74,7 +74,7 @@ abstract class SessionTask implements SessionEvents {
         }
     }
 
-    /** Handles an event after all earlier ones, unless the task has ended. */
+    /** Queues an event behind all earlier ones. It is dropped if the task has finished. */
     final void tell(Runnable event) {
         context.execute(() -> {
             if (ended) {
@@ -91,7 +91,7 @@ abstract class SessionTask implements SessionEvents {
         });
     }
 
-    /** Handles the reply to a request as an event. If no later request of the client can succeed, the task fails. */
+    /** Queues the reply to a request as an event. Fails the task on a terminal error, such as a closed client. */
     final <T> void onReply(CompletableFuture<T> request, Consumer<T> success, Consumer<Throwable> failure) {
         request.whenComplete((value, error) -> tell(() -> {
             if (error == null) {
@@ -125,7 +125,7 @@ abstract class SessionTask implements SessionEvents {
         return ended;
     }
 
-    /** Ends the task, so that further events are ignored. */
+    /** Marks the task as finished, so that further events are ignored. */
     final void end() {
         ended = true;
         pause.cancel();

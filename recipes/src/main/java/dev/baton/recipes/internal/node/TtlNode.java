@@ -79,7 +79,7 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
     /** @param ttl the time to live of the znode and its child */
     public TtlNode(BatonClient client, String path, byte[] data, Duration ttl, Listener listener) {
         super(client, "announce", path);
-        this.child = ZnodePath.child(path, "touch"); // the name that Curator uses
+        this.child = ZnodePath.child(path, "touch"); // the same child name as Curator uses
         this.refreshInterval = ttl.dividedBy(2);
         this.options = CreateOptions.of(CreateMode.PERSISTENT_WITH_TTL).withTtl(ttl);
         this.listener = listener;
@@ -186,9 +186,9 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
         var added = client.addWatchAsync(path, AddWatchMode.PERSISTENT, event -> tell(() -> roundDue |= !reading));
         added.whenComplete((registration, error) -> context.execute(() -> {
             if (error != null) {
-                watchedSession = 0; // the next round retries
+                watchedSession = 0; // the next round retries the watch
             } else {
-                closeWatch(); // the watch from an earlier session
+                closeWatch(); // close any watch left from an earlier session
                 watch = registration;
             }
             if (isEnded()) {
@@ -238,8 +238,8 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
     }
 
     /**
-     * Completes an update without waiting for the end of the round, because other clients can overwrite the znode by
-     * then.
+     * Completes an update without waiting for the end of the round, because other clients may have overwritten the
+     * znode by then.
      */
     private void stored(Update update, long in, long at) {
         stored = update;
@@ -274,7 +274,11 @@ public final class TtlNode extends SessionTask implements MaintainedNode {
         }
     }
 
-    /** @param update the data of the request; null if it had none */
+    /**
+     * Handles a failed request.
+     *
+     * @param update the update that the request was writing, or null if there was none
+     */
     private void failed(@Nullable Update update, Throwable error) {
         inRound = false;
         reading = false;

@@ -22,9 +22,9 @@ public final class Waits {
     private Waits() {}
 
     /**
-     * Returns how long a call waits for the server's replies if its own timeout is shorter. A timeout limits the wait
-     * for other participants, so a tiny one must not fail where there is nobody to wait for. The result is zero without
-     * a connection, because then no reply is on its way.
+     * Returns the minimum time that a call waits for the server's replies, even if its own timeout is shorter. A
+     * timeout is meant to limit the wait for other participants, so a tiny one must not fail an uncontended call.
+     * Returns zero while disconnected, because no reply can arrive then.
      */
     public static Duration replyTimeout(BatonClient client) {
         if (client.state() != ConnectionState.CONNECTED) {

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 @FunctionalInterface
 public interface AdmissionRule {
-    /** The label of a reader's node, as in Curator's layout. */
+    /** The label in a reader's znode name, as in Curator's layout. */
     String READER_LABEL = "__READ__";
 
-    /** The label of a writer's node, as in Curator's layout. */
+    /** The label in a writer's znode name, as in Curator's layout. */
     String WRITER_LABEL = "__WRIT__";
 
     /** The label that kazoo uses for writers and mutexes. */
@@ -27,7 +27,8 @@ public interface AdmissionRule {
     String FOREIGN_READER_LABEL = "__rlock__";
 
     /**
-     * Matches the nodes of mutexes and read-write locks of all known clients, but not those of permits and elections.
+     * Matches the znode names that any known client uses for mutexes and read-write locks, but not for permits or
+     * elections.
      */
     Pattern OF_LOCK = Pattern.compile("((.*-)?lock-|.*(" + READER_LABEL + "|" + WRITER_LABEL + "|"
             + FOREIGN_READER_LABEL + "|" + FOREIGN_WRITER_LABEL + "))-?[0-9]{9,10}");
@@ -38,7 +39,7 @@ public interface AdmissionRule {
 
     /**
      * Admits one holder at a time, in the order of creation. Each participant waits for the one directly before it. If
-     * that is the writer of a read-write lock, it waits like {@link #WRITER}.
+     * that predecessor is the writer of a read-write lock, the participant behaves as under {@link #WRITER}.
      */
     AdmissionRule MUTEX = position -> awaitNearest(position, name -> true, name -> !name.contains(WRITER_LABEL));
 
@@ -48,10 +49,10 @@ public interface AdmissionRule {
      */
     AdmissionRule WRITER = position -> awaitNearest(position, name -> true, name -> false);
 
-    /** Admits a reader when no writer is before it. It waits for the nearest writer. */
+    /** Admits a reader when no writer is ahead of it. Otherwise the reader waits for the nearest writer. */
     AdmissionRule READER = position -> awaitNearest(position, AdmissionRule::isWriter, name -> true);
 
-    /** Admits a reader that replaces its owner's writer in a downgrade, ignoring that writer. */
+    /** Returns the rule for the reader in a lock downgrade, which ignores the writer that it replaces. */
     static AdmissionRule readerBehind(String writer) {
         if (QueuePosition.sequenceOf(writer) == QueuePosition.NO_SEQUENCE) {
             throw new IllegalArgumentException("the name of a sequential znode must end in a number: " + writer);
@@ -131,7 +132,10 @@ public interface AdmissionRule {
         return count;
     }
 
-    /** Returns whether a participant excludes readers. All but readers do, including a mutex at the same path. */
+    /**
+     * Returns whether a participant excludes readers. This is true for everything but a reader, including a mutex at
+     * the same path.
+     */
     static boolean isWriter(String name) {
         return !name.contains(READER_LABEL) && !name.contains(FOREIGN_READER_LABEL);
     }
@@ -155,11 +159,11 @@ public interface AdmissionRule {
 
     /** The decision for one participant. */
     sealed interface Decision {
-        /** Admit the participant. */
+        /** The participant is admitted. */
         record Admit() implements Decision {}
 
         /**
-         * Decide again when another participant's znode is deleted.
+         * The participant must wait until another participant's znode is deleted.
          *
          * @param name the znode to watch
          * @param last whether its deletion admits the participant without another listing, which is the case if nobody
@@ -169,7 +173,7 @@ public interface AdmissionRule {
          */
         record Await(String name, boolean last, @Nullable String secondPredecessor) implements Decision {}
 
-        /** Decide again when the children have changed. */
+        /** The participant must wait until the children change, and then be evaluated again. */
         record AwaitChange() implements Decision {}
     }
 }

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * while another call to the machine is in progress.
  */
 public interface ContentionCommands {
-    /** The reason why a participation ended without an admission. */
+    /** The reason why a participant gave up without being admitted. */
     enum NotAdmittedReason {
-        /** Another participant was there first, and this one does not wait. */
+        /** Another participant is ahead, and this one was asked not to wait. */
         BUSY,
         /** The timeout has expired. */
         TIMEOUT,
@@ -23,7 +23,7 @@ public interface ContentionCommands {
         CLOSED,
         /** The server rejected a request. */
         REFUSED,
-        /** The znode that this participant's znode was to replace does not exist. */
+        /** The znode to be replaced in a lock downgrade no longer exists. */
         REPLACED_NODE_GONE
     }
 
@@ -55,7 +55,7 @@ public interface ContentionCommands {
 
     /**
      * Reads a child, and watches it if it exists. The reply is {@link ContentionMachine#nodeSeen} or
-     * {@link ContentionMachine#nodeGone}. The later event has the same ticket.
+     * {@link ContentionMachine#nodeGone}. The watch event carries the same ticket.
      *
      * @param sync as in {@link #list}
      */
@@ -82,10 +82,10 @@ public interface ContentionCommands {
     /** Reports that the participant has re-read its znode and found it unchanged. */
     void resumed();
 
-    /** Reports that the participant has lost its node: at most once, and only after {@link #admitted}. */
+    /** Reports that the participant has lost its znode. Called at most once, and only after {@link #admitted}. */
     void lost(LostReason reason);
 
-    /** Reports, at most once, that another client asks the participant to release its node. */
+    /** Reports, at most once, that another client has asked the participant to release its znode. */
     void revocationRequested();
 
     /**

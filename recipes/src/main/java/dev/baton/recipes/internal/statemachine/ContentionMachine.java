@@ -92,7 +92,7 @@ public final class ContentionMachine implements SessionEvents {
     /** A listing that arrived before the reply to the create. */
     private @Nullable List<String> earlyListing;
 
-    /** The decision that makes the participant wait. */
+    /** The admission decision that the participant is currently waiting on. */
     private @Nullable Decision waitDecision;
 
     /**
@@ -104,7 +104,7 @@ public final class ContentionMachine implements SessionEvents {
     private boolean revocationRequested;
     private boolean revocationReported;
 
-    // The requests whose reply or watch event is pending. All other tickets are ignored.
+    // The tickets of the requests whose reply or watch event is pending. All other tickets are ignored.
     private int createTicket;
     private int listTicket;
     private int ownTicket;
@@ -115,11 +115,11 @@ public final class ContentionMachine implements SessionEvents {
     private int lastTicket;
 
     /**
-     * Creates a participation.
+     * Creates the state machine for one participant.
      *
      * @param own the node to create
      * @param rule decides when the participant is admitted
-     * @param waits false to end with {@link NotAdmittedReason#BUSY} instead of waiting
+     * @param waits false to give up with {@link NotAdmittedReason#BUSY} instead of waiting
      */
     public ContentionMachine(ContentionCommands commands, OwnNode own, AdmissionRule rule, boolean waits) {
         this.commands = commands;
@@ -128,9 +128,9 @@ public final class ContentionMachine implements SessionEvents {
         this.waits = waits;
     }
 
-    // ---- events of the recipe and of the clock
+    // ---- events from the recipe and the clock
 
-    /** Starts the participation. Session events can arrive before or after this call. */
+    /** Starts the participant. Session events can arrive before or after this call. */
     public void start() {
         if (phase == Phase.IDLE) {
             enter(Phase.CREATING);
@@ -138,8 +138,8 @@ public final class ContentionMachine implements SessionEvents {
     }
 
     /**
-     * Ends the participation because the recipe no longer needs it. If the participant has been admitted, this releases
-     * its znode, and the reason is ignored.
+     * Withdraws the participant because the recipe no longer needs it. If it has been admitted, this releases its
+     * znode, and the reason is ignored.
      */
     public void abandon(NotAdmittedReason reason) {
         if (abandoned) {
@@ -160,7 +160,7 @@ public final class ContentionMachine implements SessionEvents {
             case VERIFYING_NODE, RANKING, WAITING -> giveUpAndRemove(reason);
             case HOLDING, SUSPENDED -> enter(Phase.REMOVING);
             case REMOVING, DONE -> {
-                // already ending
+                // already finishing
             }
         }
     }
@@ -189,7 +189,7 @@ public final class ContentionMachine implements SessionEvents {
         }
     }
 
-    /** Reports that the participation has lasted long enough for the machine to start watching its own znode. */
+    /** Reports that the participant has been around long enough to start watching its own znode. */
     public void ownWatchDue() {
         watchesOwnNode = true;
         if ((phase == Phase.WAITING || phase == Phase.HOLDING) && !stalled) {
@@ -204,7 +204,7 @@ public final class ContentionMachine implements SessionEvents {
         }
     }
 
-    // ---- events of the session
+    // ---- session events
 
     @Override
     public void sessionUp(long sessionId) {
@@ -247,7 +247,7 @@ public final class ContentionMachine implements SessionEvents {
         connected = false;
         switch (phase) {
             case IDLE, CREATING_PARENTS, DONE -> {
-                // we have no znode
+                // there is no znode, so nothing was lost
             }
             case CREATING -> {
                 // wait for the reply to the create, which may be executed in the next session
@@ -479,7 +479,7 @@ public final class ContentionMachine implements SessionEvents {
             dropPredecessors();
             readFailed(failure, () -> enter(Phase.RANKING));
         } else if (ticket == secondPredecessorTicket) {
-            secondPredecessorTicket = NONE; // this watch is optional
+            secondPredecessorTicket = NONE; // this watch is only an optimization, so do not retry it
         } else if (ticket == parentsOrDeleteTicket) {
             parentsOrDeleteTicket = NONE;
             // The znode is already gone, or the server rejects the delete, which the driver then retries in the
@@ -749,7 +749,7 @@ public final class ContentionMachine implements SessionEvents {
         return name != null && QueuePosition.isExhausted(name);
     }
 
-    /** Returns the state in one line, for traces. */
+    /** Returns a one-line summary of the state, for logging. */
     @Override
     public String toString() {
         String flags = (stalled ? " stalled" : "")

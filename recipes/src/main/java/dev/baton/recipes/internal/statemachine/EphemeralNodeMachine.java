@@ -54,13 +54,16 @@ public final class EphemeralNodeMachine implements SessionEvents {
 
     private static final int UNANSWERED_WRITES_MAX = 8;
 
-    /** Limits the size of a takeover, which needs one write for each version that it skips. */
+    /** The maximum number of versions that a takeover skips, since each one takes a write in the transaction. */
     private static final int SKIPPED_VERSIONS_MAX = 16;
 
-    /** A write, with the version that it gives the znode. */
+    /** The data of a write, and the version that the znode has after it. */
     @SuppressWarnings("ArrayRecordComponent")
     private record Write(byte[] data, int version) {
-        /** Checks the version too, because an operator may later write the same data on purpose. */
+        /**
+         * Returns whether this write produced the given state. Compares the version as well as the data, because an
+         * operator may later write the same data on purpose.
+         */
         boolean resultedIn(NodeSnapshot state) {
             return state.holds(data) && (state.version() == version || state.version() == 0);
         }
@@ -140,7 +143,7 @@ public final class EphemeralNodeMachine implements SessionEvents {
     /** Whether the last report was a disconnection, so that the znode's actual state has yet to be reported. */
     private boolean reportedSuspended;
 
-    /** Whether to report the znode as present again after the next read, even if it already was. */
+    /** Whether to report the znode as present after the next read, even if that has already been reported. */
     private boolean reportAgain;
 
     private boolean reportedTaken;
@@ -497,9 +500,9 @@ public final class EphemeralNodeMachine implements SessionEvents {
     }
 
     /**
-     * Returns a version that no request of the znode's current owner can match. Until the owner hears of the takeover,
-     * it can send a write for the current version and a delete for the next one, and the protocol cannot make them
-     * conditional on the czxid. If those versions are high, 0 is far enough from them.
+     * Returns an initial version for the replacement znode that no request from the current owner can match. Until the
+     * owner learns of the takeover, it may send a write for the current version and a delete for the next one, and the
+     * protocol cannot make these conditional on the czxid. If the current version is high, 0 is safe.
      */
     private int firstVersionOfReplacement() {
         int beyond = known.version() + 2;

@@ -48,16 +48,17 @@ public interface NodeCommands {
      */
     void createSequential(int ticket, String prefix, byte[] data, Consumer<String> named);
 
-    /** Replaces the data of a znode if it has this version; -1 stands for any version. */
+    /** Replaces the data of a znode if its version matches; -1 matches any version. */
     void write(int ticket, String path, byte[] data, int version);
 
-    /** Deletes a znode if it has this version. */
+    /** Deletes a znode if its version matches. */
     void delete(int ticket, String path, int version);
 
     /**
-     * Deletes a znode if it has this version, and creates it as an ephemeral znode, in one transaction.
+     * Atomically deletes a znode, if its version matches, and recreates it as an ephemeral znode.
      *
-     * @param firstVersion the version of the new znode; it is 0 regardless if the server rejects writes to the znode
+     * @param firstVersion the version that the new znode should have; it gets version 0 instead if the server rejects
+     *     writes to it
      */
     void replace(int ticket, String path, byte[] data, int version, int firstVersion);
 
@@ -77,7 +78,7 @@ public interface NodeCommands {
      */
     byte @Nullable [] edited(byte @Nullable [] own, byte[] found);
 
-    /** Reports the path of a sequential znode, once, before the znode is present. */
+    /** Reports the path of a sequential znode. Called once, before the znode is reported as present. */
     void named(String path);
 
     /** Reports that the znode exists, has the desired data and belongs to the current session. */

@@ -6,7 +6,9 @@ public enum NodeFailure {
     OUTCOME_UNKNOWN,
     /** The ensemble did not execute the command. A later attempt can succeed. */
     TRANSIENT,
-    /** The ensemble did not execute the command: the znode exists, does not exist, or has another version. */
+    /**
+     * The ensemble rejected the command because the znode already exists, does not exist, or has a different version.
+     */
     CONFLICT,
     /** The ensemble did not execute the command, and retries will also fail until an operator intervenes. */
     REFUSED

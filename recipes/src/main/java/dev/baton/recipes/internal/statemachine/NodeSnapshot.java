@@ -26,7 +26,7 @@ public record NodeSnapshot(
         long mzxid,
         long mtimeMillis,
         long owner) {
-    /** A znode that does not exist. */
+    /** The snapshot of a nonexistent znode. */
     public static final NodeSnapshot MISSING = new NodeSnapshot(false, null, List.of(), 0, 0, 0, 0, 0);
 
     /** Returns the state of a znode that exists. */

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a participant knows about its own znode.
  *
- * @param id the id of the participation
+ * @param id the participant's unique id
  * @param label the last part of the name prefix
- * @param generation the number of earlier znodes in this participation, each of which has its own id
+ * @param generation the number of znodes that this participant has created before, each with its own id
  * @param name the name; null while it is unknown
  * @param czxid the zxid that created the znode; 0 while it is unknown
  * @param owner the session that owns the znode; 0 while it is unknown
@@ -25,12 +25,12 @@ public record OwnNode(
         long czxid,
         long owner,
         @Nullable String replaced) {
-    /** Returns the first node that a participation creates. */
+    /** Returns the first znode that a participant creates. */
     public static OwnNode first(UUID id, String label, @Nullable String replaced) {
         return new OwnNode(id, label, 0, null, 0, 0, replaced);
     }
 
-    /** Returns the name of this node among the children; null if it is missing. */
+    /** Returns the name of this znode among the given children, or null if it is missing. */
     @Nullable
     String among(List<String> names) {
         String prefix = prefix();
@@ -42,7 +42,7 @@ public record OwnNode(
         return null;
     }
 
-    /** Returns the next node of the participation, with its own id. */
+    /** Returns the znode for the participant's next attempt, which has a new id. */
     OwnNode next() {
         return new OwnNode(id, label, generation + 1, null, 0, 0, replaced);
     }
@@ -66,7 +66,7 @@ public record OwnNode(
         return String.format(Locale.ROOT, "%010d", QueuePosition.sequenceOf(name));
     }
 
-    /** Returns the name of a node that exists. */
+    /** Returns the name of the znode, which must already be known. */
     String knownName() {
         if (name == null) {
             throw new IllegalStateException("no node yet: " + this);

@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  * @protocol client-wire.md#7-operation-semantics
  */
 public final class QueuePosition {
-    /** The result for names without a sequence number. */
+    /** The value that {@link #sequenceOf} returns for a name without a sequence number. */
     static final long NO_SEQUENCE = Long.MIN_VALUE;
 
     private static final int DIGITS = 10;
 
-    /** 80 % of the range before the overflow. */
+    /** The sequence number at 80% of the range, beyond which the counter is considered close to overflowing. */
     private static final long LATE = Integer.MAX_VALUE / 10L * 8;
 
     private final String own;
@@ -56,7 +56,7 @@ public final class QueuePosition {
 
     /** Returns the participants among the children, in order. For a mutex, the first one is the holder. */
     public static List<String> inOrder(List<String> names) {
-        // Parses each name once, since a long queue is sorted on the event loop.
+        // Parse each name only once, because even a long queue is sorted on the event loop.
         record Numbered(String name, long sequence) {}
         return names.stream()
                 .map(name -> new Numbered(name, sequenceOf(name)))
@@ -75,7 +75,10 @@ public final class QueuePosition {
         return number != NO_SEQUENCE && (number >= LATE || number < 0);
     }
 
-    /** Returns whether a znode's number may also be assigned to other znodes, so that it defines no order. */
+    /**
+     * Returns whether a znode's sequence number comes from an exhausted counter, in which case it may not be unique and
+     * defines no order.
+     */
     public static boolean isExhausted(String name) {
         long number = sequenceOf(name);
         return number != NO_SEQUENCE && (number == Integer.MAX_VALUE || number < 0);
