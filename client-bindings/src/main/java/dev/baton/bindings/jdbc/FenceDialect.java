@@ -7,7 +7,8 @@ import java.sql.SQLFeatureNotSupportedException;
 /** The SQL that differs between the supported databases. */
 enum FenceDialect {
     POSTGRESQL("schema-postgresql.sql", " ON CONFLICT (id, nesting) DO UPDATE SET used_at = EXCLUDED.used_at"),
-    // An UPDATE that finds no row would take a gap lock, and block unrelated keys until the transaction ends.
+    // Use an upsert, because an UPDATE that finds no row would take a gap lock and block unrelated keys until the
+    // transaction ends.
     MYSQL("schema-mysql.sql", " ON DUPLICATE KEY UPDATE used_at = VALUES(used_at)"),
     H2("schema-h2.sql", "");
 

@@ -60,10 +60,16 @@ public final class JdbcFence {
     private static final String ROW = " WHERE id = ? AND nesting = ?";
     private static final int MYSQL_LOCK_TIMEOUT = 1205;
 
-    /** How PostgreSQL fails a concurrent {@code CREATE TABLE IF NOT EXISTS}: duplicate key, table or type. */
+    /**
+     * The SQL states with which PostgreSQL fails a concurrent {@code CREATE TABLE IF NOT EXISTS}: duplicate key, table
+     * or type.
+     */
     private static final Set<String> CONCURRENT_CREATION = Set.of(DUPLICATE_KEY, "42P07", "42710");
 
-    /** The token of a new row, which says nothing about earlier holders. Real tokens are positive. */
+    /**
+     * The placeholder token of a newly inserted row, which says nothing about earlier holders. Real tokens are
+     * positive.
+     */
     private static final long UNKNOWN = 0;
 
     private static final long NO_ROW = -1;
@@ -153,7 +159,8 @@ public final class JdbcFence {
             }
             store(connection, lease, hold, nesting, stored);
         }
-        // The table does not reveal every successor: the members of a cohort share a token, and readers store none.
+        // Check the lease too, because the table does not reveal every successor: cohort members share a token, and
+        // readers store none.
         lease.requireHeld();
     }
 
@@ -272,7 +279,10 @@ public final class JdbcFence {
         return storedToken(connection, hold, nesting);
     }
 
-    /** Stores the hold's token in a row that this transaction has locked, and in which it found {@code stored}. */
+    /**
+     * Stores the hold's token in a row that this transaction has locked, given the token that is currently
+     * {@code stored} there.
+     */
     private void store(Connection connection, FencedLease lease, ExclusiveHold hold, int nesting, long stored)
             throws SQLException {
         long token = hold.fencingToken();

@@ -22,7 +22,7 @@ import java.util.Objects;
  *
  * @param <T> the type of the value
  */
-@SuppressWarnings("exports") // an application that uses this class requires Jackson itself
+@SuppressWarnings("exports") // applications that use this class depend on Jackson themselves
 public final class JacksonCodec<T> implements DataCodec<T> {
     private final ObjectWriter writer;
     private final ObjectReader reader;
@@ -73,7 +73,7 @@ public final class JacksonCodec<T> implements DataCodec<T> {
         try {
             value = reader.readValue(bytes);
         } catch (IOException e) {
-            // Jackson's message may quote the data.
+            // Do not include Jackson's message, which may quote the data.
             throw new UncheckedIOException(
                     "cannot parse " + bytes.length + " bytes as JSON for " + type + placeOf(e),
                     new IOException(e.getClass().getName()));

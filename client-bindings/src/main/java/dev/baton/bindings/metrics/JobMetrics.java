@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 /**
  * Metrics that show whether a scheduled job keeps succeeding. The values come from the job's shared state, so they
  * survive restarts and are the same on all connected instances, whichever one ran the job. Reading them sends no
- * request. They are NaN until the instance has read the state, and while it has no session or may not read the state.
- * This class is thread-safe.
+ * request. They are NaN until the instance has read the state, and while it has no session or lacks permission to read
+ * it. This class is thread-safe.
  *
  * <ul>
  *   <li>{@code baton.job.last.success.age}: the time since the last successful run finished, or since the job was
@@ -35,13 +35,13 @@ public final class JobMetrics implements MeterBinder {
     private final Tags tags;
     private final Supplier<Optional<JobStatus>> status;
 
-    /** Creates the meters of a job. */
+    /** Creates the metrics for a job. */
     public JobMetrics(ScheduledJob job) {
         this(job.path(), job::lastKnownStatus);
     }
 
     /**
-     * Creates the meters of a job that the application may close and schedule again.
+     * Creates the metrics for a job that the application may close and schedule again.
      *
      * @param status returns the {@linkplain ScheduledJob#lastKnownStatus() last known status}; it must not block
      */
